@@ -30,7 +30,7 @@ import Testing
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
                 "FoundationEssentials", "Dispatch", "Synchronization", "NIOSSL", "NIOTLS", "X509", "SwiftASN1",
-                "WebFiles",
+                "WebFiles", "AsyncHTTPClient",
             ]
         ),
         (

@@ -1,0 +1,66 @@
+package import NIOCore
+package import NIOHTTP1
+
+/// Calls from a node to servers outside the cluster. `OutboundClient` makes them; tests supply their own answers.
+package protocol OutboundHTTP: Sendable {
+    /// Makes one attempt. Every status is a response, and redirects are not followed.
+    func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse
+}
+
+package struct OutboundRequest: Sendable {
+    package var method: HTTPMethod
+    package var url: String
+    package var headers: HTTPHeaders
+    package var body: ByteBuffer?
+    /// From the start of the call to the last byte of the response.
+    package var timeoutMilliseconds: Int
+    package var maxResponseBytes: Int
+    /// Whether the server may have a loopback, private or link-local address. Never set it for a URL that a user chose.
+    package var allowPrivate: Bool
+
+    package init(
+        _ method: HTTPMethod, _ url: String, headers: HTTPHeaders = [:], body: ByteBuffer? = nil,
+        timeoutMilliseconds: Int = 10_000, maxResponseBytes: Int = 65_536, allowPrivate: Bool = false
+    ) {
+        self.method = method
+        self.url = url
+        self.headers = headers
+        self.body = body
+        self.timeoutMilliseconds = timeoutMilliseconds
+        self.maxResponseBytes = maxResponseBytes
+        self.allowPrivate = allowPrivate
+    }
+}
+
+package struct OutboundResponse: Sendable {
+    package var status: Int
+    package var headers: HTTPHeaders
+    package var body: ByteBuffer
+
+    package var isSuccess: Bool { (200..<300).contains(status) }
+
+    package init(status: Int, headers: HTTPHeaders = [:], body: ByteBuffer = ByteBuffer()) {
+        self.status = status
+        self.headers = headers
+        self.body = body
+    }
+}
+
+package enum OutboundError: Error, Equatable, CustomStringConvertible {
+    case invalidURL
+    case privateAddress(String)
+    case timedOut
+    /// The server did answer, which may be all that the caller needs to know.
+    case responseTooLarge(status: Int)
+    case failed(String)
+
+    package var description: String {
+        switch self {
+        case .invalidURL: "the URL must start with http:// or https:// and name a host"
+        case .privateAddress(let address): "\(address) is a private address; set allow_private to call it"
+        case .timedOut: "no answer in time"
+        case .responseTooLarge(let status): "the answer (status \(status)) is too large"
+        case .failed(let reason): reason
+        }
+    }
+}
