@@ -45,7 +45,7 @@ package struct MessageQuery: Sendable {
 }
 
 package struct MessagePage: Sendable {
-    package var messages: [StoredMessage] = []
+    package var messages: [LoggedMessage] = []
     package var skipped = 0
     /// The last seq looked at; 0 where there was none.
     package var reached: UInt64 = 0
@@ -63,7 +63,7 @@ extension NodeStore {
         partition: PartitionID, conversation: ConversationID, at time: Int64 = 0, after: UInt64, before: UInt64,
         descending: Bool,
         skip: Int, limit: Int, maxBytes: Int, changesEnd: UInt64 = .max
-    ) throws(StoreError) -> [StoredMessage] {
+    ) throws(StoreError) -> [LoggedMessage] {
         try page(
             MessageQuery(
                 partition: partition, conversation: conversation, wanted: .messages(for: nil), at: time,

@@ -104,7 +104,7 @@ struct MessageReader {
     }
 
     /// Nil for what nobody needs: what was removed since the caller looked where the floor is, or was overtaken.
-    private func event(_ row: Row, _ query: MessageQuery, isBehind: inout Bool) throws -> StoredMessage? {
+    private func event(_ row: Row, _ query: MessageQuery, isBehind: inout Bool) throws -> LoggedMessage? {
         try row.check(.messages, of: partition)
         let (seq, index) = (try row.bits(1), try row.bits(2))
         let send = try SendCommand(row, position: LogPosition(partition, index), first: Self.logColumn)
@@ -131,7 +131,7 @@ struct MessageReader {
             details.ttl = UInt32(clamping: (expiresAt - message.sentAt) / 1_000_000)
             message.details = details
         }
-        return StoredMessage(index: index, message: message)
+        return LoggedMessage(index: index, message: message)
     }
 
     /// What a message was like then. Text that has been replaced since is gone, and with it, for such a reader, the message.

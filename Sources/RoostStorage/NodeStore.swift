@@ -174,7 +174,7 @@ extension NodeStore {
     package func indexMessages(maxBytes: Int) throws(StoreError) -> Int { 0 }
 }
 
-package struct StoredMessage: Sendable, Equatable {
+package struct LoggedMessage: Sendable, Equatable {
     package var index: UInt64
     package var message: Message
     package init(index: UInt64, message: Message) {

@@ -163,11 +163,11 @@ extension ProcessSuite {
                 ("a bad ack", alice.id, alice.token, "d", "&ack=never", 400),
             ]
             for row in table {
-                for modern in [true, false] {
+                for speaksV1 in [true, false] {
                     do {
                         _ = try await WireSession.open(
                             port: port, user: row.user, token: row.token, device: row.device,
-                            options: .init(query: row.query, modern: modern))
+                            options: .init(query: row.query, speaksV1: speaksV1))
                         Issue.record("\(row.what): it was let in")
                     } catch let refused as WireSession.Refused {
                         #expect(refused.status == row.status, "\(row.what)")

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("JSON")
 struct JSONScannerTests {
-    private func check(_ text: [UInt8]) -> Result<JSONValue, JSONError> {
+    private func check(_ text: [UInt8]) -> Result<JSONSpan, JSONError> {
         text.withUnsafeBytes { bytes in Result { () throws(JSONError) in try JSONScanner.check(bytes) } }
     }
     private func accepts(_ text: String) -> Bool { (try? check(Array(text.utf8)).get()) != nil }

@@ -32,11 +32,11 @@ import Testing
                 let session = try await server.node.sessions.next()
                 return (response, session.request)
             }
-            let (modern, request) = try await open("roost.v1, \(alice.token)")
-            #expect(modern.status == 101)
-            #expect(modern.headers["sec-websocket-protocol"] == "roost.v1")
+            let (speaksV1, request) = try await open("roost.v1, \(alice.token)")
+            #expect(speaksV1.status == 101)
+            #expect(speaksV1.headers["sec-websocket-protocol"] == "roost.v1")
             // The key and answer of RFC 6455, section 1.3.
-            #expect(modern.headers["sec-websocket-accept"] == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
+            #expect(speaksV1.headers["sec-websocket-accept"] == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
             #expect(request.speaksRoostV1 && request.clientAcks)
             #expect(request.user == alice.id && request.device.text == "d" && request.start == .all)
             #expect(request.tokenExpires == 1_702_592_000)

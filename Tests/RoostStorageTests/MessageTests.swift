@@ -32,7 +32,7 @@ import Testing
             id: message(5), conversation: conversation(1), seq: 1, number: 1, sender: user(1),
             originDevice: device("phone"),
             type: "text", content: ByteBuffer(string: "{\"a\": 1}"), sentAt: 1000)
-        #expect(found == [StoredMessage(index: 1, message: expected)])
+        #expect(found == [LoggedMessage(index: 1, message: expected)])
     }
 
     @Test func rangesInBothDirections() throws {

@@ -13,7 +13,7 @@ struct ProbeSchedule: Sendable {
     }
 
     /// The next member that takes part; nil where there are none.
-    mutating func next(among members: MemberTable, using generator: inout SeededGenerator) -> NodeID? {
+    mutating func next(among members: SwimMembers, using generator: inout SeededGenerator) -> NodeID? {
         guard members.activeCount > 0 else { return nil }
         for _ in 0..<2 {
             while position < round.count {

@@ -49,7 +49,7 @@ package struct Swim: Sendable {
     /// Lifeguard's local health score, 0 (well) to `timing.healthLimit`.
     package var healthScore: Int { health.score }
 
-    var members = MemberTable()
+    var members = SwimMembers()
     /// Those of whom is heard; nil: all.
     var allowed: Set<NodeID>?
     var queue = RumourQueue()

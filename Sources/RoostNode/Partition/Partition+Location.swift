@@ -7,7 +7,7 @@ import RoostStorage
 extension Partition {
     private struct Found: Sendable {
         var row: MessageRow
-        var stored: StoredMessage
+        var stored: LoggedMessage
         var term: UInt64
     }
 

@@ -398,7 +398,7 @@ extension Partition {
         }
     }
 
-    private static func bytes(of messages: [StoredMessage]) -> Int {
+    private static func bytes(of messages: [LoggedMessage]) -> Int {
         messages.reduce(0) { $0 + $1.message.content.readableBytes }
     }
 

@@ -4,13 +4,13 @@ internal import RoostModel
 struct JSONObject {
     private let bytes: UnsafeRawBufferPointer
     private let keys: [StaticString]
-    private var values: [JSONValue?]
+    private var values: [JSONSpan?]
     /// Index of the first asked-for member that stands there twice: no two readers would agree on it.
     private(set) var duplicate: Int?
 
     /// Throws where the whole text is not one JSON object.
     init(_ bytes: UnsafeRawBufferPointer, keys: [StaticString]) throws(JSONError) {
-        var values = [JSONValue?](repeating: nil, count: keys.count)
+        var values = [JSONSpan?](repeating: nil, count: keys.count)
         var duplicate: Int?
         try Self.forEachMember(of: bytes) { key, value in
             guard let index = Self.index(of: key, in: bytes, among: keys) else { return }
@@ -25,7 +25,7 @@ struct JSONObject {
 
     /// Throws where the whole text is not one JSON object.
     static func forEachMember(
-        of bytes: UnsafeRawBufferPointer, _ member: (_ key: JSONValue, _ value: JSONValue) -> Void
+        of bytes: UnsafeRawBufferPointer, _ member: (_ key: JSONSpan, _ value: JSONSpan) -> Void
     ) throws(JSONError) {
         let start = bytes.firstIndex { $0 != 0x20 && $0 != 0x0a && $0 != 0x0d && $0 != 0x09 } ?? bytes.count
         guard start < bytes.count, bytes[start] == UInt8(ascii: "{") else {
@@ -38,31 +38,31 @@ struct JSONObject {
         try scanner.end()
     }
 
-    subscript(index: Int) -> JSONValue? { values[index] }
+    subscript(index: Int) -> JSONSpan? { values[index] }
 
     /// The text of a string; nil for another kind.
-    func string(_ value: JSONValue) -> String? {
+    func string(_ value: JSONSpan) -> String? {
         value.kind == .string ? Self.decode(value, in: bytes) : nil
     }
 
     /// The UUID that a string spells, in any case.
-    func uuid(_ value: JSONValue) -> UUID128? {
+    func uuid(_ value: JSONSpan) -> UUID128? {
         guard value.kind == .string else { return nil }
         if value.escaped { return UUID128(utf8: Self.decode(value, in: bytes).utf8) }
         return UUID128(utf8: inner(value))
     }
 
     /// The UUIDs that an array of strings spells; nil for anything else.
-    func uuids(_ value: JSONValue) -> [UUID128]? { elements(value, uuid) }
+    func uuids(_ value: JSONSpan) -> [UUID128]? { elements(value, uuid) }
 
     /// The place of a message in its conversation; nil for anything else.
-    func seq(_ value: JSONValue) -> UInt64? { unsigned(value).flatMap { Message.seqs.contains($0) ? $0 : nil } }
+    func seq(_ value: JSONSpan) -> UInt64? { unsigned(value).flatMap { Message.seqs.contains($0) ? $0 : nil } }
 
     /// An array of strings; nil for anything else.
-    func strings(_ value: JSONValue) -> [String]? { elements(value, string) }
+    func strings(_ value: JSONSpan) -> [String]? { elements(value, string) }
 
     /// What an array holds; nil where an element is of another kind.
-    func elements<Element>(_ value: JSONValue, _ read: (JSONValue) -> Element?) -> [Element]? {
+    func elements<Element>(_ value: JSONSpan, _ read: (JSONSpan) -> Element?) -> [Element]? {
         guard value.kind == .array else { return nil }
         var scanner = JSONScanner(bytes)
         scanner.skip(to: value.range.lowerBound)
@@ -78,11 +78,11 @@ struct JSONObject {
     }
 
     /// The names and values of an object within this one; nil for anything else.
-    func members(_ value: JSONValue) -> [(String, JSONValue)]? {
+    func members(_ value: JSONSpan) -> [(String, JSONSpan)]? {
         guard value.kind == .object else { return nil }
         var scanner = JSONScanner(bytes)
         scanner.skip(to: value.range.lowerBound)
-        var found: [(String, JSONValue)] = []
+        var found: [(String, JSONSpan)] = []
         do {
             try scanner.object(depth: 0) { found.append((Self.decode($0, in: bytes), $1)) }
         } catch {
@@ -92,7 +92,7 @@ struct JSONObject {
     }
 
     /// A number without sign, fraction and exponent.
-    func unsigned(_ value: JSONValue) -> UInt64? {
+    func unsigned(_ value: JSONSpan) -> UInt64? {
         guard value.kind == .number else { return nil }
         var result: UInt64 = 0
         for byte in bytes[value.range] {
@@ -105,13 +105,13 @@ struct JSONObject {
         return result
     }
 
-    func bool(_ value: JSONValue) -> Bool? {
+    func bool(_ value: JSONSpan) -> Bool? {
         value.kind == .bool ? bytes[value.range.lowerBound] == UInt8(ascii: "t") : nil
     }
 
     /// A number of seconds in whole microseconds, exact where it is written without an exponent; what is finer than a
     /// microsecond is cut off. Nil where it does not fit.
-    func microseconds(_ value: JSONValue) -> Int64? {
+    func microseconds(_ value: JSONSpan) -> Int64? {
         guard value.kind == .number else { return nil }
         var whole: Int64 = 0
         var decimals = -1
@@ -143,12 +143,12 @@ struct JSONObject {
         return over || above ? nil : sum
     }
 
-    private func inner(_ value: JSONValue) -> UnsafeRawBufferPointer.SubSequence {
+    private func inner(_ value: JSONSpan) -> UnsafeRawBufferPointer.SubSequence {
         bytes[value.range.lowerBound + 1..<value.range.upperBound - 1]
     }
 
     private static func index(
-        of key: JSONValue, in bytes: UnsafeRawBufferPointer, among keys: [StaticString]
+        of key: JSONSpan, in bytes: UnsafeRawBufferPointer, among keys: [StaticString]
     ) -> Int? {
         if key.escaped {
             let text = decode(key, in: bytes)
@@ -164,7 +164,7 @@ struct JSONObject {
     }
 
     /// The text of a string value that the scanner has passed.
-    static func decode(_ value: JSONValue, in bytes: UnsafeRawBufferPointer) -> String {
+    static func decode(_ value: JSONSpan, in bytes: UnsafeRawBufferPointer) -> String {
         let inner = bytes[value.range.lowerBound + 1..<value.range.upperBound - 1]
         guard value.escaped else { return String(decoding: inner, as: UTF8.self) }
         var units: [UInt8] = []

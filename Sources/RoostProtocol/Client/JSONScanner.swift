@@ -6,7 +6,7 @@ struct JSONError: Error, Equatable {
 }
 
 /// Where a JSON value stands in a text, without white space around it.
-struct JSONValue: Equatable {
+struct JSONSpan: Equatable {
     enum Kind: Equatable { case object, array, string, number, bool, null }
     var kind: Kind
     /// Bytes of the value; a string's quotes included.
@@ -29,7 +29,7 @@ struct JSONScanner {
     mutating func skip(to offset: Int) { at = offset }
 
     /// The only value of the text.
-    static func check(_ bytes: UnsafeRawBufferPointer) throws(JSONError) -> JSONValue {
+    static func check(_ bytes: UnsafeRawBufferPointer) throws(JSONError) -> JSONSpan {
         var scanner = JSONScanner(bytes)
         let value = try scanner.value()
         try scanner.end()
@@ -37,7 +37,7 @@ struct JSONScanner {
     }
 
     /// The next value, with the white space before it skipped.
-    mutating func value(depth: Int = 0) throws(JSONError) -> JSONValue {
+    mutating func value(depth: Int = 0) throws(JSONError) -> JSONSpan {
         skipSpace()
         let start = at
         guard let first = peek() else { throw error("unexpected end of the text") }
@@ -46,22 +46,22 @@ struct JSONScanner {
             return try string()
         case UInt8(ascii: "{"):
             try object(depth: depth) { _, _ in }
-            return JSONValue(kind: .object, range: start..<at)
+            return JSONSpan(kind: .object, range: start..<at)
         case UInt8(ascii: "["):
             try array(depth: depth) { _ in }
-            return JSONValue(kind: .array, range: start..<at)
+            return JSONSpan(kind: .array, range: start..<at)
         case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"):
             try number()
-            return JSONValue(kind: .number, range: start..<at)
+            return JSONSpan(kind: .number, range: start..<at)
         case UInt8(ascii: "t"):
             try literal("true")
-            return JSONValue(kind: .bool, range: start..<at)
+            return JSONSpan(kind: .bool, range: start..<at)
         case UInt8(ascii: "f"):
             try literal("false")
-            return JSONValue(kind: .bool, range: start..<at)
+            return JSONSpan(kind: .bool, range: start..<at)
         case UInt8(ascii: "n"):
             try literal("null")
-            return JSONValue(kind: .null, range: start..<at)
+            return JSONSpan(kind: .null, range: start..<at)
         default:
             throw error("unexpected character")
         }
@@ -74,7 +74,7 @@ struct JSONScanner {
     }
 
     /// An object, whose first byte is next, with its members handed out in their order.
-    mutating func object(depth: Int, _ member: (_ key: JSONValue, _ value: JSONValue) -> Void) throws(JSONError) {
+    mutating func object(depth: Int, _ member: (_ key: JSONSpan, _ value: JSONSpan) -> Void) throws(JSONError) {
         guard depth < Self.maxDepth else { throw error("nested deeper than 64") }
         at += 1
         skipSpace()
@@ -93,7 +93,7 @@ struct JSONScanner {
     }
 
     /// An array, whose first byte is next, with its elements handed out in their order.
-    mutating func array(depth: Int, _ element: (JSONValue) -> Void) throws(JSONError) {
+    mutating func array(depth: Int, _ element: (JSONSpan) -> Void) throws(JSONError) {
         guard depth < Self.maxDepth else { throw error("nested deeper than 64") }
         at += 1
         skipSpace()
@@ -106,7 +106,7 @@ struct JSONScanner {
         }
     }
 
-    private mutating func string() throws(JSONError) -> JSONValue {
+    private mutating func string() throws(JSONError) -> JSONSpan {
         let start = at
         var escaped = false
         at += 1
@@ -114,7 +114,7 @@ struct JSONScanner {
             switch byte {
             case UInt8(ascii: "\""):
                 at += 1
-                return JSONValue(kind: .string, range: start..<at, escaped: escaped)
+                return JSONSpan(kind: .string, range: start..<at, escaped: escaped)
             case UInt8(ascii: "\\"):
                 escaped = true
                 try escape()

@@ -283,7 +283,7 @@ private struct FieldReader {
         ServerFrameError(detail: "\(Self.keys[field.rawValue]) is missing or wrong")
     }
 
-    private func value(_ field: Field) throws(ServerFrameError) -> JSONValue {
+    private func value(_ field: Field) throws(ServerFrameError) -> JSONSpan {
         guard let value = object[field.rawValue] else { throw wrong(field) }
         return value
     }

@@ -120,7 +120,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         let reason = ConnectionTrouble.text(error)
         // Who dials a wrong port, or tries, is not told why; the operator is.
-        if case .shaking = phase, isAccepted, TLSTrouble.text(error) != nil {
+        if case .shaking = phase, isAccepted, TLSDiagnosis.text(error) != nil {
             links.warn(source, "connection to the peer port closed: \(reason)")
         }
         end(reason)

@@ -7,7 +7,7 @@ final class WireSession: @unchecked Sendable {
     struct Options: Sendable {
         var query = ""
         /// Offer `roost.v1`.
-        var modern = true
+        var speaksV1 = true
         var acknowledges = true
     }
 
@@ -58,7 +58,7 @@ final class WireSession: @unchecked Sendable {
             Thread.detachNewThread { session.run(answer.body) }
             return session
         }
-        guard options.modern else { return session }
+        guard options.speaksV1 else { return session }
         try await eventually("the first frame") { !session.all.isEmpty || session.isEnded }
         guard let first = session.all.first?.frame, first["op"].string == "error" else { return session }
         let code = try await session.closed() ?? 0
@@ -72,7 +72,7 @@ final class WireSession: @unchecked Sendable {
         if let device { target += "device_id=\(device)" }
         var head = "GET \(target)\(options.query) HTTP/1.1\r\nhost: 127.0.0.1:\(port)\r\nupgrade: websocket\r\n"
         head += "connection: Upgrade\r\nsec-websocket-version: 13\r\nsec-websocket-key: \(key)\r\n"
-        let protocols = (options.modern ? ["roost.v1"] : []) + (token.map { [$0] } ?? [])
+        let protocols = (options.speaksV1 ? ["roost.v1"] : []) + (token.map { [$0] } ?? [])
         if !protocols.isEmpty { head += "sec-websocket-protocol: \(protocols.joined(separator: ", "))\r\n" }
         return head + "\r\n"
     }

@@ -3,7 +3,7 @@ internal import RoostProtocol
 
 /// The other members, sorted by id. What is asked at every message (how many are active, who is silent, which suspicion
 /// runs out next, a hash of all) is kept, not searched for.
-struct MemberTable: Sendable {
+struct SwimMembers: Sendable {
     struct Record: Sendable {
         var state: MemberState
         /// Of suspects in a life that was heard of.

@@ -1,7 +1,7 @@
 internal import NIOSSL
 
 /// What went wrong with TLS, in words that help an operator.
-enum TLSTrouble {
+enum TLSDiagnosis {
     /// Nil for what is no error of TLS.
     static func text(_ error: any Error) -> String? {
         switch error {
