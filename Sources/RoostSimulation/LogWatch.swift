@@ -209,25 +209,18 @@ package final class LogWatch: @unchecked Sendable {
     /// The same for an entry whose content the retention removed: it is compared without, by the hash that stands for it.
     private static func item(_ entry: RaftEntry) -> (Item, Command?) {
         var payload = entry.payload
-        let stamped = entry.kind == .command ? try? StampedCommand(decoding: &payload) : nil
-        if var stamped, let sending = stamped.command.sending {
-            let hash = ContentHash.of(type: sending.type, content: sending.content)
-            payload = entry.payload
-            if let stripped = stamped.command.stripped(hash: hash) {
-                payload = ByteBuffer()
-                stamped.command = stripped
-                stamped.encode(into: &payload)
-            }
-        } else {
-            payload = entry.payload
+        let stamped = entry.stamped
+        if let send = stamped?.command.sending,
+            let stripped = entry.stripped(hash: ContentHash.of(type: send.type, content: send.content))
+        {
+            payload = stripped.payload
         }
         let hash = StableHash.of(payload.readableBytesView) ^ UInt64(entry.kind.rawValue)
         return (Item(term: entry.term, hash: hash), stamped?.command)
     }
 
     private func changed(_ entry: RaftEntry, _ replica: inout Replica, _ partition: PartitionID) {
-        var payload = entry.payload
-        guard let configuration = RaftConfiguration(decoding: &payload) else { return }
+        guard let configuration = entry.configuration else { return }
         replica.configurations.append((entry.index, configuration.voters))
         quorums[partition] = nil
     }

@@ -27,9 +27,8 @@ struct PeerWatch {
 
     mutating func appended(_ entry: RaftEntry, to partition: PartitionID) {
         guard entry.kind == .configuration else { return }
-        var payload = entry.payload
         let place = Place(partition: partition, index: entry.index, term: entry.term)
-        configurations[place] = RaftConfiguration(decoding: &payload)
+        configurations[place] = entry.configuration
     }
 
     /// The entry is applied for the first time, anywhere. Peers that were removed and are members again.

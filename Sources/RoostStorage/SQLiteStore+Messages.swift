@@ -85,8 +85,7 @@ extension SendCommand {
     /// From a log row whose columns begin at `first`; NULL there for a row that is missing.
     init(_ row: Row, position: LogPosition, first: Int) throws(StoreError) {
         guard !row.isNull(first) else { throw LogRow.missing(position) }
-        var payload = try LogRow.read(row, position: position, first: first).payload
-        guard let send = (try? StampedCommand(decoding: &payload))?.command.sending else {
+        guard let send = try LogRow.read(row, position: position, first: first).stamped?.command.sending else {
             throw .internalError("partition \(position.partition), index \(position.index): the entry is no message")
         }
         self = send

@@ -8,9 +8,7 @@ extension SQLiteStore {
     /// An entry of another replica, without the text that was removed here: one that has not come that far still has it.
     /// What is not applied here yet keeps its text, and loses it when the removal is applied.
     func withoutRemoved(_ entry: RaftEntry, _ partition: PartitionID, _ db: Database) throws -> RaftEntry {
-        var payload = entry.payload
-        guard entry.kind == .command, var stamped = try? StampedCommand(decoding: &payload),
-            let send = stamped.command.sending, let command = stamped.command.stripped(hash: ContentHash.of(send))
+        guard let send = entry.stamped?.command.sending, let stripped = entry.stripped(hash: ContentHash.of(send))
         else { return entry }
         do {
             guard try isRemoved(send, at: entry.index, partition, db) else { return entry }
@@ -19,10 +17,6 @@ extension SQLiteStore {
             distrusted.distrust(partition, because: text)
             return entry
         }
-        stamped.command = command
-        var stripped = entry
-        stripped.payload = ByteBuffer()
-        stamped.encode(into: &stripped.payload)
         return stripped
     }
 

@@ -126,10 +126,7 @@ extension SQLiteStore {
     private func changes(
         by entry: RaftEntry, _ partition: PartitionID, _ db: Database
     ) throws -> [SearchIndex.Change] {
-        var payload = entry.payload
-        guard entry.kind == .command, let command = (try? StampedCommand(decoding: &payload))?.command else {
-            return []
-        }
+        guard let command = entry.stamped?.command else { return [] }
         if case .raiseFloors(let command) = command {
             return try command.raises.compactMap { raise in
                 try keys.key(ConversationKey(partition: partition, id: raise.conversation), db).map {

@@ -37,14 +37,7 @@ extension StateRowWriter {
         // Deleted first, and then written again: pages are merged where rows are deleted, never where they shrink.
         var delete = try BoundStatement(db, "DELETE FROM log WHERE position = ?")
         for (entry, hash) in items {
-            var payload = entry.payload
-            guard var stamped = try? StampedCommand(decoding: &payload),
-                let command = stamped.command.stripped(hash: hash)
-            else { continue }
-            stamped.command = command
-            var entry = entry
-            entry.payload = ByteBuffer()
-            stamped.encode(into: &entry.payload)
+            guard let entry = entry.stripped(hash: hash) else { continue }
             stripped.append(entry)
             delete.reset()
             try delete.bind(LogPosition(partition, entry.index).rowID)
@@ -60,8 +53,7 @@ extension StateRowWriter {
         var forget = try BoundStatement(
             db, "DELETE FROM message_ids WHERE conversation = ? AND hash = ? AND seq = ?")
         for item in try entries(range, key, partition) {
-            var payload = item.entry.payload
-            guard let send = (try? StampedCommand(decoding: &payload))?.command.sending else { continue }
+            guard let send = item.entry.stamped?.command.sending else { continue }
             forget.reset()
             try forget.bind(key)
             try forget.bind(bits: StableHash.of(send.id.uuid))

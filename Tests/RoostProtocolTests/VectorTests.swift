@@ -7,7 +7,6 @@ import Testing
 
 /// What a read is answered, with the read's tag before it: its type follows from what was asked.
 private struct TaggedAnswer: WireValue, CustomStringConvertible {
-    static let minimumSize = 1
     let tag: ReadTag
     let answer: any WireValue
     var description: String { "\(answer)" }
@@ -69,7 +68,7 @@ struct VectorTests {
             { source -> RaftConfiguration in
                 RaftConfiguration(voters: source.sample(), learners: source.sample(), tombstones: source.sample())
             }, { $0.encode(into: &$1) }
-        ) { RaftConfiguration(decoding: &$0) }
+        ) { try RaftConfiguration(decoding: &$0) }
     }
 
     /// Lines of name, bytes and what they mean. There is one of each kind of value, as far as its first `depth` tags tell it.

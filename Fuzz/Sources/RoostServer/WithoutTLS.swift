@@ -13,7 +13,7 @@ struct CertificateError: Error {
     init(_ description: String) { self.description = description }
 }
 
-enum TLSTrouble {
+enum TLSDiagnosis {
     static func text(_ error: any Error) -> String? { nil }
 }
 

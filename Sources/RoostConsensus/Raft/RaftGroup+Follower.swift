@@ -67,8 +67,7 @@ extension RaftGroup {
         log.append(news)
         outbox.stage(news)
         for entry in news where entry.kind == .configuration {
-            var payload = entry.payload
-            guard let configuration = RaftConfiguration(decoding: &payload) else { continue }
+            guard let configuration = entry.configuration else { continue }
             log.addConfiguration(configuration, at: entry.index)
         }
         if changed || log.configurationIndex != before {
@@ -86,10 +85,7 @@ extension RaftGroup {
             index += 1
             guard entry.index == index, entry.term >= lastTerm, entry.term <= term else { return false }
             lastTerm = entry.term
-            if entry.kind == .configuration {
-                var payload = entry.payload
-                guard RaftConfiguration(decoding: &payload) != nil else { return false }
-            }
+            if entry.kind == .configuration, entry.configuration == nil { return false }
         }
         return true
     }

@@ -13,9 +13,7 @@ extension RaftGroup {
         var next = configuration
         if let refusal = apply(change, to: &next) { return .failure(refusal) }
         rouse(now)
-        var payload = ByteBuffer()
-        next.encode(into: &payload)
-        let entry = RaftEntry(index: log.lastIndex + 1, term: term, kind: .configuration, payload: payload)
+        let entry = RaftEntry(index: log.lastIndex + 1, term: term, kind: .configuration, payload: next.encoded)
         log.addConfiguration(next, at: entry.index)
         adoptConfiguration(now)
         appendAsLeader([entry], now, &actions)

@@ -108,10 +108,8 @@ struct CallTable: Sendable {
         if case .propose(var former) = call.body, let remade = call.remade,
             var proposed = try? ProposedCommand(decoding: &former), let command = remade(proposed.command)
         {
-            var buffer = ByteBuffer()
             proposed.command = command
-            proposed.encode(into: &buffer)
-            call.body = .propose(buffer)
+            call.body = .propose(proposed.encoded)
         }
         calls[id] = call
         return call

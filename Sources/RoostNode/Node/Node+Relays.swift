@@ -71,17 +71,3 @@ extension Node {
         receive([frame], from: relayed.origin)
     }
 }
-
-extension PeerFrame {
-    /// What rides on a link's own state stays on it.
-    var mayBeRelayed: Bool {
-        switch self {
-        case .swim, .founding, .linkPing, .linkPong, .raft, .reaches, .draining, .clock, .repair, .ring, .relayed,
-            .later:
-            false
-        case .presence, .propose, .proposalResults, .read, .readReplies, .open, .opened, .unsubscribe, .deliver,
-            .streamStatus, .acks, .revoked, .tokensRevoked, .signals, .typing, .receipts, .conversationNews:
-            true
-        }
-    }
-}

@@ -92,8 +92,7 @@ extension Partition {
         case .delete, .pin: break
         }
         command.change = change
-        var encoded = ByteBuffer()
-        ProposedCommand(.send(command)).encode(into: &encoded)
+        let encoded = ProposedCommand(.send(command)).encoded
         desk.began(target, first.origin, with: accepted.dropFirst().map(\.origin))
         inFlight.remove(first.origin)
         append(encoded, .send(command), origin: first.origin)

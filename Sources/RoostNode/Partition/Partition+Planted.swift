@@ -11,8 +11,7 @@ extension Partition {
     /// Answers sends that were only just appended.
     func acceptEarly(_ batch: [Proposing]) {
         for item in batch {
-            var body = item.command
-            guard let send = (try? ProposedCommand(decoding: &body))?.command.sending,
+            guard let send = (try? ProposedCommand.decoded(item.command))?.command.sending,
                 let last = state.lastSeq(of: send.conversation)
             else { continue }
             reply(.sent(conversation: send.conversation, seq: last + 1, sentAt: hlc.last), to: item.origin)
@@ -22,8 +21,7 @@ extension Partition {
     /// Answers changes that were only just appended.
     func answerEarly(_ batch: [Proposing]) {
         for item in batch {
-            var body = item.command
-            switch (try? ProposedCommand(decoding: &body))?.command {
+            switch (try? ProposedCommand.decoded(item.command))?.command {
             case .changeMembers: reply(.done, to: item.origin)
             case .createAccount: reply(.created(at: hlc.last), to: item.origin)
             default: continue

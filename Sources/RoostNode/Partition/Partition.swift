@@ -116,8 +116,7 @@ actor Partition {
         submittedIndex = restored.state.appliedIndex
         var configurations = [RaftConfigurationRecord(index: 0, configuration: founding)]
         for entry in restored.configurations {
-            var payload = entry.payload
-            guard let configuration = RaftConfiguration(decoding: &payload) else { continue }
+            guard let configuration = entry.configuration else { continue }
             configurations.append(RaftConfigurationRecord(index: entry.index, configuration: configuration))
         }
         var options = RaftOptions()

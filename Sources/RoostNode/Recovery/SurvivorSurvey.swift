@@ -81,8 +81,7 @@ package struct SurvivorSurvey: Sendable, Equatable {
             var configuration = RaftConfiguration(
                 voters: layout[number].compactMap { node in founders[node].map { RaftPeer(node: node, store: $0) } })
             for entry in restored.configurations {
-                var payload = entry.payload
-                if let later = RaftConfiguration(decoding: &payload) { configuration = later }
+                if let later = entry.configuration { configuration = later }
             }
             let lastTerm = restored.termRuns.last?.term ?? 0
             let wholeIndex = restored.missing.map { $0.index - 1 }.min() ?? restored.lastIndex

@@ -142,8 +142,7 @@ package struct UnsafeRecovery: Sendable {
             let members = former.voters + former.learners + givenBack(choice)
             let gone = Set(members).filter { $0 != voter && !learners.contains($0) && !former.tombstones.contains($0) }
             let tombstones = (former.tombstones + gone.sorted()).filter { $0 != voter }
-            var payload = ByteBuffer()
-            RaftConfiguration(voters: [voter], learners: learners, tombstones: tombstones).encode(into: &payload)
+            let payload = RaftConfiguration(voters: [voter], learners: learners, tombstones: tombstones).encoded
             let newest = choice.newest
             let entry = RaftEntry(index: newest.wholeIndex + 1, term: term, kind: .configuration, payload: payload)
             return PartitionWrite(

@@ -27,8 +27,7 @@ extension Node {
         let founder = RaftPeer(node: me, store: facts.store)
         var configurations = [foundingConfiguration(of: id)]
         for entry in restored.configurations {
-            var payload = entry.payload
-            if let next = RaftConfiguration(decoding: &payload) { configurations.append(next) }
+            if let next = entry.configuration { configurations.append(next) }
         }
         let mentioned = configurations.flatMap { $0.voters + $0.learners + $0.tombstones }
             .compactMap { $0.node == me ? facts.store.replicaNumber(of: $0.store) : nil }.max()

@@ -91,8 +91,6 @@ extension AccountChange: WireValue {
         case deleted = 9
     }
 
-    static var minimumSize: Int { 1 }
-
     func encode(into buffer: inout ByteBuffer) {
         func put(_ kind: Kind, _ value: some WireValue) {
             buffer.writeByte(kind.rawValue)

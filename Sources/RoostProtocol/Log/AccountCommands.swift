@@ -50,7 +50,7 @@ extension AccountRecord {
     }
 }
 
-extension AccountRecord: StoredCommand, WireRecord {
+extension AccountRecord: StoredCommand, WireRecord, BinaryCodable {
     static var tag: CommandTag { .createAccount }
     var home: HomePartition { .of(user) }
 
@@ -66,15 +66,6 @@ extension AccountRecord: StoredCommand, WireRecord {
                 reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11)
         }
     }
-
-    /// As the tables have it.
-    public var encoded: ByteBuffer {
-        var buffer = ByteBuffer()
-        encode(into: &buffer)
-        return buffer
-    }
-
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) { self = try buffer.readWhole() }
 }
 
 public struct RevokeTokensCommand: Sendable, Equatable {

@@ -17,8 +17,6 @@ public struct CallIdentity: Sendable, Equatable {
 }
 
 extension CallIdentity: WireValue {
-    static var minimumSize: Int { RaftPeer.minimumSize + 9 }
-
     /// The id, and how far below it the oldest is.
     func encode(into buffer: inout ByteBuffer) {
         caller.encode(into: &buffer)

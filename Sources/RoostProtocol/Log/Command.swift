@@ -148,9 +148,7 @@ extension Command {
     public func partition(count: Int) -> PartitionID? { (sending?.home ?? stored.home).among(count) }
 }
 
-extension Command: WireValue {
-    static var minimumSize: Int { 2 }
-
+extension Command: WireValue, BinaryCodable {
     public func encode(into buffer: inout ByteBuffer) {
         if let sending {
             buffer.writeByte((sending.removedHash == nil ? CommandTag.send : .strippedSend).rawValue)
@@ -160,11 +158,6 @@ extension Command: WireValue {
             buffer.writeByte(type(of: stored).tag.rawValue)
             stored.encode(into: &buffer)
         }
-    }
-
-    /// Decodes a command that takes up the whole buffer. A send's content is a slice of the buffer's storage.
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) {
-        self = try buffer.readWhole()
     }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {

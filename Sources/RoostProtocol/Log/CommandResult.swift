@@ -56,9 +56,7 @@ private enum CommandResultTag: UInt8 {
     case rejected = 5
 }
 
-extension CommandResult: WireValue {
-    static var minimumSize: Int { 1 }
-
+extension CommandResult: WireValue, BinaryCodable {
     public func encode(into buffer: inout ByteBuffer) {
         switch self {
         case .sent(let conversation, let seq, let sentAt):
@@ -78,11 +76,6 @@ extension CommandResult: WireValue {
             buffer.writeByte(CommandResultTag.rejected.rawValue)
             buffer.writeByte(rejection.rawValue)
         }
-    }
-
-    /// Decodes a result that takes up the whole buffer.
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) {
-        self = try buffer.readWhole()
     }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {

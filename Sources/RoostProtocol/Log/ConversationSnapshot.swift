@@ -38,18 +38,9 @@ public struct MemberSettings: Sendable, Hashable {
         self.clearedTo = clearedTo
         self.hiddenAbove = hiddenAbove
     }
-
-    /// As the tables have it.
-    public var encoded: ByteBuffer {
-        var buffer = ByteBuffer()
-        encode(into: &buffer)
-        return buffer
-    }
-
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) { self = try buffer.readWhole() }
 }
 
-extension MemberSettings: WireRecord {
+extension MemberSettings: WireRecord, BinaryCodable {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove) }, Self.init)
     }

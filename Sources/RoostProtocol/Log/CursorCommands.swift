@@ -15,8 +15,6 @@ public struct CursorAdvance: Sendable, Equatable {
 }
 
 extension CursorAdvance: WireValue {
-    static var minimumSize: Int { 35 }
-
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeID(user)
         buffer.writeDevice(device)

@@ -2,8 +2,6 @@ public import NIOCore
 public import RoostModel
 
 extension Message: WireValue {
-    static var minimumSize: Int { 63 }
-
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeID(id)
         buffer.writeID(conversation)
@@ -39,8 +37,6 @@ struct MessageParts: WireValue {
     var details: MessageDetails?
     var change: MessageChange?
     var state: MessageState?
-
-    static var minimumSize: Int { 1 }
 
     init(details: MessageDetails? = nil, change: MessageChange? = nil, state: MessageState? = nil) {
         self.details = details
@@ -89,8 +85,6 @@ extension MessageChange.Kind: WireValue {
         case unpin = 4
         case reactions = 5
     }
-
-    static var minimumSize: Int { 1 }
 
     func encode(into buffer: inout ByteBuffer) {
         switch self {

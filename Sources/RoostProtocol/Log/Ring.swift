@@ -1,3 +1,4 @@
+public import NIOCore
 public import RoostModel
 
 /// Who belongs to the cluster: entries of partition 0, so that there is one order of versions. It is intent: who holds
@@ -13,6 +14,20 @@ public struct Ring: Sendable, Equatable {
     }
 }
 
+extension Ring: StoredCommand, BinaryCodable {
+    static var tag: CommandTag { .foundRing }
+    var home: HomePartition { .first }
+
+    public func encode(into buffer: inout ByteBuffer) { buffer.write(version, members) }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let version = try buffer.readVarint()
+        let members: [RingMember] = try buffer.readArray()
+        for (a, b) in zip(members, members.dropFirst()) where a.node >= b.node { throw .invalid("order of members") }
+        self.init(version: version, members: members)
+    }
+}
+
 public struct RingMember: Sendable, Equatable {
     public enum State: UInt8, Sendable, Hashable, CaseIterable {
         case active = 0
@@ -20,13 +35,7 @@ public struct RingMember: Sendable, Equatable {
         case leaving = 1
         /// It left, or was taken out; whatever comes from it is refused.
         case removed = 2
-        public var name: String {
-            switch self {
-            case .active: "active"
-            case .leaving: "leaving"
-            case .removed: "removed"
-            }
-        }
+        public var name: String { "\(self)" }
     }
     public var node: NodeID
     /// A name or an address, without port.
@@ -60,18 +69,24 @@ public struct RingMember: Sendable, Equatable {
     public var peerAddress: String { host.contains(":") ? "[\(host)]:\(peerPort)" : "\(host):\(peerPort)" }
 }
 
-/// Decided when applied, like every command.
-public enum RingChange: Sendable, Equatable {
-    /// A blank node wants to take part. Its state and version are given by the ring.
-    case join(RingMember)
-    /// The node gives its replicas away; refused where the ring is no longer the one that this was judged by.
-    case leaveAt(version: UInt64, NodeID)
-    /// The node is out: it has given its replicas away, or it is gone for good.
-    case remove(NodeID)
-    /// As `remove`, with a version as `leaveAt`.
-    case removeAt(version: UInt64, NodeID)
-    /// The node listens elsewhere now, or is of another build. State and versions are the ring's.
-    case move(RingMember)
+extension RingMember: WireValue {
+    func encode(into buffer: inout ByteBuffer) {
+        buffer.write(node, host)
+        buffer.writeInteger(peerPort)
+        buffer.writeInteger(clientPort)
+        buffer.writeInteger(adminPort)
+        buffer.writeByte(state.rawValue)
+        buffer.writeVarint(speaks)
+        buffer.write(since, moved)
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            node: try buffer.readNode(), host: try buffer.readText("host", max: WireBounds.name),
+            peerPort: try buffer.readFixed(), clientPort: try buffer.readFixed(), adminPort: try buffer.readFixed(),
+            state: try buffer.readTag("member state"), speaks: try buffer.readVarint(as: UInt16.self, "version"),
+            since: try buffer.readVarint(), moved: try buffer.readVarint())
+    }
 }
 
 extension Ring {
@@ -161,16 +176,4 @@ extension Ring {
         next.members.insert(member, at: place)
         return next
     }
-}
-
-/// How nodes keep one another's ring up to date, and replicas learn that they were removed.
-public enum RingMessage: Sendable, Equatable {
-    /// The sender's ring has this version: when a link comes up.
-    case version(UInt64)
-    /// To one whose ring is older.
-    case record(Ring)
-    /// Whether this peer of the partition's group was removed; its replica at the sender hears from no leader.
-    case isRemoved(partition: PartitionID, store: StoreID)
-    /// By a committed entry: then that is so for good.
-    case wasRemoved(partition: PartitionID, store: StoreID)
 }

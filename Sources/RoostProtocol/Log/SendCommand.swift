@@ -65,8 +65,6 @@ extension SendCommand: StoredCommand {
     /// Where it makes its conversation.
     var isLimited: Bool { peer != nil }
 
-    static var minimumSize: Int { 66 }
-
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeID(conversation)
         buffer.writeOptional(peer)

@@ -28,17 +28,10 @@ public struct StampedCommand: Sendable, Equatable {
     }
 }
 
-extension ProposedCommand: WireValue {
-    static var minimumSize: Int { 3 }
-
+extension ProposedCommand: WireValue, BinaryCodable {
     public func encode(into buffer: inout ByteBuffer) {
         buffer.writeOptional(call)
         command.encode(into: &buffer)
-    }
-
-    /// Decodes a command that takes up the whole buffer. A send's content is a slice of the buffer's storage.
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) {
-        self = try buffer.readWhole()
     }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
@@ -46,9 +39,7 @@ extension ProposedCommand: WireValue {
     }
 }
 
-extension StampedCommand: WireValue {
-    static var minimumSize: Int { 12 }
-
+extension StampedCommand: WireValue, BinaryCodable {
     public func encode(into buffer: inout ByteBuffer) {
         buffer.writeInteger(stamp)
         buffer.writeOptional(limits)
@@ -63,11 +54,6 @@ extension StampedCommand: WireValue {
         buffer.writeInteger(stamp)
         buffer.writeOptional(limits)
         buffer.writeImmutableBuffer(proposed)
-    }
-
-    /// Decodes a stamped command that takes up the whole buffer, such as an entry's payload.
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) {
-        self = try buffer.readWhole()
     }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {

@@ -149,35 +149,16 @@ public struct UserRevocations: Sendable, Equatable {
     }
 }
 
-extension TokenStamp: WireValue {
-    static var minimumSize: Int { 25 }
-
-    public func encode(into buffer: inout ByteBuffer) {
-        buffer.writeUUID(id)
-        buffer.writeVarint(generation)
-        buffer.writeInteger(expires)
-    }
-
-    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        self.init(id: try buffer.readUUID(), generation: try buffer.readVarint(), expires: try buffer.readFixed())
-    }
+extension TokenStamp: WireRecord {
+    static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.generation, $0.expires) }, Self.init) }
 }
 
 extension TokenRevocations.Device: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.generation) }, Self.init) }
 }
 
-extension TokenRevocations: WireValue {
-    static var minimumSize: Int { 4 }
-
-    public func encode(into buffer: inout ByteBuffer) {
-        buffer.writeVarint(generation)
-        buffer.writeVarint(floor)
-        buffer.writeArray(tokens)
-        buffer.writeArray(devices)
-    }
-
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) { self = try buffer.readWhole() }
+extension TokenRevocations: WireValue, BinaryCodable {
+    public func encode(into buffer: inout ByteBuffer) { buffer.write(generation, floor, tokens, devices) }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         generation = try buffer.readVarint()
@@ -190,15 +171,8 @@ extension TokenRevocations: WireValue {
     }
 }
 
-extension DeviceTokens: WireValue {
-    static var minimumSize: Int { 9 }
-
-    public func encode(into buffer: inout ByteBuffer) {
-        buffer.writeArray(recent)
-        buffer.writeInteger(forgottenUntil)
-    }
-
-    public init(decoding buffer: inout ByteBuffer) throws(PeerCodecError) { self = try buffer.readWhole() }
+extension DeviceTokens: WireValue, BinaryCodable {
+    public func encode(into buffer: inout ByteBuffer) { buffer.write(recent, forgottenUntil) }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         recent = try buffer.readArray()
@@ -211,25 +185,17 @@ extension UserRevocations: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocations) }, Self.init) }
 }
 
-private enum RevocationTag: UInt8 {
+private enum RevocationTag: UInt8, WireTag {
     case token = 1
     case device = 2
     case all = 3
 }
 
 extension TokenRevocation: WireValue {
-    static var minimumSize: Int { 1 }
-
     func encode(into buffer: inout ByteBuffer) {
         switch self {
-        case .token(let token):
-            buffer.writeByte(RevocationTag.token.rawValue)
-            token.encode(into: &buffer)
-        case .device(let device, let kept):
-            buffer.writeByte(RevocationTag.device.rawValue)
-            buffer.writeDevice(device)
-            buffer.writeFlag(kept != nil)
-            if let kept { buffer.writeUUID(kept) }
+        case .token(let token): buffer.write(RevocationTag.token, token)
+        case .device(let device, let kept): buffer.write(RevocationTag.device, device, kept)
         case .all: buffer.writeByte(RevocationTag.all.rawValue)
         }
     }
@@ -237,9 +203,7 @@ extension TokenRevocation: WireValue {
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         switch try buffer.readTag("revocation", as: RevocationTag.self) {
         case .token: self = .token(try TokenStamp(reading: &buffer))
-        case .device:
-            let device = try buffer.readDevice()
-            self = .device(device, keeping: try buffer.readFlag("kept") ? try buffer.readUUID() : nil)
+        case .device: self = .device(try buffer.read(), keeping: try buffer.read())
         case .all: self = .all
         }
     }

@@ -60,13 +60,11 @@ public enum HandshakeCodec {
             buffer.writeBytes(magic)
             buffer.writeInteger(hello.minVersion)
             buffer.writeInteger(hello.maxVersion)
-            buffer.writeText(hello.cluster)
-            hello.member.encode(into: &buffer)
+            buffer.write(hello.cluster, hello.member)
         case .joined(let record, let ring):
             buffer.writeByte(Tag.joined.rawValue)
             buffer.writeBytes(magic)
-            record.encode(into: &buffer)
-            ring.encode(into: &buffer)
+            buffer.write(record, ring)
         }
         buffer.setInteger(UInt32(buffer.writerIndex - start - 4), at: start)
     }
@@ -82,13 +80,7 @@ public enum HandshakeCodec {
         buffer.writeBytes(magic)
         buffer.writeInteger(hello.minVersion)
         buffer.writeInteger(hello.maxVersion)
-        buffer.writeText(hello.cluster)
-        buffer.writeUUID(hello.clusterID)
-        buffer.writeNode(hello.node)
-        buffer.writeInteger(hello.store.value)
-        buffer.writeVarint(hello.epoch)
-        buffer.writeByte(hello.lane.rawValue)
-        buffer.writeText(hello.address)
+        buffer.write(hello.cluster, hello.clusterID, hello.node, hello.store, hello.epoch, hello.lane, hello.address)
     }
 
     /// The next whole frame, taken off the front; nil until it is there. Throws at the first bytes that no handshake

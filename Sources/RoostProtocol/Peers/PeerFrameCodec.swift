@@ -50,7 +50,7 @@ public enum PeerFrameCodec {
     public static func encode(_ frame: PeerFrame, into buffer: inout ByteBuffer) -> Bool {
         let start = buffer.writerIndex
         buffer.writeInteger(0, as: UInt32.self)
-        write(frame, into: &buffer)
+        let halves = write(frame, into: &buffer)
         let length = buffer.writerIndex - start - 4
         guard length <= maxFrame else {
             buffer.moveWriterIndex(to: start)
@@ -59,7 +59,7 @@ public enum PeerFrameCodec {
                     .readReplies([ReadReply(id: reply.id, outcome: .answered(.failure(.limitExceeded)))]),
                     into: &buffer)
             }
-            guard let (first, second) = halves(of: frame) else { return false }
+            guard let (first, second) = halves else { return false }
             guard encode(first, into: &buffer), encode(second, into: &buffer) else {
                 buffer.moveWriterIndex(to: start)
                 return false
@@ -94,38 +94,21 @@ public enum PeerFrameCodec {
         return frame
     }
 
-    private static func halves(of frame: PeerFrame) -> (PeerFrame, PeerFrame)? {
-        func split<Value>(_ values: [Value], _ make: ([Value]) -> PeerFrame) -> (PeerFrame, PeerFrame)? {
-            guard values.count > 1 else { return nil }
-            return (make(Array(values[..<(values.count / 2)])), make(Array(values[(values.count / 2)...])))
-        }
-        return switch frame {
-        case .raft(let values): split(values, PeerFrame.raft)
-        case .propose(let values): split(values, PeerFrame.propose)
-        case .proposalResults(let values): split(values, PeerFrame.proposalResults)
-        case .read(let values): split(values, PeerFrame.read)
-        case .readReplies(let values): split(values, PeerFrame.readReplies)
-        case .opened(let values): split(values, PeerFrame.opened)
-        case .unsubscribe(let values): split(values, PeerFrame.unsubscribe)
-        case .deliver(let values): split(values, PeerFrame.deliver)
-        case .streamStatus(let values): split(values, PeerFrame.streamStatus)
-        case .acks(let values): split(values, PeerFrame.acks)
-        case .revoked(let values): split(values, PeerFrame.revoked)
-        case .tokensRevoked(let values): split(values, PeerFrame.tokensRevoked)
-        case .signals(let values): split(values, PeerFrame.signals)
-        case .typing(let values): split(values, PeerFrame.typing)
-        case .receipts(let values): split(values, PeerFrame.receipts)
-        case .conversationNews(let values): split(values, PeerFrame.conversationNews)
-        case .repair(.rows(let partition, let rows)):
-            split(rows) { .repair(.rows(partition: partition, rows: $0)) }
-        default: nil
-        }
-    }
-
-    private static func write(_ frame: PeerFrame, into buffer: inout ByteBuffer) {
+    /// Writes type and body. If the frame is a list that turns out too long, returns its two halves.
+    private static func write(_ frame: PeerFrame, into buffer: inout ByteBuffer) -> (PeerFrame, PeerFrame)? {
+        let start = buffer.writerIndex
+        var halves: (PeerFrame, PeerFrame)?
         func put(_ tag: Tag, _ body: some WireValue) {
             buffer.writeByte(tag.rawValue)
             body.encode(into: &buffer)
+        }
+        func splitIfLong<Value>(_ list: [Value], _ make: ([Value]) -> PeerFrame) {
+            guard buffer.writerIndex - start > maxFrame, list.count > 1 else { return }
+            halves = (make(Array(list[..<(list.count / 2)])), make(Array(list[(list.count / 2)...])))
+        }
+        func putList<Value: WireValue>(_ tag: Tag, _ list: [Value], _ make: ([Value]) -> PeerFrame) {
+            put(tag, list)
+            splitIfLong(list, make)
         }
         switch frame {
         case .swim(let message): put(.swim, message)
@@ -136,28 +119,33 @@ public enum PeerFrameCodec {
         case .clock(let wall): put(.clock, wall)
         case .reaches(let nodes): put(.reaches, nodes)
         case .draining: buffer.writeByte(Tag.draining.rawValue)
-        case .repair(let message): put(.repair, message)
+        case .repair(let message):
+            put(.repair, message)
+            if case .rows(let partition, let rows) = message {
+                splitIfLong(rows) { .repair(.rows(partition: partition, rows: $0)) }
+            }
         case .ring(let message): put(.ring, message)
-        case .raft(let envelopes): put(.raft, envelopes)
-        case .propose(let proposals): put(.propose, proposals)
-        case .proposalResults(let results): put(.proposalResults, results)
-        case .read(let calls): put(.read, calls)
-        case .readReplies(let replies): put(.readReplies, replies)
+        case .raft(let envelopes): putList(.raft, envelopes, PeerFrame.raft)
+        case .propose(let proposals): putList(.propose, proposals, PeerFrame.propose)
+        case .proposalResults(let results): putList(.proposalResults, results, PeerFrame.proposalResults)
+        case .read(let calls): putList(.read, calls, PeerFrame.read)
+        case .readReplies(let replies): putList(.readReplies, replies, PeerFrame.readReplies)
         case .open(let request): put(.open, request)
-        case .opened(let replies): put(.opened, replies)
-        case .unsubscribe(let ends): put(.unsubscribe, ends)
-        case .deliver(let batches): put(.deliver, batches)
-        case .streamStatus(let statuses): put(.streamStatus, statuses)
-        case .acks(let batches): put(.acks, batches)
-        case .revoked(let users): put(.revoked, users)
-        case .tokensRevoked(let users): put(.tokensRevoked, users)
-        case .signals(let signals): put(.signals, signals)
-        case .typing(let news): put(.typing, news)
-        case .receipts(let news): put(.receipts, news)
-        case .conversationNews(let news): put(.conversationNews, news)
+        case .opened(let replies): putList(.opened, replies, PeerFrame.opened)
+        case .unsubscribe(let ends): putList(.unsubscribe, ends, PeerFrame.unsubscribe)
+        case .deliver(let batches): putList(.deliver, batches, PeerFrame.deliver)
+        case .streamStatus(let statuses): putList(.streamStatus, statuses, PeerFrame.streamStatus)
+        case .acks(let batches): putList(.acks, batches, PeerFrame.acks)
+        case .revoked(let users): putList(.revoked, users, PeerFrame.revoked)
+        case .tokensRevoked(let users): putList(.tokensRevoked, users, PeerFrame.tokensRevoked)
+        case .signals(let signals): putList(.signals, signals, PeerFrame.signals)
+        case .typing(let news): putList(.typing, news, PeerFrame.typing)
+        case .receipts(let news): putList(.receipts, news, PeerFrame.receipts)
+        case .conversationNews(let news): putList(.conversationNews, news, PeerFrame.conversationNews)
         case .relayed(let relayed): put(.relayed, relayed)
         case .later: buffer.writeByte(Tag.later.rawValue)
         }
+        return halves
     }
 
     private static func readBody(

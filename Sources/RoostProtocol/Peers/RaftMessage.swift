@@ -1,65 +1,5 @@
-public import NIOCore
+internal import NIOCore
 public import RoostModel
-
-/// A Raft peer is a node together with the database it has: a wiped node is another peer.
-public struct RaftPeer: Hashable, Sendable, Comparable {
-    public let node: NodeID
-    public let store: StoreID
-    public init(node: NodeID, store: StoreID) {
-        self.node = node
-        self.store = store
-    }
-    public static func < (a: RaftPeer, b: RaftPeer) -> Bool { a.node != b.node ? a.node < b.node : a.store < b.store }
-}
-
-/// One entry of a partition's log.
-public struct RaftEntry: Sendable, Equatable {
-    public enum Kind: UInt8, Sendable {
-        /// At the start of a term; no payload.
-        case noop = 0
-        /// A `StampedCommand`, encoded.
-        case command = 1
-        /// A `RaftConfiguration`, encoded: in force from when it is appended.
-        case configuration = 2
-    }
-    public var index: UInt64
-    public var term: UInt64
-    public var kind: Kind
-    public var payload: ByteBuffer
-    public init(index: UInt64, term: UInt64, kind: Kind, payload: ByteBuffer) {
-        self.index = index
-        self.term = term
-        self.kind = kind
-        self.payload = payload
-    }
-
-    /// About what it takes in memory: all of the storage that its payload keeps, not only the bytes in use, and what
-    /// the entry, the storage's object and the allocator add.
-    public var heldBytes: Int { payload.storageCapacity + 144 }
-}
-
-/// Who belongs to a Raft group. Changed one membership at a time.
-public struct RaftConfiguration: Sendable, Equatable {
-    public var voters: [RaftPeer]
-    public var learners: [RaftPeer]
-    /// Peers that were removed: they never come back, since their disk may have forgotten a vote.
-    public var tombstones: [RaftPeer]
-    public init(voters: [RaftPeer], learners: [RaftPeer] = [], tombstones: [RaftPeer] = []) {
-        self.voters = voters.sorted()
-        self.learners = learners.sorted()
-        self.tombstones = tombstones.sorted()
-    }
-}
-
-/// What must be on disk before a vote or an answer leaves: Raft's term and vote.
-public struct RaftHardState: Sendable, Equatable {
-    public var term: UInt64
-    public var vote: RaftPeer?
-    public init(term: UInt64 = 0, vote: RaftPeer? = nil) {
-        self.term = term
-        self.vote = vote
-    }
-}
 
 /// Raft's messages (Ongaro, "Consensus: Bridging Theory and Practice", 2014), between two peers of one group.
 public enum RaftMessage: Sendable, Equatable {
@@ -92,6 +32,70 @@ public enum RaftMessage: Sendable, Equatable {
     }
 }
 
+extension RaftMessage: WireValue {
+    private enum Tag: UInt8, WireTag {
+        case preVote = 1
+        case preVoteReply = 2
+        case vote = 3
+        case voteReply = 4
+        case append = 5
+        case appendReply = 6
+        case heartbeat = 7
+        case heartbeatReply = 8
+        case timeoutNow = 9
+    }
+
+    func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .preVote(let term, let lastIndex, let lastTerm): buffer.write(Tag.preVote, term, lastIndex, lastTerm)
+        case .preVoteReply(let term, let granted): buffer.write(Tag.preVoteReply, term, granted)
+        case .vote(let term, let lastIndex, let lastTerm, let transfer):
+            buffer.write(Tag.vote, term, lastIndex, lastTerm, transfer)
+        case .voteReply(let term, let granted): buffer.write(Tag.voteReply, term, granted)
+        case .append(let term, let prevIndex, let prevTerm, let commit, let entries):
+            buffer.write(Tag.append, term, prevIndex, prevTerm, commit)
+            buffer.writeArray(entries)
+        case .appendReply(let term, let success, let index, let conflictTerm):
+            buffer.write(Tag.appendReply, term, success, index, conflictTerm)
+        case .heartbeat(let term, let commit, let read, let hibernate):
+            buffer.write(Tag.heartbeat, term, commit, read, hibernate)
+        case .heartbeatReply(let term, let read, let lastIndex):
+            buffer.write(Tag.heartbeatReply, term, read, lastIndex)
+        case .timeoutNow(let term): buffer.write(Tag.timeoutNow, term)
+        }
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let tag = try buffer.readTag("raft message", as: Tag.self)
+        let term = try buffer.readVarint()
+        switch tag {
+        case .preVote:
+            self = .preVote(term: term, lastIndex: try buffer.readVarint(), lastTerm: try buffer.readVarint())
+        case .preVoteReply: self = .preVoteReply(term: term, granted: try buffer.readFlag("granted"))
+        case .vote:
+            self = .vote(
+                term: term, lastIndex: try buffer.readVarint(), lastTerm: try buffer.readVarint(),
+                transfer: try buffer.readFlag("transfer"))
+        case .voteReply: self = .voteReply(term: term, granted: try buffer.readFlag("granted"))
+        case .append:
+            self = .append(
+                term: term, prevIndex: try buffer.readVarint(), prevTerm: try buffer.readVarint(),
+                commit: try buffer.readVarint(), entries: try buffer.readArray())
+        case .appendReply:
+            self = .appendReply(
+                term: term, success: try buffer.readFlag("success"), index: try buffer.readVarint(),
+                conflictTerm: try buffer.readVarint())
+        case .heartbeat:
+            self = .heartbeat(
+                term: term, commit: try buffer.readVarint(), read: try buffer.readVarint(),
+                hibernate: try buffer.readFlag("hibernate"))
+        case .heartbeatReply:
+            self = .heartbeatReply(term: term, read: try buffer.readVarint(), lastIndex: try buffer.readVarint())
+        case .timeoutNow: self = .timeoutNow(term: term)
+        }
+    }
+}
+
 /// A Raft message with its group; sender and receiver are the link's two ends.
 public struct RaftEnvelope: Sendable, Equatable {
     public var partition: PartitionID
@@ -105,5 +109,20 @@ public struct RaftEnvelope: Sendable, Equatable {
         self.fromStore = fromStore
         self.toStore = toStore
         self.message = message
+    }
+}
+
+extension RaftEnvelope: WireValue {
+    func encode(into buffer: inout ByteBuffer) {
+        partition.encode(into: &buffer)
+        buffer.writeInteger(fromStore.value)
+        buffer.writeInteger(toStore.value)
+        message.encode(into: &buffer)
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            partition: try buffer.read(), fromStore: try buffer.read(),
+            toStore: try buffer.read(), message: try RaftMessage(reading: &buffer))
     }
 }

@@ -1,3 +1,4 @@
+internal import NIOCore
 public import RoostModel
 
 /// How replicas mend one another's stores, and what they say of their own.
@@ -14,6 +15,41 @@ public enum RepairMessage: Sendable, Equatable {
     case regressed(partition: PartitionID, term: UInt64, store: StoreID, confirmed: UInt64)
 }
 
+extension RepairMessage: WireValue {
+    private enum Tag: UInt8, WireTag {
+        case ask = 1
+        case rows = 2
+        case unfit = 3
+        case regressed = 4
+    }
+
+    func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .ask(let partition, let indices): buffer.write(Tag.ask, partition, indices)
+        case .rows(let partition, let rows): buffer.write(Tag.rows, partition, rows)
+        case .unfit(let isFull, let partitions, let unfilled):
+            buffer.write(Tag.unfit, isFull, partitions, unfilled)
+        case .regressed(let partition, let term, let store, let confirmed):
+            buffer.write(Tag.regressed, partition, term, store, confirmed)
+        }
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("repair message", as: Tag.self) {
+        case .ask: self = .ask(partition: try buffer.read(), indices: try buffer.read())
+        case .rows: self = .rows(partition: try buffer.read(), rows: try buffer.readArray())
+        case .unfit:
+            self = .unfit(
+                isFull: try buffer.readFlag("full"), partitions: try buffer.readArray(),
+                unfilled: try buffer.readVarint(as: UInt32.self, "unfilled"))
+        case .regressed:
+            self = .regressed(
+                partition: try buffer.read(), term: try buffer.readVarint(),
+                store: try buffer.read(), confirmed: try buffer.readVarint())
+        }
+    }
+}
+
 /// An entry with a CRC-32C over its partition, index, term, kind and payload.
 public struct RepairRow: Sendable, Equatable {
     public var entry: RaftEntry
@@ -21,5 +57,16 @@ public struct RepairRow: Sendable, Equatable {
     public init(entry: RaftEntry, checksum: UInt32) {
         self.entry = entry
         self.checksum = checksum
+    }
+}
+
+extension RepairRow: WireValue {
+    func encode(into buffer: inout ByteBuffer) {
+        entry.encode(into: &buffer)
+        buffer.writeInteger(checksum)
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(entry: try RaftEntry(reading: &buffer), checksum: try buffer.readFixed())
     }
 }

@@ -76,8 +76,6 @@ public struct Backlog: Sendable, Equatable {
 }
 
 extension Backlog: WireValue {
-    static var minimumSize: Int { 3 }
-
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeArray(messages)
         buffer.writeVarint(through)

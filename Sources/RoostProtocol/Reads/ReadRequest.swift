@@ -195,8 +195,6 @@ extension ReadRequest {
 }
 
 extension ReadRequest: WireValue {
-    static var minimumSize: Int { 1 }
-
     func encode(into buffer: inout ByteBuffer) {
         let read = read
         buffer.writeByte(type(of: read).tag.rawValue)
@@ -208,45 +206,11 @@ extension ReadRequest: WireValue {
     }
 }
 
-extension ReadCall: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partition, $0.request) }, Self.init) }
-}
-
-extension ReadReply: WireValue {
-    static var minimumSize: Int { 3 }
-
-    func encode(into buffer: inout ByteBuffer) {
-        buffer.writeVarint(id)
-        switch outcome {
-        case .answered(let answer):
-            buffer.writeByte(AnswerTag.answered.rawValue)
-            answer.encode(into: &buffer)
-        case .notLeader(let hint):
-            buffer.writeByte(AnswerTag.notLeader.rawValue)
-            buffer.writeOptional(hint)
-        }
-    }
-
-    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        let id = try buffer.readVarint()
-        switch try buffer.readTag("outcome", as: AnswerTag.self) {
-        case .answered: self.init(id: id, outcome: .answered(try buffer.read()))
-        case .notLeader: self.init(id: id, outcome: .notLeader(try buffer.readOptional("leader")))
-        }
-    }
-}
-
 extension ReadAnswer: WireValue {
-    static var minimumSize: Int { 2 }
-
     func encode(into buffer: inout ByteBuffer) {
         switch self {
-        case .success(let answer):
-            buffer.writeFlag(true)
-            buffer.writeBlob(answer)
-        case .failure(let rejection):
-            buffer.writeFlag(false)
-            rejection.encode(into: &buffer)
+        case .success(let answer): buffer.write(true, answer)
+        case .failure(let rejection): buffer.write(false, rejection)
         }
     }
 

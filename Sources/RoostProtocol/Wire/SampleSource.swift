@@ -61,5 +61,5 @@ struct SampleSource: WireSource {
     }
     mutating func readDevice() -> DeviceID { DeviceID(validated: name(64)) }
     mutating func readNode() -> NodeID { NodeID(name(20)) }
-    mutating func readCount(minimumSize: Int) -> Int { listLength ?? below(4) }
+    mutating func readCount() -> Int { listLength ?? below(4) }
 }

@@ -4,6 +4,11 @@ internal import RoostModel
 // Integers are LEB128 where they are usually small; what is random (UUIDs, stores, sessions, digests) or large
 // (times) has a fixed width and stands big endian.
 extension ByteBuffer {
+    /// Writes the values in order. Code that runs for every message uses the faster typed methods below.
+    mutating func write<each Value: WireValue>(_ values: repeat each Value) {
+        repeat (each values).encode(into: &self)
+    }
+
     @inline(__always)
     mutating func writeByte(_ value: UInt8) { writeInteger(value) }
 

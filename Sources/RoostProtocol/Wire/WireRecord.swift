@@ -1,4 +1,4 @@
-internal import NIOCore
+public import NIOCore
 internal import RoostModel
 
 /// A record that says once which fields it has: in this order they are written and read.
@@ -10,14 +10,12 @@ protocol WireRecord: WireValue {
 }
 
 extension WireRecord {
-    static var minimumSize: Int { fields.minimumSize }
-    func encode(into buffer: inout ByteBuffer) { Self.fields.write(self, into: &buffer) }
+    public func encode(into buffer: inout ByteBuffer) { Self.fields.write(self, into: &buffer) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try Self.fields.read(from: &buffer) }
 }
 
 protocol WireFields<Record> {
     associatedtype Record
-    var minimumSize: Int { get }
     func write(_ record: Record, into buffer: inout ByteBuffer)
     func read(from source: inout some WireSource) throws(PeerCodecError) -> Record
 }
@@ -29,12 +27,6 @@ struct FieldList<Record, each Field: WireValue>: WireFields {
     init(_ values: @escaping (Record) -> (repeat each Field), _ make: @escaping (repeat each Field) -> Record) {
         self.values = values
         self.make = make
-    }
-
-    var minimumSize: Int {
-        var size = 0
-        for type in repeat (each Field).self { size += type.minimumSize }
-        return size
     }
 
     func write(_ record: Record, into buffer: inout ByteBuffer) {
@@ -51,7 +43,6 @@ struct FieldList<Record, each Field: WireValue>: WireFields {
 protocol WireEmpty: WireValue { init() }
 
 extension WireEmpty {
-    static var minimumSize: Int { 0 }
     func encode(into buffer: inout ByteBuffer) {}
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init() }
 }
@@ -60,7 +51,6 @@ extension WireEmpty {
 protocol WireTag: WireValue, RawRepresentable where RawValue == UInt8 {}
 
 extension WireTag {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeByte(rawValue) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         self = try buffer.readTag("\(Self.self)", as: Self.self)

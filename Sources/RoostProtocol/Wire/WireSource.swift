@@ -3,8 +3,6 @@ internal import RoostModel
 
 /// A value with one binary form. Every form is canonical: bytes that can be decoded encode to the same bytes again.
 protocol WireValue {
-    /// No encoding is shorter, in bytes: bounds the memory that a count can claim.
-    static var minimumSize: Int { get }
     func encode(into buffer: inout ByteBuffer)
     init(reading buffer: inout some WireSource) throws(PeerCodecError)
 }
@@ -42,8 +40,8 @@ protocol WireSource {
     mutating func readSharedBlob() throws(PeerCodecError) -> ByteBuffer
     mutating func readDevice() throws(PeerCodecError) -> DeviceID
     mutating func readNode() throws(PeerCodecError) -> NodeID
-    /// A count of values of at least `minimumSize` bytes each: never more than the bytes left can hold.
-    mutating func readCount(minimumSize: Int) throws(PeerCodecError) -> Int
+    /// The length of a list. It never exceeds the number of bytes left.
+    mutating func readCount() throws(PeerCodecError) -> Int
 }
 
 extension WireSource {
@@ -71,9 +69,10 @@ extension WireSource {
     }
 
     mutating func readArray<Value: WireValue>(of type: Value.Type = Value.self) throws(PeerCodecError) -> [Value] {
-        let count = try readCount(minimumSize: Value.minimumSize)
+        let count = try readCount()
         var values: [Value] = []
-        values.reserveCapacity(count)
+        // The count may be a lie, so a long list grows only as its elements arrive.
+        values.reserveCapacity(min(count, 256))
         for _ in 0..<count { values.append(try Value(reading: &self)) }
         return values
     }
@@ -180,9 +179,9 @@ extension ByteBuffer: WireSource {
         return NodeID(name)
     }
 
-    mutating func readCount(minimumSize: Int) throws(PeerCodecError) -> Int {
+    mutating func readCount() throws(PeerCodecError) -> Int {
         let count = try readVarint()
-        guard count <= UInt64(readableBytes / Swift.max(1, minimumSize)) else { throw .truncated }
+        guard count <= readableBytes else { throw .truncated }
         return Int(count)
     }
 

@@ -2,43 +2,36 @@ public import NIOCore
 public import RoostModel
 
 extension Identifier: WireValue {
-    static var minimumSize: Int { 16 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeID(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init(try buffer.readUUID()) }
 }
 
 extension UUID128: WireValue {
-    static var minimumSize: Int { 16 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeUUID(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readUUID() }
 }
 
 extension DeviceID: WireValue {
-    static var minimumSize: Int { 2 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeDevice(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readDevice() }
 }
 
 extension NodeID: WireValue {
-    static var minimumSize: Int { 2 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeNode(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readNode() }
 }
 
 extension StoreID: WireValue {
-    static var minimumSize: Int { 8 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init(try buffer.readFixed()) }
 }
 
 extension SessionID: WireValue {
-    static var minimumSize: Int { 8 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init(try buffer.readFixed()) }
 }
 
 extension PartitionID: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(value) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         self.init(try buffer.readVarint(as: UInt16.self, "partition"))
@@ -46,7 +39,6 @@ extension PartitionID: WireValue {
 }
 
 extension Generation: WireValue {
-    static var minimumSize: Int { 2 }
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeVarint(term)
         buffer.writeVarint(count)
@@ -63,14 +55,12 @@ extension MembershipAction: WireTag {}
 extension Rejection: WireTag {}
 
 extension Bool: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeFlag(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readFlag("flag") }
 }
 
 /// Counts, places and limits.
 extension UInt32: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         self = try buffer.readVarint(as: UInt32.self, "number")
@@ -79,7 +69,6 @@ extension UInt32: WireValue {
 
 /// Sequence numbers, indexes, terms and versions.
 extension UInt64: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readVarint() }
 }
@@ -88,39 +77,33 @@ extension UInt64: WireValue {
 struct WireWord: WireValue {
     var value: UInt64
     init(_ value: UInt64) { self.value = value }
-    static var minimumSize: Int { 8 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { value = try buffer.readFixed() }
 }
 
 /// Times.
 extension Int64: WireValue {
-    static var minimumSize: Int { 8 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readFixed() }
 }
 
 /// With the general bound.
 extension String: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeText(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readText("text") }
 }
 
 extension ByteBuffer: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeBlob(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readBlob() }
 }
 
 extension Optional: WireValue where Wrapped: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeOptional(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readOptional("flag") }
 }
 
 extension Array: WireValue where Element: WireValue {
-    static var minimumSize: Int { 1 }
     func encode(into buffer: inout ByteBuffer) { buffer.writeArray(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readArray() }
 }

@@ -32,14 +32,14 @@ struct SurveyFile: Codable {
         store = survey.store.value
         nonce = survey.nonce
         cluster = "\(survey.record.cluster) (\(survey.record.clusterID))"
-        record = Self.data { survey.record.encode(into: &$0) }
-        ring = survey.ring.map { ring in Self.data { ring.encode(into: &$0) } }
+        record = Data(survey.record.encoded.readableBytesView)
+        ring = survey.ring.map { Data($0.encoded.readableBytesView) }
         replicas = survey.replicas.map { replica in
             Replica(
                 partition: replica.partition.value, term: replica.term, lastIndex: replica.lastIndex,
                 appliedIndex: replica.appliedIndex,
                 wholeIndex: replica.wholeIndex, wholeTerm: replica.wholeTerm,
-                configuration: Self.data { replica.configuration.encode(into: &$0) })
+                configuration: Data(replica.configuration.encoded.readableBytesView))
         }
     }
 
@@ -84,7 +84,7 @@ struct SurveyFile: Codable {
         var list: [SurvivorSurvey.Replica] = []
         for replica in replicas {
             var bytes = ByteBuffer(bytes: replica.configuration)
-            guard let configuration = RaftConfiguration(decoding: &bytes) else { return nil }
+            guard let configuration = try? RaftConfiguration(decoding: &bytes) else { return nil }
             list.append(
                 .init(
                     partition: PartitionID(replica.partition), term: replica.term, lastIndex: replica.lastIndex,
@@ -93,11 +93,5 @@ struct SurveyFile: Codable {
         }
         return SurvivorSurvey(
             node: NodeID(node), store: StoreID(store), record: record, nonce: nonce, ring: known, replicas: list)
-    }
-
-    private static func data(_ encode: (inout ByteBuffer) -> Void) -> Data {
-        var buffer = ByteBuffer()
-        encode(&buffer)
-        return Data(buffer.readableBytesView)
     }
 }

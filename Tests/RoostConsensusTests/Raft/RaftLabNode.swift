@@ -47,8 +47,7 @@ struct LabDisk {
         if let founding { configurations.append(RaftConfigurationRecord(index: 0, configuration: founding)) }
         for entry in entries {
             if runs.last?.term != entry.term { runs.append(RaftTermRun(firstIndex: entry.index, term: entry.term)) }
-            var payload = entry.payload
-            if entry.kind == .configuration, let configuration = RaftConfiguration(decoding: &payload) {
+            if let configuration = entry.configuration {
                 configurations.append(RaftConfigurationRecord(index: entry.index, configuration: configuration))
             }
         }

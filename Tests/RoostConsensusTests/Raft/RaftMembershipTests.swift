@@ -226,13 +226,13 @@ import Testing
         var buffer = ByteBuffer()
         configuration.encode(into: &buffer)
         let bytes = buffer
-        #expect(RaftConfiguration(decoding: &buffer) == configuration)
+        #expect((try? RaftConfiguration(decoding: &buffer)) == configuration)
         for length in 0..<bytes.readableBytes {
             var cut = ByteBuffer(bytes.readableBytesView.prefix(length))
-            #expect(RaftConfiguration(decoding: &cut) == nil)
+            #expect((try? RaftConfiguration(decoding: &cut)) == nil)
         }
         var long = bytes
         long.writeInteger(UInt8(0))
-        #expect(RaftConfiguration(decoding: &long) == nil)
+        #expect((try? RaftConfiguration(decoding: &long)) == nil)
     }
 }

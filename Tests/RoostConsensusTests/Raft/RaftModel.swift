@@ -22,8 +22,7 @@ struct RaftModel {
             if committed[position] != entry { fail("\(peer.node) applied another entry \(entry.index)") }
         } else if position == committed.count {
             committed.append(entry)
-            var payload = entry.payload
-            if entry.kind == .configuration, let next = RaftConfiguration(decoding: &payload) { configuration = next }
+            if let next = entry.configuration { configuration = next }
         } else {
             fail("\(peer.node) applied \(entry.index) after \(committed.count)")
         }

@@ -1,19 +1,13 @@
+internal import NIOCore
 public import RoostModel
 
-public enum MemberStatus: UInt8, Sendable, Hashable, CaseIterable {
+public enum MemberStatus: UInt8, Sendable, Hashable, CaseIterable, WireTag {
     case alive = 0
     case suspect = 1
     case dead = 2
     /// It said goodbye: nobody waits for a timeout.
     case left = 3
-    public var name: String {
-        switch self {
-        case .alive: "alive"
-        case .suspect: "suspect"
-        case .dead: "dead"
-        case .left: "left"
-        }
-    }
+    public var name: String { "\(self)" }
 }
 
 /// What is said of a node. Newer is: higher epoch, then higher incarnation, then left > dead > suspect > alive.
@@ -38,6 +32,18 @@ public struct MemberRumour: Sendable, Equatable {
     }
 }
 
+extension MemberRumour: WireValue {
+    func encode(into buffer: inout ByteBuffer) { buffer.write(node, epoch, incarnation, status, address, accuser) }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            node: try buffer.readNode(), epoch: try buffer.readVarint(), incarnation: try buffer.readVarint(),
+            status: try buffer.readTag("member status"),
+            address: try buffer.readText("address", max: WireBounds.name),
+            accuser: try buffer.readOptional("accuser"))
+    }
+}
+
 /// How far somebody's knowledge of a presence part goes.
 public struct PresenceDigest: Sendable, Equatable {
     public var node: NodeID
@@ -48,6 +54,10 @@ public struct PresenceDigest: Sendable, Equatable {
         self.epoch = epoch
         self.version = version
     }
+}
+
+extension PresenceDigest: WireRecord {
+    static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.epoch, $0.version) }, Self.init) }
 }
 
 /// SWIM's messages (Das, Gupta, Motivala 2002), with Lifeguard's nack (Dadgar, Phillips, Currey 2017).
@@ -74,42 +84,39 @@ public struct SwimMessage: Sendable, Equatable {
     }
 }
 
-/// One device's presence in the part of the node that serves it.
-public struct PresenceEntry: Sendable, Equatable {
-    public var user: UserID
-    public var device: DeviceID
-    public var session: SessionID
-    public var generation: Generation
-    /// Microseconds since 1970 when the session began or, for a tombstone, ended.
-    public var since: Int64
-    public init(user: UserID, device: DeviceID, session: SessionID, generation: Generation, since: Int64) {
-        self.user = user
-        self.device = device
-        self.session = session
-        self.generation = generation
-        self.since = since
+extension SwimMessage.Body: WireValue {
+    private enum Tag: UInt8, WireTag {
+        case ping = 1
+        case ack = 2
+        case pingRequest = 3
+        case nack = 4
+        case exchange = 5
+        case summary = 6
+    }
+
+    func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .ping(let sequence): buffer.write(Tag.ping, sequence)
+        case .ack(let sequence, let target): buffer.write(Tag.ack, sequence, target)
+        case .pingRequest(let sequence, let target): buffer.write(Tag.pingRequest, sequence, target)
+        case .nack(let sequence, let target): buffer.write(Tag.nack, sequence, target)
+        case .exchange(let reply): buffer.write(Tag.exchange, reply)
+        case .summary(let members): buffer.write(Tag.summary, WireWord(members))
+        }
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("swim message", as: Tag.self) {
+        case .ping: self = .ping(sequence: try buffer.read())
+        case .ack: self = .ack(sequence: try buffer.read(), target: try buffer.read())
+        case .pingRequest: self = .pingRequest(sequence: try buffer.read(), target: try buffer.read())
+        case .nack: self = .nack(sequence: try buffer.read(), target: try buffer.read())
+        case .exchange: self = .exchange(reply: try buffer.read())
+        case .summary: self = .summary(members: try buffer.readFixed())
+        }
     }
 }
 
-/// A change of one entry, at a version of its part.
-public struct PresenceChange: Sendable, Equatable {
-    public var version: UInt64
-    public var online: Bool
-    public var entry: PresenceEntry
-    public init(version: UInt64, online: Bool, entry: PresenceEntry) {
-        self.version = version
-        self.online = online
-        self.entry = entry
-    }
-}
-
-/// Presence messages. The part of a node is written by that node alone.
-public enum PresenceMessage: Sendable, Equatable {
-    /// Continues the sender's part from version `from` to `to`.
-    case delta(node: NodeID, epoch: Epoch, from: UInt64, to: UInt64, changes: [PresenceChange])
-    /// "I have your part up to `version`" of `epoch` (0: nothing): send what follows.
-    case request(node: NodeID, epoch: Epoch, version: UInt64)
-    /// The whole part at `version`, in chunks 0 ..< `chunks`; swapped in when the last is there.
-    case snapshot(
-        node: NodeID, epoch: Epoch, version: UInt64, chunk: UInt32, chunks: UInt32, entries: [PresenceEntry])
+extension SwimMessage: WireRecord {
+    static var fields: some WireFields<Self> { FieldList({ ($0.body, $0.rumours, $0.digests) }, Self.init) }
 }

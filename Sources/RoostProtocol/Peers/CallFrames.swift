@@ -1,0 +1,124 @@
+public import NIOCore
+public import RoostModel
+
+/// Proposals and reads are answered with a value, or with the node that may know better.
+enum AnswerTag: UInt8, WireTag {
+    case answered = 1
+    case notLeader = 2
+}
+
+/// A command on its way to the leader of its partition.
+public struct Proposal: Sendable, Equatable {
+    /// Unique at the node that proposes, over all its lives.
+    public var id: UInt64
+    public var partition: PartitionID
+    /// A `ProposedCommand`, encoded.
+    public var command: ByteBuffer
+    public init(id: UInt64, partition: PartitionID, command: ByteBuffer) {
+        self.id = id
+        self.partition = partition
+        self.command = command
+    }
+}
+
+extension Proposal: WireValue {
+    func encode(into buffer: inout ByteBuffer) {
+        buffer.writeVarint(id)
+        partition.encode(into: &buffer)
+        buffer.writeBlob(command)
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            id: try buffer.readVarint(), partition: try PartitionID(reading: &buffer),
+            command: try buffer.readBlob())
+    }
+}
+
+public struct ProposalResult: Sendable, Equatable {
+    public enum Outcome: Sendable, Equatable {
+        case applied(CommandResult)
+        /// Not here: try this node, if one is known.
+        case notLeader(NodeID?)
+    }
+    public var id: UInt64
+    public var outcome: Outcome
+
+    public init(id: UInt64, outcome: Outcome) {
+        self.id = id
+        self.outcome = outcome
+    }
+}
+
+extension ProposalResult: WireValue {
+    func encode(into buffer: inout ByteBuffer) {
+        buffer.writeVarint(id)
+        switch outcome {
+        case .applied(let result):
+            buffer.writeByte(AnswerTag.answered.rawValue)
+            result.encode(into: &buffer)
+        case .notLeader(let hint):
+            buffer.writeByte(AnswerTag.notLeader.rawValue)
+            buffer.writeOptional(hint)
+        }
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let id = try buffer.readVarint()
+        switch try buffer.readTag("outcome", as: AnswerTag.self) {
+        case .answered: self.init(id: id, outcome: .applied(try CommandResult(reading: &buffer)))
+        case .notLeader: self.init(id: id, outcome: .notLeader(try buffer.readOptional("leader")))
+        }
+    }
+}
+
+public struct ReadCall: Sendable, Equatable {
+    public var id: UInt64
+    public var partition: PartitionID
+    public var request: ReadRequest
+    public init(id: UInt64, partition: PartitionID, request: ReadRequest) {
+        self.id = id
+        self.partition = partition
+        self.request = request
+    }
+}
+
+extension ReadCall: WireRecord {
+    static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partition, $0.request) }, Self.init) }
+}
+
+public struct ReadReply: Sendable, Equatable {
+    public enum Outcome: Sendable, Equatable {
+        case answered(ReadAnswer)
+        case notLeader(NodeID?)
+    }
+    public var id: UInt64
+    public var outcome: Outcome
+
+    public var isLarge: Bool {
+        if case .answered(.success(let answer)) = outcome { answer.readableBytes > 65_536 } else { false }
+    }
+
+    public init(id: UInt64, outcome: Outcome) {
+        self.id = id
+        self.outcome = outcome
+    }
+}
+
+extension ReadReply: WireValue {
+    func encode(into buffer: inout ByteBuffer) {
+        buffer.writeVarint(id)
+        switch outcome {
+        case .answered(let answer): buffer.write(AnswerTag.answered, answer)
+        case .notLeader(let hint): buffer.write(AnswerTag.notLeader, hint)
+        }
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let id = try buffer.readVarint()
+        switch try buffer.readTag("outcome", as: AnswerTag.self) {
+        case .answered: self.init(id: id, outcome: .answered(try buffer.read()))
+        case .notLeader: self.init(id: id, outcome: .notLeader(try buffer.readOptional("leader")))
+        }
+    }
+}
