@@ -60,11 +60,7 @@ final class ConversationKeys: Sendable {
 extension ConversationKeys {
     /// From the table.
     static func select(_ conversation: ConversationKey, _ db: Database) throws -> Int64? {
-        var statement = try BoundStatement(db, Self.selectKey)
-        statement.reset()
-        try statement.bind(Int64(conversation.partition.value))
-        try statement.bind(conversation.id.uuid)
-        let rows = try statement.rows()
+        let rows = try db.rows(Self.selectKey, conversation.partition, conversation.id)
         guard let row = try rows.next() else { return nil }
         try row.check(.conversationKeys, of: conversation.partition)
         return try row.integer(0)

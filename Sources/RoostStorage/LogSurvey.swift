@@ -32,12 +32,10 @@ struct LogSurvey {
     }
 
     private func readLastIndex() throws -> UInt64 {
-        var statement = try BoundStatement(
-            db, "SELECT position FROM log WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1")
-        statement.reset()
-        try statement.bind(LogPosition(partition, 0).rowID)
-        try statement.bind(LogPosition(partition, .max).rowID)
-        return try statement.firstInteger().map { LogPosition(rowID: $0).index } ?? 0
+        return try db.firstInteger(
+            "SELECT position FROM log WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1",
+            LogPosition(partition, 0), LogPosition(partition, .max)
+        ).map { LogPosition(rowID: $0).index } ?? 0
     }
 
     /// What is not committed stands perhaps nowhere else, and Raft counts on it.
@@ -50,12 +48,9 @@ struct LogSurvey {
     }
 
     private mutating func readConfigurations() throws {
-        var statement = try BoundStatement(
-            db, "SELECT \(LogRow.columns) FROM log WHERE kind = 2 AND position BETWEEN ? AND ? ORDER BY position")
-        statement.reset()
-        try statement.bind(LogPosition(partition, 0).rowID)
-        try statement.bind(LogPosition(partition, .max).rowID)
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(LogRow.columns) FROM log WHERE kind = 2 AND position BETWEEN ? AND ? ORDER BY position",
+            LogPosition(partition, 0), LogPosition(partition, .max))
         while let row = try rows.next() {
             do throws(StoreError) {
                 configurations.append(try LogRow.read(row, position: LogPosition(rowID: try row.integer(0))))
@@ -116,12 +111,9 @@ struct LogSurvey {
     private typealias SurveyedRow = (index: UInt64, result: Result<UInt64, LogDamage>)
 
     private func rows(_ range: ClosedRange<UInt64>) throws -> [SurveyedRow] {
-        var statement = try BoundStatement(
-            db, "SELECT \(LogRow.columns) FROM log WHERE position BETWEEN ? AND ? ORDER BY position")
-        statement.reset()
-        try statement.bind(LogPosition(partition, range.lowerBound).rowID)
-        try statement.bind(LogPosition(partition, range.upperBound).rowID)
-        let cursor = try statement.rows()
+        let cursor = try db.rows(
+            "SELECT \(LogRow.columns) FROM log WHERE position BETWEEN ? AND ? ORDER BY position",
+            LogPosition(partition, range.lowerBound), LogPosition(partition, range.upperBound))
         var found: [SurveyedRow] = []
         var next = range.lowerBound
         func skip(to index: UInt64) {

@@ -36,15 +36,11 @@ extension SQLiteStore {
 
     package func messageHashes(partition: PartitionID) throws(StoreError) -> [UInt64] {
         try read { db in
-            var statement = try BoundStatement(
-                db,
+            let rows = try db.rows(
                 """
                 SELECT \(CheckedTable.messageIDs.selected(as: "i")) FROM conversation_keys k CROSS JOIN message_ids i ON i.conversation = k.key
                 WHERE k.partition = ?1
-                """)
-            statement.reset()
-            try statement.bind(Int64(partition.value))
-            let rows = try statement.rows()
+                """, partition)
             var hashes: [UInt64] = []
             while let row = try rows.next() {
                 try row.check(.messageIDs, of: partition)
@@ -57,20 +53,14 @@ extension SQLiteStore {
     /// For operators: looks into every conversation of the partition, two microseconds each.
     package func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow] {
         try read { db in
-            var statement = try BoundStatement(
-                db,
+            let rows = try db.rows(
                 """
                 SELECT \(Self.foundColumns)
                 FROM conversation_keys k CROSS JOIN message_ids i ON i.conversation = k.key AND i.hash = ?2
                 CROSS JOIN messages m ON m.conversation = i.conversation AND m.seq = i.seq
                 LEFT JOIN log l ON l.position = ?1 + m.idx
                 WHERE k.partition = ?3 ORDER BY m.idx
-                """)
-            statement.reset()
-            try statement.bind(LogPosition(partition, 0).rowID)
-            try statement.bind(bits: StableHash.of(id.uuid))
-            try statement.bind(Int64(partition.value))
-            let rows = try statement.rows()
+                """, LogPosition(partition, 0), StableHash.of(id.uuid), partition)
             var found: [MessageRow] = []
             while let row = try rows.next() {
                 try row.check(.messages, of: partition)
@@ -86,12 +76,7 @@ extension SQLiteStore {
         _ conversation: ConversationKey, _ sender: UserID, _ id: MessageID, _ db: Database
     ) throws -> MessageRow? {
         guard let key = try keys.key(conversation, db) else { return nil }
-        var statement = try BoundStatement(db, Self.selectKnown)
-        statement.reset()
-        try statement.bind(LogPosition(conversation.partition, 0).rowID)
-        try statement.bind(bits: StableHash.of(id.uuid))
-        try statement.bind(key)
-        let rows = try statement.rows()
+        let rows = try db.rows(Self.selectKnown, LogPosition(conversation.partition, 0), StableHash.of(id.uuid), key)
         while let row = try rows.next() {
             try row.check(.messages, of: conversation.partition)
             try row.check(.messageIDs, of: conversation.partition, first: Self.foundLog + 5)

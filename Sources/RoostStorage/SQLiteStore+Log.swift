@@ -12,12 +12,9 @@ extension SQLiteStore {
         let from = max(1, from)
         guard from <= through else { return [] }
         return try read { db in
-            var statement = try BoundStatement(
-                db, "SELECT \(LogRow.columns) FROM log WHERE position BETWEEN ? AND ? ORDER BY position")
-            statement.reset()
-            try statement.bind(LogPosition(partition, from).rowID)
-            try statement.bind(LogPosition(partition, through).rowID)
-            let rows = try statement.rows()
+            let rows = try db.rows(
+                "SELECT \(LogRow.columns) FROM log WHERE position BETWEEN ? AND ? ORDER BY position",
+                LogPosition(partition, from), LogPosition(partition, through))
             var entries: [RaftEntry] = []
             var bytes = 0
             while let row = try rows.next() {

@@ -29,16 +29,11 @@ extension SQLiteStore {
         try readSnapshot { db in
             guard let key = try keys.key(ConversationKey(partition: partition, id: conversation), db) else { return [] }
             let table = CheckedTable.reactions
-            var statement = try BoundStatement(
-                db,
+            let rows = try db.rows(
                 """
                 SELECT \(table.selected(as: "r")) FROM \(table.name) r
                 WHERE r.conversation = ? AND r.target = ? ORDER BY r.user
-                """)
-            statement.reset()
-            try statement.bind(key)
-            try statement.bind(bits: target)
-            let rows = try statement.rows()
+                """, key, target)
             var found: [UserReactions] = []
             while let row = try rows.next() {
                 try row.check(table, of: partition)
@@ -67,14 +62,12 @@ extension SQLiteStore {
             guard messages > 0 else { return (0, 0) }
             var mentions: UInt64 = 0
             for name in [user, .everybody] {
-                var statement = try BoundStatement(
-                    db, "SELECT count(*) FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?")
-                statement.reset()
-                try statement.bind(key)
-                try statement.bind(name.uuid)
-                try statement.bind(bits: seq)
-                try statement.bind(bits: end)
-                mentions += UInt64(max(0, try statement.firstInteger() ?? 0))
+                mentions += UInt64(
+                    max(
+                        0,
+                        try db.firstInteger(
+                            "SELECT count(*) FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?",
+                            key, name, seq, end) ?? 0))
             }
             return (messages, min(mentions, messages))
         }
@@ -140,20 +133,15 @@ struct SeqSearch {
     }
 
     private func edge(_ function: String) throws -> UInt64? {
-        var statement = try BoundStatement(db, "SELECT \(function)(seq) FROM messages WHERE conversation = ?")
-        statement.reset()
-        try statement.bind(key)
-        return try statement.firstInteger().map { UInt64(bitPattern: $0) }
+        return try db.firstInteger("SELECT \(function)(seq) FROM messages WHERE conversation = ?", key).map {
+            UInt64(bitPattern: $0)
+        }
     }
 
     func row(_ seq: UInt64) throws -> Entry {
         let table = CheckedTable.messages
-        var statement = try BoundStatement(
-            db, "SELECT \(table.selected(as: "m")) FROM \(table.name) m WHERE m.conversation = ? AND m.seq = ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: seq)
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(table.selected(as: "m")) FROM \(table.name) m WHERE m.conversation = ? AND m.seq = ?", key, seq)
         guard let row = try rows.next() else {
             throw try verdict(on: "seq \(seq) is not found")
         }
@@ -167,11 +155,8 @@ struct SeqSearch {
     /// themselves: one is not as it was written, or one is missing between two others.
     func verdict(on finding: String) throws -> StoreError {
         let table = CheckedTable.messages
-        var statement = try BoundStatement(
-            db, "SELECT \(table.selected(as: "m")) FROM \(table.name) m WHERE m.conversation = ? ORDER BY m.seq")
-        statement.reset()
-        try statement.bind(key)
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(table.selected(as: "m")) FROM \(table.name) m WHERE m.conversation = ? ORDER BY m.seq", key)
         var next: UInt64?
         while let row = try rows.next() {
             try row.check(table, of: partition)

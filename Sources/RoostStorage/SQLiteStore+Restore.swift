@@ -16,8 +16,8 @@ extension SQLiteStore {
             mark?.begin(StoreID(try row.bits(1)))
             return NodeFacts(
                 store: StoreID(try row.bits(1)), epoch: try row.bits(2),
-                promised: try FoundingRecord(column: 3, of: row), founded: try FoundingRecord(column: 4, of: row),
-                ring: try Ring(column: 5, of: row), givenBack: try GivenBack.list(column: 6, of: row),
+                promised: try row.decodedIfPresent(3), founded: try row.decodedIfPresent(4),
+                ring: try row.decodedIfPresent(5), givenBack: try GivenBack.list(column: 6, of: row),
                 joinsOnly: try row.integer(7) != 0)
         }
     }
@@ -52,11 +52,7 @@ extension SQLiteStore {
 
     static func hardState(of partition: PartitionID, _ db: Database) throws -> RaftHardState {
         let table = CheckedTable.hardState
-        var statement = try BoundStatement(
-            db, "SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE partition = ?")
-        statement.reset()
-        try statement.bind(Int64(partition.value))
-        let rows = try statement.rows()
+        let rows = try db.rows("SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE partition = ?", partition)
         guard let row = try rows.next() else { return RaftHardState() }
         guard row.isWhole(table) else {
             throw StoreError.corrupt("partition \(partition): its term and vote are damaged")
@@ -67,26 +63,10 @@ extension SQLiteStore {
     }
 }
 
-extension Ring {
-    fileprivate init?(column: Int, of row: Row) throws(StoreError) {
-        var buffer = try row.buffer(column)
-        guard buffer.readableBytes > 0 else { return nil }
-        do { try self.init(decoding: &buffer) } catch { throw .internalError("ring: \(error)") }
-    }
-}
-
 extension GivenBack {
     fileprivate static func list(column: Int, of row: Row) throws(StoreError) -> [GivenBack] {
         var buffer = try row.buffer(column)
         guard let list = decode(&buffer) else { throw .internalError("the partitions given back can't be decoded") }
         return list
-    }
-}
-
-extension FoundingRecord {
-    fileprivate init?(column: Int, of row: Row) throws(StoreError) {
-        var buffer = try row.buffer(column)
-        guard buffer.readableBytes > 0 else { return nil }
-        do { try self.init(decoding: &buffer) } catch { throw .internalError("founding record: \(error)") }
     }
 }

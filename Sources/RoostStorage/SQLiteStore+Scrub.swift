@@ -28,12 +28,8 @@ extension SQLiteStore {
     ) throws -> ScrubStep {
         var last: Int64 = 0
         if case .integer(let row)? = place.key.first { last = row }
-        var statement = try BoundStatement(
-            db, "SELECT \(LogRow.columns) FROM log WHERE position > ? ORDER BY position LIMIT ?")
-        statement.reset()
-        try statement.bind(last)
-        try statement.bind(Int64(limit))
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(LogRow.columns) FROM log WHERE position > ? ORDER BY position LIMIT ?", last, limit)
         var step = ScrubStep()
         var bytes = 0
         while let row = try rows.next(), bytes < maxBytes {

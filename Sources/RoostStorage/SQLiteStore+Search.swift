@@ -149,16 +149,11 @@ extension SQLiteStore {
 
     /// Nil where the entry was refused, or is a copy.
     private func seq(of send: SendCommand, at index: UInt64, _ key: Int64, _ db: Database) throws -> UInt64? {
-        var statement = try BoundStatement(
-            db,
+        return try db.firstInteger(
             """
             SELECT m.seq FROM message_ids i JOIN messages m ON m.conversation = i.conversation AND m.seq = i.seq
             WHERE i.conversation = ? AND i.hash = ? AND m.idx = ?
-            """)
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: StableHash.of(send.id.uuid))
-        try statement.bind(bits: index)
-        return try statement.firstInteger().map { UInt64(bitPattern: $0) }
+            """, key, StableHash.of(send.id.uuid), index
+        ).map { UInt64(bitPattern: $0) }
     }
 }

@@ -31,12 +31,7 @@ struct StateReader {
     }
 
     private func accounts() throws -> [AccountRecord] {
-        try partitioned(.accounts, by: "user") { row in
-            var record = try row.buffer(2)
-            do { return try AccountRecord(decoding: &record) } catch {
-                throw StoreError.internalError("an account: \(error)")
-            }
-        }
+        try partitioned(.accounts, by: "user") { try $0.decoded(2) }
     }
 
     private func devices() throws -> [DeviceRecord] {
@@ -44,12 +39,7 @@ struct StateReader {
             var record = DeviceRecord(
                 user: UserID(try row.uuid(1)), device: DeviceID(validated: try row.text(2)),
                 startAt: try row.integer(3), createdAt: try row.integer(4), seenAt: try row.integer(5))
-            var tokens = try row.buffer(6)
-            if tokens.readableBytes > 0 {
-                do { record.tokens = try DeviceTokens(decoding: &tokens) } catch {
-                    throw StoreError.internalError("a device's tokens: \(error)")
-                }
-            }
+            record.tokens = try row.decodedIfPresent(6) ?? DeviceTokens()
             return record
         }
     }
@@ -74,10 +64,7 @@ struct StateReader {
     }
 
     private func ring() throws -> Ring? {
-        try partitioned(.ring, by: "partition") { row in
-            var buffer = try row.buffer(1)
-            do { return try Ring(decoding: &buffer) } catch { throw StoreError.internalError("the ring: \(error)") }
-        }.first
+        try partitioned(.ring, by: "partition") { try $0.decoded(1) as Ring }.first
     }
 
     private func reports() throws -> [MessageReport] {
@@ -125,12 +112,7 @@ struct StateReader {
             var member = MemberRow(
                 user: UserID(try row.uuid(first + 1)), role: try row.tag(first + 2),
                 ranges: try SeqRange.decode(try row.buffer(first + 3)), hasWritten: try row.integer(first + 4) != 0)
-            var settings = try row.buffer(first + 5)
-            if settings.readableBytes > 0 {
-                do { member.settings = try MemberSettings(decoding: &settings) } catch {
-                    throw StoreError.internalError("a member's settings: \(error)")
-                }
-            }
+            member.settings = try row.decodedIfPresent(first + 5) ?? MemberSettings()
             return (id, member)
         }
     }
@@ -177,10 +159,7 @@ struct StateReader {
     private func rows<T>(
         _ sql: String, _ checked: [(table: CheckedTable, first: Int)], _ decode: (Row) throws -> T
     ) throws -> [T] {
-        var statement = try BoundStatement(db, sql)
-        statement.reset()
-        try statement.bind(Int64(partition.value))
-        let cursor = try statement.rows()
+        let cursor = try db.rows(sql, partition)
         var values: [T] = []
         while let row = try cursor.next() {
             for part in checked { try row.check(part.table, of: partition, first: part.first) }

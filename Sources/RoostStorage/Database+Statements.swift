@@ -1,0 +1,67 @@
+import GRDB
+import NIOCore
+import RoostModel
+import RoostProtocol
+
+/// One call per statement. Code that runs for every message keeps a `BoundStatement` instead.
+extension Database {
+    /// Each row is valid until the next one is fetched or the cursor is released.
+    func rows<each Value: SQLValue>(_ sql: String, _ values: repeat each Value) throws -> RowCursor {
+        try bound(sql, repeat each values).rows()
+    }
+
+    func firstInteger<each Value: SQLValue>(_ sql: String, _ values: repeat each Value) throws -> Int64? {
+        try bound(sql, repeat each values).firstInteger()
+    }
+
+    private func bound<each Value: SQLValue>(_ sql: String, _ values: repeat each Value) throws -> BoundStatement {
+        var statement = try BoundStatement(self, sql)
+        statement.reset()
+        repeat try (each values).bind(in: &statement)
+        return statement
+    }
+}
+
+extension Row {
+    func decoded<Value: BinaryCodable>(_ index: Int) throws(StoreError) -> Value {
+        let bytes = try buffer(index)
+        do { return try Value.decoded(bytes) } catch { throw .internalError("a stored \(Value.self): \(error)") }
+    }
+
+    func decodedIfPresent<Value: BinaryCodable>(_ index: Int) throws(StoreError) -> Value? {
+        isNull(index) ? nil : try decoded(index) as Value
+    }
+}
+
+/// A value that can be the argument of a statement.
+protocol SQLValue {
+    func bind(in statement: inout BoundStatement) throws
+}
+
+extension Int64: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(self) }
+}
+
+extension Int: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(Int64(self)) }
+}
+
+extension UInt64: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(bits: self) }
+}
+
+extension String: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(self) }
+}
+
+extension Identifier: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(uuid) }
+}
+
+extension PartitionID: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(Int64(value)) }
+}
+
+extension LogPosition: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(rowID) }
+}
