@@ -160,7 +160,7 @@ final class ChangeWatch: @unchecked Sendable {
     // MARK: The end
 
     /// Texts of the log that are not those accepted last.
-    func breachesOfTexts(_ log: [Node.LoggedMessage], of conversation: ConversationID) -> [Breach] {
+    func breachesOfTexts(_ log: [Node.LedMessage], of conversation: ConversationID) -> [Breach] {
         (texts[conversation] ?? [:]).sorted { $0.key < $1.key }.compactMap { seq, text in
             guard !text.isUnsure, seq <= log.count, let message = log[Int(seq) - 1].message else { return nil }
             let isRight = text.isDeleted || Self.hash(message.content) == text.hash

@@ -5,7 +5,7 @@ import RoostProtocol
 /// Judges from outside what a cluster promised: by what devices sent, were answered and were sent, against what stands
 /// in the logs in the end.
 package struct SimulationChecker {
-    private typealias Log = [Node.LoggedMessage]
+    private typealias Log = [Node.LedMessage]
     private let cluster: SimulationCluster
     private let devices: [SimulationDevice]
     /// Devices may be given up, and lose what the retention removes: what they are told of is not missing.

@@ -4,7 +4,7 @@ import RoostStorage
 
 extension SimulationCluster {
     /// Everything sent to conversations, as their leaders have it.
-    func logs() -> [ConversationID: [Node.LoggedMessage]] {
+    func logs() -> [ConversationID: [Node.LedMessage]] {
         nodeIDs.reduce(into: [:]) { logs, id in
             logs.merge(onNode(id) { $0.ledMessages() } ?? [:]) { $1 }
         }

@@ -146,7 +146,7 @@ extension Workload {
 
     /// Unread is what others wrote after the user's mark, and that is where they said, or wrote themselves.
     private func breach(
-        of group: ConversationSnapshot, to device: SimulationDevice, _ log: [Node.LoggedMessage]
+        of group: ConversationSnapshot, to device: SimulationDevice, _ log: [Node.LedMessage]
     ) -> Breach? {
         guard let reading = group.reading else { return nil }
         let own = log.last { $0.message?.sender == device.user }?.seq ?? 0
@@ -163,7 +163,7 @@ extension Workload {
             "\(group.id), \(device.user) \(device.device): \(told), there are \(unread.count), and the mark is \(mark)")
     }
 
-    private func breachesOfReactions(_ log: [Node.LoggedMessage]) -> [Breach] {
+    private func breachesOfReactions(_ log: [Node.LedMessage]) -> [Breach] {
         guard let reader = regulars.first, let node = cluster.nodeIDs.compactMap({ cluster.running[$0]?.node }).first
         else { return [] }
         return log.compactMap(\.message).filter(changes.hasReactions).suffix(50).compactMap { message in

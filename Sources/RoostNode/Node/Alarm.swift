@@ -4,10 +4,11 @@ struct Alarm: Sendable {
     private var due: UInt64?
 
     var isSet: Bool { due != nil }
+    func rings(by time: UInt64) -> Bool { due.map { $0 <= time } ?? false }
 
     /// On the node's clock. `ring` calls `hasRung` first.
     mutating func set(_ time: UInt64, _ clock: any NodeClock, _ ring: @escaping @Sendable () -> Void) {
-        if let due, due <= time { return }
+        if rings(by: time) { return }
         timer?.cancel()
         due = time
         let now = clock.now()

@@ -14,6 +14,9 @@ enum CallOutcome: Sendable {
     case read(ReadAnswer)
     /// No answer within the time-out: what became of it is unknown.
     case unavailable
+
+    var result: CommandResult { if case .applied(let result) = self { result } else { .rejected(.unavailable) } }
+    var answer: ReadAnswer { if case .read(let answer) = self { answer } else { .failure(.unavailable) } }
 }
 
 extension PartitionRead {

@@ -1,18 +1,23 @@
 import RoostModel
 import RoostProtocol
 
+struct CursorKey: Hashable, Sendable {
+    var user: UserID
+    var device: DeviceID
+    var conversation: ConversationID
+
+    func advanced(to seq: UInt64) -> CursorAdvance {
+        CursorAdvance(user: user, device: device, conversation: conversation, seq: seq)
+    }
+}
+
 /// What devices have acknowledged and no leader knows yet: of each conversation the newest.
 struct AckBuffer: Sendable {
-    private struct Key: Hashable {
-        var user: UserID
-        var device: DeviceID
-        var conversation: ConversationID
-    }
 
     /// Of one partition.
     private static let limit = 100_000
 
-    private var cursors: [PartitionID: [Key: UInt64]] = [:]
+    private var cursors: [PartitionID: [CursorKey: UInt64]] = [:]
 
     var isEmpty: Bool { cursors.isEmpty }
     var partitions: [PartitionID] { cursors.keys.sorted() }
@@ -20,7 +25,7 @@ struct AckBuffer: Sendable {
     /// At the bound, which takes a partition without a leader for long, the newest are not remembered: then the device is
     /// sent them again, in its next session.
     mutating func note(_ advance: CursorAdvance, in partition: PartitionID) {
-        let key = Key(user: advance.user, device: advance.device, conversation: advance.conversation)
+        let key = CursorKey(user: advance.user, device: advance.device, conversation: advance.conversation)
         guard cursors[partition]?.count ?? 0 < Self.limit || cursors[partition]?[key] != nil else { return }
         cursors[partition, default: [:]][key] = advance.seq
     }
@@ -28,9 +33,8 @@ struct AckBuffer: Sendable {
     /// In one order whatever came when.
     mutating func take(_ partition: PartitionID) -> [CursorAdvance] {
         let taken = cursors.removeValue(forKey: partition) ?? [:]
-        return taken.map {
-            CursorAdvance(user: $0.key.user, device: $0.key.device, conversation: $0.key.conversation, seq: $0.value)
-        }.sorted { ($0.user, $0.device, $0.conversation, $0.seq) < ($1.user, $1.device, $1.conversation, $1.seq) }
+        return taken.map { $0.key.advanced(to: $0.value) }
+            .sorted { ($0.user, $0.device, $0.conversation, $0.seq) < ($1.user, $1.device, $1.conversation, $1.seq) }
     }
 
     mutating func drop(_ user: UserID, _ device: DeviceID) {
@@ -61,10 +65,8 @@ extension Node {
         for partition in acks.partitions {
             // Kept until a leader is known.
             guard let leader = leader(of: partition), isReachable(leader) else { continue }
-            var rest = acks.take(partition)[...]
-            while !rest.isEmpty {
-                send(acks: AckBatch(partition: partition, cursors: Array(rest.prefix(2_000))), to: leader)
-                rest = rest.dropFirst(2_000)
+            for part in acks.take(partition).chunks(of: 2_000) {
+                send(acks: AckBatch(partition: partition, cursors: part), to: leader)
             }
         }
         if !acks.isEmpty { scheduleAcks() }

@@ -60,11 +60,7 @@ extension Node {
         _ completion: @escaping @Sendable (Result<Read.Answer, Rejection>) -> Void
     ) -> UInt64 {
         call(.read(read.request), partition: partition, to: target, deadline: deadline) { outcome in
-            if case .read(let answer) = outcome {
-                completion(read.result(answer))
-            } else {
-                completion(.failure(.unavailable))
-            }
+            completion(read.result(outcome.answer))
         }
     }
 

@@ -20,24 +20,20 @@ extension Node {
         if phase != .draining { beginDraining() }
         await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
             drainState.waiters.append { continuation.resume() }
-            _ = context.after(milliseconds: configuration.timing.drainMilliseconds) { [weak self] in
-                self?.onCore {
-                    $0.drainState.isOverdue = true; $0.drained()
-                }
+            schedule(afterMilliseconds: configuration.timing.drainMilliseconds) {
+                $0.drainState.isOverdue = true; $0.drained()
             }
             drained()
         }
         // Stopped meanwhile: there is nobody left to say goodbye to.
         guard !peers.isEmpty else { return }
         sendAcks()
-        var actions: [Swim.Action] = []
-        swim.receive(.leave, now: context.clock.now(), into: &actions)
-        perform(actions)
+        tellSwim(.leave)
         // One more beat for the goodbye, the last acknowledgements and the last rows.
         drainState.isParting = true
         await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
             drainState.waiters.append { continuation.resume() }
-            _ = context.after(milliseconds: 300) { [weak self] in self?.onCore { $0.endDrain() } }
+            schedule(afterMilliseconds: 300) { $0.endDrain() }
         }
     }
 
@@ -63,7 +59,7 @@ extension Node {
         }
         let rest = slots.dropFirst(pace)
         guard !rest.isEmpty else { return }
-        _ = context.after(milliseconds: 20) { [weak self] in self?.onCore { $0.closePaced(rest, pace: pace) } }
+        schedule(afterMilliseconds: 20) { $0.closePaced(rest, pace: pace) }
     }
 
     /// A linked node takes no leadership from now on, not even one that is on its way to it.
@@ -103,11 +99,9 @@ extension Node {
             guard !drainState.isPolling else { return }
             drainState.isPolling = true
             handOverLeaderships()
-            _ = context.after(milliseconds: 50) { [weak self] in
-                self?.onCore {
-                    $0.drainState.isPolling = false
-                    $0.drained()
-                }
+            schedule(afterMilliseconds: 50) {
+                $0.drainState.isPolling = false
+                $0.drained()
             }
             return
         }

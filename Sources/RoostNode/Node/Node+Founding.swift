@@ -42,9 +42,7 @@ extension Node {
                 case .success: then(node)
                 case .failure(.full):
                     // What waits for it waits: a node that could not write this must not say so.
-                    _ = node.context.after(milliseconds: 1_000) { [weak self] in
-                        self?.onCore { $0.saveFacts(then) }
-                    }
+                    node.schedule(afterMilliseconds: 1_000) { $0.saveFacts(then) }
                 case .failure(let error): node.storageFailed(error, doing: "writing the node's identity")
                 }
             }

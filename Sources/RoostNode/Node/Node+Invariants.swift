@@ -66,7 +66,7 @@ extension Node {
     package var ringVersion: UInt64 { ring?.version ?? 0 }
 
     /// A message of the log, and who may read it.
-    package struct LoggedMessage: Sendable {
+    package struct LedMessage: Sendable {
         package var seq: UInt64
         /// Nil where it is below the retention floor, or a change of another.
         package var message: Message?
@@ -74,8 +74,8 @@ extension Node {
     }
 
     /// Everything sent to the conversations of the replicas that lead here, as it stands in the tables.
-    package func ledMessages() -> [ConversationID: [LoggedMessage]] {
-        var found: [ConversationID: [LoggedMessage]] = [:]
+    package func ledMessages() -> [ConversationID: [LedMessage]] {
+        var found: [ConversationID: [LedMessage]] = [:]
         let store = context.storage.store
         for partition in sortedPartitions {
             partition.onCore { partition in
@@ -88,7 +88,7 @@ extension Node {
                     let stored = (messages ?? []).map(\.message).filter { $0.seq > row.retention.floor }
                     let bySeq = Dictionary(stored.map { ($0.seq, $0) }) { first, _ in first }
                     found[row.id] = (0..<row.lastSeq).map { place in
-                        LoggedMessage(
+                        LedMessage(
                             seq: place + 1, message: bySeq[place + 1],
                             readers: partition.state.readers(of: row.id, place + 1))
                     }

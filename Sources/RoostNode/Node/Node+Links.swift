@@ -56,10 +56,7 @@ extension Node {
         perform(actions)
         presence.linkUp(link.node)
         let formerEpoch = swim.state(of: link.node)?.epoch ?? 0
-        var swimActions: [Swim.Action] = []
-        swim.receive(
-            .linkUp(link.node, epoch: link.epoch, address: link.address), now: context.clock.now(), into: &swimActions)
-        perform(swimActions)
+        tellSwim(.linkUp(link.node, epoch: link.epoch, address: link.address))
         remindOfFormerLife(link, epoch: formerEpoch)
         for partition in sortedPartitions { partition.onCore { $0.receive(.peerReachable(link.node)) } }
         if phase == .draining { send(control: .draining, to: link.node) }
@@ -92,9 +89,7 @@ extension Node {
         context.logger.log(level: expected ? .debug : .warning, "\(node): link lost: \(reason)")
         drainingEnded(node)
         founding.linkDown(node)
-        var actions: [Swim.Action] = []
-        swim.receive(.linkDown(node), now: context.clock.now(), into: &actions)
-        perform(actions)
+        tellSwim(.linkDown(node))
         for partition in sortedPartitions { partition.onCore { $0.receive(.peerUnreachable(node)) } }
         lostTouch(with: node)
         forgetKeysHeld(by: node)
@@ -111,34 +106,34 @@ extension Node {
 
     // MARK: Sending
 
-    private func toPeer(_ node: NodeID, onLink: Bool = false, _ body: @Sendable (isolated PeerQueue) -> Bool) {
+    private func toPeer(_ node: NodeID, onLink: Bool = false, _ body: @Sendable (inout PeerBatch) -> Void) {
         guard let peer = peers[node] else { return }
-        let first = peer.onCore { (onLink ? $0.isUp : $0.isReachable) && body($0) }
+        let first = peer.onCore { (onLink ? $0.isUp : $0.isReachable) && $0.gather(body) }
         if first { mark(peer) }
     }
 
     func send(raft envelope: RaftEnvelope, to peer: RaftPeer) {
-        toPeer(peer.node, onLink: true) { $0.send(raft: envelope) }
+        toPeer(peer.node, onLink: true) { $0.add(raft: envelope) }
     }
-    func send(proposal: Proposal, to node: NodeID) { toPeer(node) { $0.send(proposal: proposal) } }
-    func send(result: ProposalResult, to node: NodeID) { toPeer(node) { $0.send(result: result) } }
-    func send(read: ReadCall, to node: NodeID) { toPeer(node) { $0.send(read: read) } }
+    func send(proposal: Proposal, to node: NodeID) { toPeer(node) { $0.proposals.append(proposal) } }
+    func send(result: ProposalResult, to node: NodeID) { toPeer(node) { $0.results.append(result) } }
+    func send(read: ReadCall, to node: NodeID) { toPeer(node) { $0.reads.append(read) } }
     func send(reply: ReadReply, to node: NodeID) {
         var reply = reply
         // A link that is behind gets no more by the megabyte: were its queue full, all that rides on it would suffer.
         if reply.isLarge, context.transport.queuedBytes(to: node) > configuration.limits.maxLinkQueueBytes / 4 {
             reply.outcome = .answered(.failure(.unavailable))
         }
-        toPeer(node) { [reply] in $0.send(reply: reply) }
+        toPeer(node) { [reply] in $0.replies.append(reply) }
     }
-    func send(acks: AckBatch, to node: NodeID) { toPeer(node) { $0.send(acks: acks) } }
+    func send(acks: AckBatch, to node: NodeID) { toPeer(node) { $0.acks.append(acks) } }
     func send(stream frame: PeerFrame, to node: NodeID) {
         guard frame.since <= spoken else { return }
-        toPeer(node, onLink: !frame.mayBeRelayed) { $0.send(stream: frame) }
+        toPeer(node, onLink: !frame.mayBeRelayed) { $0.add(stream: frame) }
     }
     func send(control frame: PeerFrame, to node: NodeID) {
         guard frame.since <= spoken else { return }
-        toPeer(node, onLink: !frame.mayBeRelayed) { $0.send(control: frame) }
+        toPeer(node, onLink: !frame.mayBeRelayed) { $0.control.append(frame) }
     }
 
     // MARK: Receiving
@@ -201,9 +196,7 @@ extension Node {
         case .receipts(let news): received(news)
         case .conversationNews(let news): received(news)
         case .swim(let message):
-            var actions: [Swim.Action] = []
-            swim.receive(.received(message, from: node), now: context.clock.now(), into: &actions)
-            perform(actions)
+            tellSwim(.received(message, from: node))
         case .presence(let message):
             var actions: [PresenceTable.Action] = []
             presence.receive(message, from: node, now: context.clock.now(), into: &actions)

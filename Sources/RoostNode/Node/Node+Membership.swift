@@ -12,9 +12,7 @@ extension Node {
         swimAlarm.set(deadline, context.clock) { [weak self] in
             self?.onCore { node in
                 node.swimAlarm.hasRung()
-                var actions: [Swim.Action] = []
-                node.swim.receive(.tick, now: node.context.clock.now(), into: &actions)
-                node.perform(actions)
+                node.tellSwim(.tick)
             }
         }
     }
@@ -24,12 +22,12 @@ extension Node {
     func feelLag(since due: UInt64) {
         let now = context.clock.now()
         guard now > due, now - due >= 100_000_000 else { return }
-        var actions: [Swim.Action] = []
-        swim.receive(.localHealth(penalty: Int(clamping: (now - due) / 100_000_000)), now: now, into: &actions)
-        perform(actions)
+        tellSwim(.localHealth(penalty: Int(clamping: (now - due) / 100_000_000)))
     }
 
-    func perform(_ actions: [Swim.Action]) {
+    func tellSwim(_ event: Swim.Event) {
+        var actions: [Swim.Action] = []
+        swim.receive(event, now: context.clock.now(), into: &actions)
         for action in actions {
             switch action {
             case .send(var message, let node):
@@ -50,6 +48,15 @@ extension Node {
         rescheduleSwim()
     }
 
+    func tellPartitions(lost node: NodeID) {
+        for partition in sortedPartitions {
+            partition.onCore {
+                $0.endStream(to: node)
+                $0.receive(.peerUnreachable(node))
+            }
+        }
+    }
+
     private func statusChanged(old: MemberState?, new: MemberState) {
         tell(old: old, new: new)
         var out: [PresenceTable.Action] = []
@@ -57,12 +64,7 @@ extension Node {
         perform(out)
         guard new.node != me, new.isHeard else { return }
         if new.status == .dead || new.status == .left {
-            for partition in sortedPartitions {
-                partition.onCore {
-                    $0.endStream(to: new.node)
-                    $0.receive(.peerUnreachable(new.node))
-                }
-            }
+            tellPartitions(lost: new.node)
             // A link that still seems to stand would only hold frames back.
             if isUp(new.node), new.status == .dead { context.transport.reset(new.node, reason: "the node is dead") }
         } else if new.status == .alive, isUp(new.node) {
@@ -100,9 +102,7 @@ extension Node {
         let raised = facts.epoch
         saveFacts { node in
             node.presence.raise(to: raised)
-            var actions: [Swim.Action] = []
-            node.swim.receive(.epochRaised(raised), now: node.context.clock.now(), into: &actions)
-            node.perform(actions)
+            node.tellSwim(.epochRaised(raised))
         }
     }
 

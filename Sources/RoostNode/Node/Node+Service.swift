@@ -12,14 +12,8 @@ extension Node: NodeService {
     package func makeUUID() async -> UUID128 { .version4(using: &generator) }
 
     package func propose(_ command: Command) async -> CommandResult {
-        await withCheckedContinuation { (continuation: CheckedContinuation<CommandResult, Never>) in
-            call(.propose(command), deadline: CallDeadline.current) { outcome in
-                if case .applied(let result) = outcome {
-                    continuation.resume(returning: result)
-                } else {
-                    continuation.resume(returning: .rejected(.unavailable))
-                }
-            }
+        await withCheckedContinuation { continuation in
+            call(.propose(command), deadline: CallDeadline.current) { continuation.resume(returning: $0.result) }
         }
     }
 
@@ -67,10 +61,6 @@ extension Node: NodeService {
             startup.waiters.append { continuation.resume() }
         }
     }
-}
-
-extension CallOutcome {
-    fileprivate var answer: ReadAnswer { if case .read(let answer) = self { answer } else { .failure(.unavailable) } }
 }
 
 /// Gathers one answer of each partition.

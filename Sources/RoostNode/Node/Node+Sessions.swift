@@ -79,9 +79,7 @@ extension Node {
         let number = entrance.count
         await withCheckedContinuation { continuation in
             entrance.waiting[number] = continuation
-            _ = context.clock.schedule(after: nanoseconds) { [weak self] in
-                self?.onCore { $0.entrance.waiting.removeValue(forKey: number)?.resume() }
-            }
+            schedule(after: nanoseconds) { $0.entrance.waiting.removeValue(forKey: number)?.resume() }
         }
     }
 
@@ -142,12 +140,10 @@ extension Node {
         openings.sessions.append(admitted.slot)
         session.onCore { $0.start() }
         mark(session)
-        _ = context.after(milliseconds: 5_000) { [weak self] in
-            self?.onCore { node in
-                guard let entry = node.sessions[admitted.slot], entry.session === session, !entry.unanswered.isEmpty
-                else { return }
-                session.onCore { $0.openIncomplete() }
-            }
+        schedule(afterMilliseconds: 5_000) { node in
+            guard let entry = node.sessions[admitted.slot], entry.session === session, !entry.unanswered.isEmpty
+            else { return }
+            session.onCore { $0.openIncomplete() }
         }
         return session
     }
@@ -223,14 +219,9 @@ struct AdmittedSession: PendingSession {
     let session: SessionID
 
     func attach(_ socket: any SessionSocket) -> any SessionEvents {
-        let events = node.onCore { AttachedEvents(events: $0.attach(self, socket)) }
-        return events.events
+        node.onCore { $0.attach(self, socket) }
     }
 
     /// Nothing was announced yet.
     func abandon() {}
-}
-
-private struct AttachedEvents: Sendable {
-    let events: any SessionEvents
 }

@@ -41,11 +41,9 @@ extension Node {
         }
         guard !openings.isWaiting else { return }
         openings.isWaiting = true
-        context.clock.schedule(after: openings.notBefore - now) { [weak self] in
-            self?.onCore {
-                $0.openings.isWaiting = false
-                $0.needTurn()
-            }
+        schedule(after: openings.notBefore - now) {
+            $0.openings.isWaiting = false
+            $0.needTurn()
         }
     }
 
@@ -63,7 +61,7 @@ extension Node {
             byLeader[leader, default: []].append(PartitionID(UInt16(index)))
         }
         for (leader, list) in byLeader.sorted(by: { $0.key < $1.key }) {
-            sendOpen(to: leader, partitions: list, sessions: fresh[...], reset: false)
+            sendOpen(to: leader, partitions: list, sessions: fresh, reset: false)
         }
         // Partitions whose stream is not open take these sessions along when it is opened.
         reopenStreams()
@@ -74,15 +72,12 @@ extension Node {
 
     /// Bounded frames: many sessions go in several requests, of which the first resets and the others join.
     private func sendOpen(
-        to leader: NodeID, partitions: [PartitionID], sessions: ArraySlice<SubscribedSession>, reset: Bool
+        to leader: NodeID, partitions: [PartitionID], sessions: [SubscribedSession], reset: Bool
     ) {
         // Every session takes the leader a while.
         let patience = 1_000_000_000 + UInt64(sessions.count) * 200_000
-        var rest = sessions
-        var resets = reset
-        while !rest.isEmpty {
-            let part = rest.prefix(Self.sessionsAFrame)
-            rest = rest.dropFirst(part.count)
+        for (place, part) in sessions.chunks(of: Self.sessionsAFrame).enumerated() {
+            let resets = reset && place == 0
             let id = openings.nextID
             openings.nextID += 1
             openings.underWay[id] = StreamOpenings.Request(
@@ -95,10 +90,7 @@ extension Node {
                     receivers[Int(partition.value)].joinBegan()
                 }
             }
-            send(
-                stream: .open(
-                    OpenRequest(id: id, partitions: partitions, sessions: Array(part), reset: resets)), to: leader)
-            resets = false
+            send(stream: .open(OpenRequest(id: id, partitions: partitions, sessions: part, reset: resets)), to: leader)
         }
     }
 
@@ -115,7 +107,7 @@ extension Node {
         let all = sessions.values.map(\.session.subscription).sorted { $0.slot < $1.slot }
         for (leader, list) in byLeader.sorted(by: { $0.key < $1.key }) {
             context.counters.streamsReopened.increment(by: UInt64(list.count))
-            sendOpen(to: leader, partitions: list, sessions: all[...], reset: true)
+            sendOpen(to: leader, partitions: list, sessions: all, reset: true)
         }
     }
 
@@ -135,11 +127,9 @@ extension Node {
     func scheduleReopen() {
         guard !openings.isReopening else { return }
         openings.isReopening = true
-        _ = context.after(milliseconds: 5) { [weak self] in
-            self?.onCore {
-                $0.openings.isReopening = false
-                $0.reopenStreams()
-            }
+        schedule(afterMilliseconds: 5) {
+            $0.openings.isReopening = false
+            $0.reopenStreams()
         }
     }
 

@@ -12,7 +12,7 @@ package import RoostStorage
 /// All actors of a node share its executor and enter one another synchronously. What is to be sent, written or proposed
 /// is gathered while a turn lasts and goes out when it ends (`endTurn`): one frame per peer, one append per partition,
 /// one flush per socket, however many events the turn took in.
-package actor Node {
+package actor Node: CoreActor {
     package nonisolated let context: NodeContext
     nonisolated let me: NodeID
     package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
@@ -195,7 +195,7 @@ package actor Node {
     func needTurn() {
         guard !turn.isScheduled else { return }
         turn.isScheduled = true
-        context.clock.schedule(after: 0) { [weak self] in self?.onCore { $0.endTurn() } }
+        schedule(after: 0) { $0.endTurn() }
     }
 
     func mark(_ partition: Partition) {
@@ -285,11 +285,9 @@ package actor Node {
     /// Every 100 ms.
     private func scheduleTick() {
         tickDue = context.clock.now() + 100_000_000
-        tickTimer = context.after(milliseconds: 100) { [weak self] in
-            self?.onCore {
-                $0.tick()
-                $0.scheduleTick()
-            }
+        tickTimer = schedule(afterMilliseconds: 100) {
+            $0.tick()
+            $0.scheduleTick()
         }
     }
 

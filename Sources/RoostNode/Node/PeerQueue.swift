@@ -13,17 +13,8 @@ actor PeerQueue {
     private(set) var link: LinkPeer?
     /// Who passes frames on while there is no link; nil where nobody can.
     private(set) var relay: NodeID?
-    private var raftUrgent: [RaftEnvelope] = []
-    private var raftBulk: [RaftEnvelope] = []
-    private var proposals: [Proposal] = []
-    private var results: [ProposalResult] = []
-    private var reads: [ReadCall] = []
-    private var replies: [ReadReply] = []
-    private var acks: [AckBatch] = []
-    /// Streams prove themselves complete by their order: these frames keep theirs.
-    private var streams: [PeerFrame] = []
-    private var control: [PeerFrame] = []
-    private var dirty = false
+    private var batch = PeerBatch()
+    private var isDirty = false
 
     init(id: NodeID, context: NodeContext) {
         self.id = id
@@ -37,107 +28,30 @@ actor PeerQueue {
     func linkUp(_ peer: LinkPeer) {
         link = peer
         relay = nil
-        clear()
+        batch = PeerBatch()
     }
 
     func goThrough(_ node: NodeID?) {
         relay = node
-        clear()
+        batch = PeerBatch()
     }
 
     func linkDown() {
         link = nil
-        clear()
+        batch = PeerBatch()
     }
 
-    private func clear() {
-        raftUrgent.removeAll()
-        raftBulk.removeAll()
-        proposals.removeAll()
-        results.removeAll()
-        reads.removeAll()
-        replies.removeAll()
-        acks.removeAll()
-        streams.removeAll()
-        control.removeAll()
+    /// Returns true if this is the first addition since the last flush.
+    func gather(_ add: (inout PeerBatch) -> Void) -> Bool {
+        add(&batch)
+        defer { isDirty = true }
+        return !isDirty
     }
 
-    // MARK: Gathering. Each answers whether this is the first thing since the last flush.
-
-    func send(raft envelope: RaftEnvelope) -> Bool {
-        if case .append(_, _, _, _, let entries) = envelope.message, !entries.isEmpty {
-            raftBulk.append(envelope)
-        } else if case .append = envelope.message {
-            raftBulk.append(envelope)
-        } else {
-            raftUrgent.append(envelope)
-        }
-        return mark()
-    }
-
-    func send(proposal: Proposal) -> Bool {
-        proposals.append(proposal)
-        return mark()
-    }
-
-    func send(result: ProposalResult) -> Bool {
-        results.append(result)
-        return mark()
-    }
-
-    func send(read: ReadCall) -> Bool {
-        reads.append(read)
-        return mark()
-    }
-
-    func send(reply: ReadReply) -> Bool {
-        replies.append(reply)
-        return mark()
-    }
-
-    func send(acks batch: AckBatch) -> Bool {
-        acks.append(batch)
-        return mark()
-    }
-
-    func send(stream frame: PeerFrame) -> Bool {
-        switch (streams.last, frame) {
-        case (.deliver(let before), .deliver(let more)): streams[streams.count - 1] = .deliver(before + more)
-        case (.opened(let before), .opened(let more)): streams[streams.count - 1] = .opened(before + more)
-        case (.unsubscribe(let before), .unsubscribe(let more)):
-            streams[streams.count - 1] = .unsubscribe(before + more)
-        default: streams.append(frame)
-        }
-        return mark()
-    }
-
-    func send(control frame: PeerFrame) -> Bool {
-        control.append(frame)
-        return mark()
-    }
-
-    private func mark() -> Bool {
-        defer { dirty = true }
-        return !dirty
-    }
-
-    // MARK: Flushing
-
-    /// What was gathered, by lane, as frames.
     private func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
-        dirty = false
-        var urgent = control
-        var bulk: [PeerFrame] = []
-        if !raftUrgent.isEmpty { urgent.append(.raft(raftUrgent)) }
-        if !raftBulk.isEmpty { bulk.append(.raft(raftBulk)) }
-        if !proposals.isEmpty { bulk.append(.propose(proposals)) }
-        if !results.isEmpty { bulk.append(.proposalResults(results)) }
-        bulk.append(contentsOf: streams)
-        if !reads.isEmpty { bulk.append(.read(reads)) }
-        if !replies.isEmpty { bulk.append(.readReplies(replies)) }
-        if !acks.isEmpty { bulk.append(.acks(acks)) }
-        clear()
-        return (urgent, bulk)
+        defer { batch = PeerBatch() }
+        isDirty = false
+        return batch.frames
     }
 
     /// To this node itself: the frames, for the node to take in at once.
@@ -157,5 +71,47 @@ actor PeerQueue {
         if taken && !bulk.isEmpty { taken = context.transport.send(bulk, to: id, lane: .bulk) }
         if !taken { context.transport.reset(id, reason: "its queue is full") }
         return []
+    }
+}
+
+/// What one turn has for one node.
+struct PeerBatch {
+    var proposals: [Proposal] = []
+    var results: [ProposalResult] = []
+    var reads: [ReadCall] = []
+    var replies: [ReadReply] = []
+    var acks: [AckBatch] = []
+    var control: [PeerFrame] = []
+    private var raftUrgent: [RaftEnvelope] = []
+    private var raftBulk: [RaftEnvelope] = []
+    /// These must stay in order, because the receiver checks streams for gaps.
+    private var streams: [PeerFrame] = []
+
+    mutating func add(raft envelope: RaftEnvelope) {
+        if case .append = envelope.message { raftBulk.append(envelope) } else { raftUrgent.append(envelope) }
+    }
+
+    mutating func add(stream frame: PeerFrame) {
+        switch (streams.last, frame) {
+        case (.deliver(let before), .deliver(let more)): streams[streams.count - 1] = .deliver(before + more)
+        case (.opened(let before), .opened(let more)): streams[streams.count - 1] = .opened(before + more)
+        case (.unsubscribe(let before), .unsubscribe(let more)):
+            streams[streams.count - 1] = .unsubscribe(before + more)
+        default: streams.append(frame)
+        }
+    }
+
+    var frames: (control: [PeerFrame], bulk: [PeerFrame]) {
+        var urgent = control
+        var bulk: [PeerFrame] = []
+        if !raftUrgent.isEmpty { urgent.append(.raft(raftUrgent)) }
+        if !raftBulk.isEmpty { bulk.append(.raft(raftBulk)) }
+        if !proposals.isEmpty { bulk.append(.propose(proposals)) }
+        if !results.isEmpty { bulk.append(.proposalResults(results)) }
+        bulk.append(contentsOf: streams)
+        if !reads.isEmpty { bulk.append(.read(reads)) }
+        if !replies.isEmpty { bulk.append(.readReplies(replies)) }
+        if !acks.isEmpty { bulk.append(.acks(acks)) }
+        return (urgent, bulk)
     }
 }

@@ -104,21 +104,17 @@ extension Partition {
         let fill = fills
         let partition = id
         whenWritten { part in
-            part.context.storage.read({ (store: any NodeStore) throws(StoreError) -> [UInt64] in
+            part.readStorage({ (store: any NodeStore) throws(StoreError) -> [UInt64] in
                 try store.messageHashes(partition: partition)
-            }) { [weak part] (result: Result<[UInt64], StoreError>) in
-                part?.onCore { part in
-                    switch result {
-                    case .success(let hashes): part.insert(hashes[...], fill)
-                    case .failure(let error):
-                        // Without it every id is looked up: slower, not wrong.
-                        part.node.onCore {
-                            $0.storageFailed(error, doing: "reading message ids of partition \(partition)")
-                        }
-                        _ = part.context.after(milliseconds: 1_000) { [weak part] in
-                            part?.onCore { if fill == $0.fills { $0.fillFilter() } }
-                        }
+            }) { part, result in
+                switch result {
+                case .success(let hashes): part.insert(hashes[...], fill)
+                case .failure(let error):
+                    // Without it every id is looked up: slower, not wrong.
+                    part.node.onCore {
+                        $0.storageFailed(error, doing: "reading message ids of partition \(partition)")
                     }
+                    part.schedule(afterMilliseconds: 1_000) { if fill == $0.fills { $0.fillFilter() } }
                 }
             }
         }
@@ -131,7 +127,7 @@ extension Partition {
         for hash in hashes.prefix(Self.idsATurn) { filter.insert(hash: hash) }
         let rest = hashes.dropFirst(Self.idsATurn)
         guard !rest.isEmpty else { return filter.complete() }
-        context.clock.schedule(after: 0) { [weak self] in self?.onCore { $0.insert(rest, fill) } }
+        schedule(after: 0) { $0.insert(rest, fill) }
     }
 
     /// Some 50 µs of work.

@@ -92,7 +92,8 @@ extension Partition {
         case .delete, .pin: break
         }
         command.change = change
-        let encoded = ProposedCommand(.send(command)).encoded
+        var encoded = ByteBuffer()
+        ProposedCommand(.send(command)).encode(into: &encoded)
         desk.began(target, first.origin, with: accepted.dropFirst().map(\.origin))
         inFlight.remove(first.origin)
         append(encoded, .send(command), origin: first.origin)

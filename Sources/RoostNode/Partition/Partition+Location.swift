@@ -46,13 +46,11 @@ extension Partition {
     /// What this replica has of an entry, whoever leads. What is in the database is synced.
     func tellReplica(_ call: UInt64, _ read: ReplicaRead, to origin: NodeID) {
         let (partition, index) = (id, read.index)
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> (term: UInt64, at: Int64?)? in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> (term: UInt64, at: Int64?)? in
             let entries = try store.entries(partition: partition, from: index, through: index, maxBytes: 4 << 20)
             guard let entry = entries.first else { return nil }
             return (entry.term, try store.syncedAt(partition: partition, index: index))
-        }) { [weak self] (result: Result<(term: UInt64, at: Int64?)?, StoreError>) in
-            self?.onCore { $0.tellReplica(call, read, result, to: origin) }
-        }
+        }) { $0.tellReplica(call, read, $1, to: origin) }
     }
 
     private func tellReplica(

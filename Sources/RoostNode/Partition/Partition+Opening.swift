@@ -37,7 +37,7 @@ extension Partition {
             if rest.isEmpty { openings.removeFirst() } else { openings[0].sessions = rest }
         }
         guard !openings.isEmpty else { return }
-        _ = context.after(milliseconds: 1) { [weak self] in self?.onCore { $0.answerOpenings() } }
+        schedule(afterMilliseconds: 1) { $0.answerOpenings() }
     }
 
     /// Answers for some of the sessions; returns the others.

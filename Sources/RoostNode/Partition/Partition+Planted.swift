@@ -50,11 +50,9 @@ extension Partition {
     /// Subscribes sessions when their open has been answered.
     func subscribeLate(_ request: OpenRequest, from origin: NodeID) {
         subscriptions.open(node: origin, sessions: [], reset: request.reset)
-        _ = context.after(milliseconds: 300) { [weak self] in
-            self?.onCore { partition in
-                guard partition.subscriptions.streams[origin] != nil else { return }
-                partition.subscriptions.open(node: origin, sessions: request.sessions, reset: false)
-            }
+        schedule(afterMilliseconds: 300) { partition in
+            guard partition.subscriptions.streams[origin] != nil else { return }
+            partition.subscriptions.open(node: origin, sessions: request.sessions, reset: false)
         }
     }
 }

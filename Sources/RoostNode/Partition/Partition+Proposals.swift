@@ -125,7 +125,7 @@ extension Partition {
     }
 
     /// No longer the leader: whoever proposed asks the next one.
-    func failWaiting(hint: NodeID?) {
+    func failWaiting() {
         let items = waiting.map(\.origin) + proposing.map(\.origin) + desk.clear()
         waiting.removeAll()
         proposing.removeAll()

@@ -43,20 +43,18 @@ extension Partition {
         retentionSweep = RetentionSweep(number: number, raises: [])
         let partition = id
         // Tables that lag only tell too little.
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> [FloorRaise] in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> [FloorRaise] in
             var found: [FloorRaise] = []
             for id in candidates {
                 let seq = try store.lastSeq(partition: partition, conversation: id, sentBefore: cutoff)
                 found.append(FloorRaise(conversation: id, seq: seq))
             }
             return found
-        }) { [weak self] (result: Result<[FloorRaise], StoreError>) in
-            self?.onCore { partition in
-                guard partition.retentionSweep?.number == number else { return }
-                switch result {
-                case .success(let found): partition.askForDevices(found, number)
-                case .failure: partition.retentionSweep = nil
-                }
+        }) { partition, result in
+            guard partition.retentionSweep?.number == number else { return }
+            switch result {
+            case .success(let found): partition.askForDevices(found, number)
+            case .failure: partition.retentionSweep = nil
             }
         }
     }
@@ -83,15 +81,9 @@ extension Partition {
             return
         }
         let count = context.configuration.partitions
-        var byPartition: [PartitionID: [UserID]] = [:]
-        for user in users.sorted() { byPartition[PartitionID(of: user.uuid, count: count), default: []].append(user) }
-        var reads: [(PartitionID, [UserID])] = []
-        for (partition, users) in byPartition.sorted(by: { $0.key < $1.key }) {
-            var rest = users[...]
-            while !rest.isEmpty {
-                reads.append((partition, Array(rest.prefix(Self.usersARead))))
-                rest = rest.dropFirst(Self.usersARead)
-            }
+        let byPartition = Dictionary(grouping: users.sorted()) { PartitionID(of: $0.uuid, count: count) }
+        let reads = byPartition.sorted { $0.key < $1.key }.flatMap { partition, users in
+            users.chunks(of: Self.usersARead).map { (partition, $0) }
         }
         retentionSweep?.raises = raises
         retentionSweep?.missing = reads.count

@@ -46,15 +46,13 @@ extension Node {
         let load = context.storage.metrics()
         guard room > 0, !disk.isFull, load.queuedReads == 0, load.queuedWrites < 64 else { return }
         disk.isIndexing = true
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> Int in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> Int in
             try store.indexMessages(maxBytes: Self.indexedAtOnce)
-        }) { [weak self] (result: Result<Int, StoreError>) in
-            self?.onCore { node in
-                node.disk.isIndexing = false
-                switch result {
-                case .success(let bytes): if bytes > 0 { node.index(room - bytes) }
-                case .failure(let error): node.storageFailed(error, doing: "indexing messages for searches")
-                }
+        }) { node, result in
+            node.disk.isIndexing = false
+            switch result {
+            case .success(let bytes): if bytes > 0 { node.index(room - bytes) }
+            case .failure(let error): node.storageFailed(error, doing: "indexing messages for searches")
             }
         }
     }

@@ -156,9 +156,7 @@ extension Partition {
     private func scheduleCursorCommit() {
         guard !cursors.isEmpty, !cursorCommitScheduled, cursorEntries == 0 else { return }
         cursorCommitScheduled = true
-        _ = context.after(milliseconds: context.configuration.timing.cursorCommitMilliseconds) { [weak self] in
-            self?.onCore { $0.commitCursors() }
-        }
+        schedule(afterMilliseconds: context.configuration.timing.cursorCommitMilliseconds) { $0.commitCursors() }
     }
 
     private func commitCursors() {
@@ -171,15 +169,9 @@ extension Partition {
                 && state.lastSeq(of: key.conversation) ?? 0 >= seq
                 && !state.readableRanges(key.user, key.conversation).isEmpty
         }
-        let advances = cursors.map {
-            CursorAdvance(user: $0.key.user, device: $0.key.device, conversation: $0.key.conversation, seq: $0.value)
-        }
-        // In entries of bounded size.
-        var start = 0
+        let advances = cursors.map { $0.key.advanced(to: $0.value) }
         let partition = id
-        while start < advances.count {
-            let part = Array(advances[start..<min(start + 2_000, advances.count)])
-            start += part.count
+        for part in advances.chunks(of: 2_000) {
             cursorEntries += 1
             node.onCore {
                 _ = $0.call(.propose(.advanceCursors(.init(part))), partition: partition) { [weak self] _ in
@@ -206,9 +198,7 @@ extension Partition {
     }
 
     func forwardCursors(to leader: NodeID) {
-        let advances = cursors.map {
-            CursorAdvance(user: $0.key.user, device: $0.key.device, conversation: $0.key.conversation, seq: $0.value)
-        }
+        let advances = cursors.map { $0.key.advanced(to: $0.value) }
         cursors.removeAll()
         node.onCore { $0.send(acks: AckBatch(partition: self.id, cursors: advances), to: leader) }
     }

@@ -12,7 +12,7 @@ import RoostStorage
 ///
 /// Synchronous around its machines: an event goes in, what they ask for is performed; what takes time (storage) comes
 /// back as an event. What it says to others is gathered by the node and goes out at the end of the turn.
-actor Partition {
+actor Partition: CoreActor {
     nonisolated let context: NodeContext
     nonisolated let id: PartitionID
     nonisolated let me: RaftPeer
@@ -24,8 +24,7 @@ actor Partition {
     var state: PartitionState
     var hlc: HybridLogicalClock
     private var actions: [RaftGroup.Action] = []
-    private var timer: (any ScheduledTimer)?
-    private var timerDeadline: UInt64?
+    private var alarm = Alarm()
 
     // Proposals.
     typealias Proposing = (command: ByteBuffer, limits: CommandLimits?, origin: ProposalOrigin)
@@ -80,12 +79,6 @@ actor Partition {
     struct ProposalOrigin: Hashable, Sendable {
         var node: NodeID
         var id: UInt64
-    }
-
-    struct CursorKey: Hashable, Sendable {
-        var user: UserID
-        var device: DeviceID
-        var conversation: ConversationID
     }
 
     struct WriteWaiter: Sendable {
@@ -148,9 +141,7 @@ actor Partition {
     }
 
     func stop() {
-        timer?.cancel()
-        timer = nil
-        timerDeadline = nil
+        alarm.cancel()
         reads.removeAll()
         writeWaiters.removeAll()
     }
@@ -159,7 +150,7 @@ actor Partition {
     func retire() {
         receive(.fitness(false))
         receive(.stepDown)
-        failWaiting(hint: nil)
+        failWaiting()
         for request in reads.keys.sorted() { failRead(request) }
         let waiters = writeWaiters
         stop()
@@ -262,18 +253,16 @@ actor Partition {
     /// - Parameter paced: for a replica that is behind, which must not slow the others.
     private func load(request: UInt64, from: UInt64, through: UInt64, maxBytes: Int, paced: Bool) {
         let partition = id
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> [RaftEntry] in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> [RaftEntry] in
             try store.entries(partition: partition, from: from, through: through, maxBytes: maxBytes)
-        }) { [weak self] (result: Result<[RaftEntry], StoreError>) in
-            self?.onCore { partition in
-                switch result {
-                case .success(let entries): partition.loaded(request, entries, paced: paced)
-                case .failure(let error):
-                    // Raft asks again: until a damaged row is mended it gets what stands before it.
-                    partition.receive(.entriesLoaded(id: request, entries: []))
-                    partition.node.onCore {
-                        $0.storageFailed(error, doing: "reading the log of partition \(partition.id)")
-                    }
+        }) { partition, result in
+            switch result {
+            case .success(let entries): partition.loaded(request, entries, paced: paced)
+            case .failure(let error):
+                // Raft asks again: until a damaged row is mended it gets what stands before it.
+                partition.receive(.entriesLoaded(id: request, entries: []))
+                partition.node.onCore {
+                    $0.storageFailed(error, doing: "reading the log of partition \(partition.id)")
                 }
             }
         }
@@ -284,25 +273,15 @@ actor Partition {
         if paced { context.counters.catchUpBytes.increment(by: UInt64(bytes)) }
         let delay = paced ? node.onCore { $0.catchUp.charge(bytes: bytes, now: $0.context.clock.now()) } : 0
         guard delay > 0 else { return receive(.entriesLoaded(id: request, entries: entries)) }
-        context.clock.schedule(after: delay) { [weak self] in
-            self?.onCore { $0.receive(.entriesLoaded(id: request, entries: entries)) }
-        }
+        schedule(after: delay) { $0.receive(.entriesLoaded(id: request, entries: entries)) }
     }
 
     private func reschedule() {
-        guard let deadline = raft.nextDeadline else {
-            timer?.cancel()
-            timer = nil
-            timerDeadline = nil
-            return
-        }
-        if let set = timerDeadline, set <= deadline { return }
-        timer?.cancel()
-        timerDeadline = deadline
-        let now = context.clock.now()
-        timer = context.clock.schedule(after: deadline > now ? deadline - now : 0) { [weak self] in
+        guard let deadline = raft.nextDeadline else { return alarm.cancel() }
+        guard !alarm.rings(by: deadline) else { return }
+        alarm.set(deadline, context.clock) { [weak self] in
             self?.onCore {
-                $0.timerDeadline = nil
+                $0.alarm.hasRung()
                 $0.receive(.tick)
             }
         }
@@ -310,13 +289,8 @@ actor Partition {
 
     private func roleChanged(_ role: RaftGroup.Role, term: UInt64, leader: RaftPeer?) {
         if role == .candidate { context.counters.elections.increment() }
-        if role != .leader {
-            subscriptions = SubscriptionTable()
-            failWaiting(hint: leader?.node)
-        } else {
-            generations = 0
-            subscriptions = SubscriptionTable()
-        }
+        subscriptions = SubscriptionTable()
+        if role == .leader { generations = 0 } else { failWaiting() }
         openings.removeAll()
         retentionSweep = nil
         let partition = id

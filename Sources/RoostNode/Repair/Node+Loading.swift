@@ -33,22 +33,18 @@ extension Node {
         guard record != nil, partitions[id] == nil, !isBeingDeleted, !replicas.clearing.contains(id),
             !replicas.resting.contains(id), replicas.loading.insert(id).inserted
         else { return }
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> RestoredPartition in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> RestoredPartition in
             try store.loadPartition(id)
-        }) { [weak self] (result: Result<RestoredPartition, StoreError>) in
-            self?.onCore { node in
-                node.replicas.loading.remove(id)
-                switch result {
-                case .success(let restored): node.loaded(id, restored)
-                case .failure(let error):
-                    node.storageFailed(error, doing: "loading partition \(id)")
-                    node.replicas.resting.insert(id)
-                    _ = node.context.after(milliseconds: error.isFull ? 1_000 : 30_000) { [weak self] in
-                        self?.onCore {
-                            $0.replicas.resting.remove(id)
-                            $0.loadReplica(id)
-                        }
-                    }
+        }) { node, result in
+            node.replicas.loading.remove(id)
+            switch result {
+            case .success(let restored): node.loaded(id, restored)
+            case .failure(let error):
+                node.storageFailed(error, doing: "loading partition \(id)")
+                node.replicas.resting.insert(id)
+                node.schedule(afterMilliseconds: error.isFull ? 1_000 : 30_000) {
+                    $0.replicas.resting.remove(id)
+                    $0.loadReplica(id)
                 }
             }
         }
@@ -112,9 +108,7 @@ extension Node {
             return
         }
         guard let partition = partitions[id] else { return }
-        partition.onCore { $0.retire() }
-        partitions[id] = nil
-        leaderChanged(id, term: receivers[Int(id.value)].term, leader: nil)
+        end(partition)
         clearState(of: id, because: damage)
     }
 

@@ -66,7 +66,7 @@ extension Node {
     private func answerRepair(_ id: PartitionID, _ indices: [UInt64], to node: NodeID) {
         let known = partitions[id]?.onCore { min($0.raft.commitIndex, $0.raft.persistedIndex) }
         let wanted = indices.prefix(RepairTable.batch)
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> ([RepairRow], [LogDamage]) in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> ([RepairRow], [LogDamage]) in
             let limit = if let known { known } else { try store.appliedIndex(id) }
             var rows: [RepairRow] = []
             var damage: [LogDamage] = []
@@ -85,15 +85,13 @@ extension Node {
                 }
             }
             return (rows, damage)
-        }) { [weak self] (result: Result<([RepairRow], [LogDamage]), StoreError>) in
-            self?.onCore { me in
-                switch result {
-                case .success(let (rows, damage)):
-                    for own in damage { me.damaged(own) }
-                    me.send(stream: .repair(.rows(partition: id, rows: rows)), to: node)
-                case .failure(let error):
-                    me.storageFailed(error, doing: "reading the log of partition \(id)")
-                }
+        }) { me, result in
+            switch result {
+            case .success(let (rows, damage)):
+                for own in damage { me.damaged(own) }
+                me.send(stream: .repair(.rows(partition: id, rows: rows)), to: node)
+            case .failure(let error):
+                me.storageFailed(error, doing: "reading the log of partition \(id)")
             }
         }
     }
@@ -121,7 +119,7 @@ extension Node {
     private func compare(_ id: PartitionID, _ entries: [RaftEntry], from node: NodeID) {
         let asked = Set(repairs.indices(of: id))
         guard !asked.isEmpty, !entries.isEmpty else { return }
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> RepairPlan in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> RepairPlan in
             func term(_ index: UInt64) throws(StoreError) -> UInt64? {
                 do throws(StoreError) {
                     return try store.entries(partition: id, from: index, through: index, maxBytes: .max).first?.term
@@ -138,18 +136,16 @@ extension Node {
                 rows.append(.init(entry: entry, own: try term(entry.index), before: before))
             }
             return RepairPlan(rows, applied: applied ?? 0)
-        }) { [weak self] (result: Result<RepairPlan, StoreError>) in
-            self?.onCore { me in
-                // It may have begun to run, or be emptied, meanwhile.
-                guard me.partitions[id] == nil, !me.replicas.loading.contains(id), me.repairs.oldest(of: id) != nil
-                else {
-                    return
-                }
-                switch result {
-                case .success(let plan): me.carryOut(plan, of: id, from: node)
-                case .failure(let error):
-                    me.storageFailed(error, doing: "reading the log of partition \(id)")
-                }
+        }) { me, result in
+            // It may have begun to run, or be emptied, meanwhile.
+            guard me.partitions[id] == nil, !me.replicas.loading.contains(id), me.repairs.oldest(of: id) != nil
+            else {
+                return
+            }
+            switch result {
+            case .success(let plan): me.carryOut(plan, of: id, from: node)
+            case .failure(let error):
+                me.storageFailed(error, doing: "reading the log of partition \(id)")
             }
         }
     }

@@ -26,24 +26,22 @@ extension Node {
         let load = context.storage.metrics()
         guard !disk.isFull, load.queuedReads == 0, load.queuedWrites < 64, record != nil else { return }
         guard let step = disk.scrubber.nextStep(wall: context.clock.wall(), size: disk.bytes) else { return }
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> (ScrubStep, UInt64) in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> (ScrubStep, UInt64) in
             (try store.scrub(step.place, limit: step.limit, maxBytes: Scrubber.maxBytes), try store.size())
-        }) { [weak self] (result: Result<(ScrubStep, UInt64), StoreError>) in
-            self?.onCore { node in
-                let wall = node.context.clock.wall()
-                switch result {
-                case .success(let (found, size)):
-                    node.disk.bytes = size
-                    let before = node.disk.scrubber.passes
-                    node.disk.scrubber.ended(found, wall: wall)
-                    node.heal(found)
-                    if node.disk.scrubber.passes > before {
-                        node.context.logger.debug("every row of the database was read and checked")
-                    }
-                case .failure(let error):
-                    node.disk.scrubber.ended(nil, wall: wall)
-                    node.storageFailed(error, doing: "checking the database")
+        }) { node, result in
+            let wall = node.context.clock.wall()
+            switch result {
+            case .success(let (found, size)):
+                node.disk.bytes = size
+                let before = node.disk.scrubber.passes
+                node.disk.scrubber.ended(found, wall: wall)
+                node.heal(found)
+                if node.disk.scrubber.passes > before {
+                    node.context.logger.debug("every row of the database was read and checked")
                 }
+            case .failure(let error):
+                node.disk.scrubber.ended(nil, wall: wall)
+                node.storageFailed(error, doing: "checking the database")
             }
         }
     }

@@ -195,10 +195,8 @@ extension Node {
             )
         }
         context.logger.notice("left the cluster")
-        var actions: [Swim.Action] = []
-        swim.receive(.leave, now: context.clock.now(), into: &actions)
-        perform(actions)
+        tellSwim(.leave)
         // One more beat for the goodbye.
-        _ = context.after(milliseconds: 300) { [weak self] in self?.onCore { if !$0.isStopped { $0.onLeft() } } }
+        schedule(afterMilliseconds: 300) { if !$0.isStopped { $0.onLeft() } }
     }
 }

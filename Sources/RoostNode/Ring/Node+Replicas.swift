@@ -25,10 +25,7 @@ extension Node {
     func identity(of id: PartitionID, _ restored: RestoredPartition) -> StoreID? {
         let given = facts.givenBack.first { $0.partition == id }?.number ?? 0
         let founder = RaftPeer(node: me, store: facts.store)
-        var configurations = [foundingConfiguration(of: id)]
-        for entry in restored.configurations {
-            if let next = entry.configuration { configurations.append(next) }
-        }
+        let configurations = [foundingConfiguration(of: id)] + restored.configurations.compactMap(\.configuration)
         let mentioned = configurations.flatMap { $0.voters + $0.learners + $0.tombstones }
             .compactMap { $0.node == me ? facts.store.replicaNumber(of: $0.store) : nil }.max()
         let asked = replicas.wanted[id].flatMap { facts.store.replicaNumber(of: $0) }
@@ -76,7 +73,7 @@ extension Node {
         }
     }
 
-    private func end(_ partition: Partition) {
+    func end(_ partition: Partition) {
         partition.onCore { $0.retire() }
         partitions[partition.id] = nil
         leaderChanged(partition.id, term: receivers[Int(partition.id.value)].term, leader: nil)
@@ -100,14 +97,12 @@ extension Node {
 
     /// At the start, where it was not done.
     func continueDeleting(_ id: PartitionID) {
-        context.storage.read({ (store: any NodeStore) throws(StoreError) -> UInt64 in
+        readStorage({ (store: any NodeStore) throws(StoreError) -> UInt64 in
             try store.loadPartition(id).lastIndex
-        }) { [weak self] (result: Result<UInt64, StoreError>) in
-            self?.onCore { node in
-                switch result {
-                case .success(let last): node.deleteReplica(id, last: last)
-                case .failure(let error): node.storageFailed(error, doing: "deleting partition \(id)")
-                }
+        }) { node, result in
+            switch result {
+            case .success(let last): node.deleteReplica(id, last: last)
+            case .failure(let error): node.storageFailed(error, doing: "deleting partition \(id)")
             }
         }
     }

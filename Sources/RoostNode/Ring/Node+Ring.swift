@@ -59,7 +59,7 @@ extension Node {
         context.transport.peersChanged()
         // Those that were removed are told so first.
         if peers.keys.contains(where: { $0 != me && ring[$0]?.state ?? .removed == .removed }) {
-            _ = context.after(milliseconds: 300) { [weak self] in self?.onCore { $0.dropRemovedPeers() } }
+            schedule(afterMilliseconds: 300) { $0.dropRemovedPeers() }
         }
         guard let own = ring[me] else { return }
         if own.state == .removed { wasRemoved() }
@@ -76,12 +76,7 @@ extension Node {
         guard let ring, !isStopped else { return }
         for node in peers.keys.sorted() where node != me && ring[node]?.state ?? .removed == .removed {
             unlinked(node, reason: "it was removed from the cluster")
-            for partition in sortedPartitions {
-                partition.onCore {
-                    $0.endStream(to: node)
-                    $0.receive(.peerUnreachable(node))
-                }
-            }
+            tellPartitions(lost: node)
             lostTouch(with: node)
             peers[node] = nil
             neighbours[node] = nil

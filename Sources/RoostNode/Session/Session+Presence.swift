@@ -59,10 +59,8 @@ extension Session {
         }
         presenceCheck.users = contacts
         let known = Set(contacts)
-        var frame = ByteBuffer()
         // The same of strangers and of those who do not exist.
-        SubscribedFrame(id: wanted.id, refused: wanted.users.filter { !known.contains($0) }).write(into: &frame)
-        write(frame)
+        write(SubscribedFrame(id: wanted.id, refused: wanted.users.filter { !known.contains($0) }))
     }
 
     /// What came meanwhile is next; else whether the session may still watch whom it watches, after a while.
@@ -104,15 +102,11 @@ extension Session {
 
     private func schedulePresence(after delay: UInt64, _ body: @escaping @Sendable (isolated Session) -> Void) {
         presenceTimer?.cancel()
-        presenceTimer = context.clock.schedule(after: delay) { [weak self] in self?.onCore { body($0) } }
+        presenceTimer = schedule(after: delay) { body($0) }
     }
 
     func tell(_ frames: [PresenceFrame]) {
-        for frame in frames {
-            var buffer = ByteBuffer()
-            frame.write(into: &buffer)
-            write(buffer)
-        }
+        for frame in frames { write(frame) }
         context.counters.presenceTold.increment(by: UInt64(frames.count))
     }
 }

@@ -184,8 +184,7 @@ extension Session {
         answerWanted: Bool
     ) {
         defer { resumeReading() }
-        let result: CommandResult
-        if case .applied(let applied) = outcome { result = applied } else { result = .rejected(.unavailable) }
+        let result = outcome.result
         var abandoned: [UInt64] = []
         let reason: SendHalt.Reason? =
             switch result {
@@ -209,9 +208,7 @@ extension Session {
         case .sent(let conversation, let seq, let sentAt):
             context.counters.accepted.increment()
             if answerWanted {
-                var frame = ByteBuffer()
-                AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt).write(into: &frame)
-                write(frame)
+                write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt))
             }
         case .rejected(let rejection):
             let (code, detail) = Self.describe(rejection)
@@ -255,9 +252,7 @@ extension Session {
     }
 
     func refuse(_ code: ErrorCode, _ detail: String, id: MessageID?, retryAfter: UInt32? = nil) {
-        var frame = ByteBuffer()
-        ErrorFrame(code: code, detail: detail, retryAfterMilliseconds: retryAfter, id: id).write(into: &frame)
-        write(frame)
+        write(ErrorFrame(code: code, detail: detail, retryAfterMilliseconds: retryAfter, id: id))
     }
 }
 

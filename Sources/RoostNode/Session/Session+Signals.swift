@@ -41,9 +41,7 @@ extension Session {
         // That nobody is typing is news only where somebody was.
         guard !others.isEmpty || typists.contains(news.conversation) else { return }
         if others.isEmpty { typists.remove(news.conversation) } else { typists.insert(news.conversation) }
-        var frame = ByteBuffer()
-        TypingFrame(conversation: news.conversation, users: others).write(into: &frame)
-        write(frame)
+        write(TypingFrame(conversation: news.conversation, users: others))
     }
 
     /// - Parameters:

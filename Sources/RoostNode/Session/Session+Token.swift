@@ -41,9 +41,7 @@ extension Session {
         }
         if !token.isTold, left <= token.notice {
             token.isTold = true
-            var frame = ByteBuffer()
-            TokenExpiringFrame(expiresAt: Int64(token.expires), expiresIn: UInt64(left * 1_000)).write(into: &frame)
-            write(frame)
+            write(TokenExpiringFrame(expiresAt: Int64(token.expires), expiresIn: UInt64(left * 1_000)))
         }
         return true
     }
@@ -96,9 +94,7 @@ extension Session {
             token.stamp = fresh.stamp
             token.notice = SessionTokenState.notice(lifetime: fresh.expires - fresh.issued)
             token.isTold = false
-            var frame = ByteBuffer()
-            TokenAcceptedFrame(expiresAt: Int64(fresh.expires), id: id).write(into: &frame)
-            write(frame)
+            write(TokenAcceptedFrame(expiresAt: Int64(fresh.expires), id: id))
             scheduleTokenTimer()
         case .applied(.rejected(.tokenRevoked)), .applied(.rejected(.accountDisabled)),
             .applied(.rejected(.unknownUser)):

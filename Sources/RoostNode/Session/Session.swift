@@ -5,7 +5,7 @@ import RoostProtocol
 
 /// One session: a device's connection to this node. Checks what the client sends, proposes it in order, and writes what
 /// the delivery window lets through.
-actor Session {
+actor Session: CoreActor {
     nonisolated let context: NodeContext
     nonisolated let node: Node
     nonisolated let slot: UInt32
@@ -96,19 +96,23 @@ actor Session {
 
     func start() {
         if request.speaksRoostV1 {
-            var frame = ByteBuffer()
-            WelcomeFrame(
-                session: id, node: context.id, user: request.user, device: request.device,
-                heartbeat: context.configuration.timing.heartbeatSeconds,
-                maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
-                nodes: node.onCore { $0.clientURLs }
-            ).write(into: &frame)
-            write(frame)
+            write(
+                WelcomeFrame(
+                    session: id, node: context.id, user: request.user, device: request.device,
+                    heartbeat: context.configuration.timing.heartbeatSeconds,
+                    maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
+                    nodes: node.onCore { $0.clientURLs }))
         }
         scheduleHeartbeat()
     }
 
     // MARK: Writing
+
+    func write(_ frame: some TextFrame) {
+        var buffer = ByteBuffer()
+        frame.write(into: &buffer)
+        write(buffer)
+    }
 
     func write(_ frame: ByteBuffer) {
         guard socket != nil else { return }
@@ -179,14 +183,7 @@ actor Session {
     private func end() {
         guard socket != nil else { return }
         socket = nil
-        timer?.cancel()
-        timer = nil
-        tokenTimer?.cancel()
-        tokenTimer = nil
-        writeTimer?.cancel()
-        writeTimer = nil
-        presenceTimer?.cancel()
-        presenceTimer = nil
+        for timer in [timer, tokenTimer, writeTimer, presenceTimer] { timer?.cancel() }
         outbound.removeAll()
         held.removeAll()
         // The device sends again what was not answered, maybe elsewhere: what is left of this session must not go on
@@ -242,9 +239,7 @@ actor Session {
     private func skip(_ conversation: ConversationID, cursor: UInt64, _ lost: ClosedRange<UInt64>) {
         guard let told = window.skip(conversation: conversation, cursor: cursor, lost: lost, into: &windowActions)
         else { return }
-        var frame = ByteBuffer()
-        SkippedFrame(conversation: conversation, from: told.lowerBound, to: told.upperBound).write(into: &frame)
-        write(frame)
+        write(SkippedFrame(conversation: conversation, from: told.lowerBound, to: told.upperBound))
     }
 
     /// Every partition has answered.
@@ -258,9 +253,7 @@ actor Session {
         isLateToOpen = true
         guard request.speaksRoostV1, !window.isCaughtUp, !saidIncomplete else { return }
         saidIncomplete = true
-        var frame = ByteBuffer()
-        CaughtUpFrame(incomplete: true).write(into: &frame)
-        write(frame)
+        write(CaughtUpFrame(incomplete: true))
     }
 
     private func performWindowActions() {
@@ -275,9 +268,7 @@ actor Session {
                     node.onCore { $0.acknowledged(advance) }
                 case .caughtUp:
                     guard request.speaksRoostV1 else { continue }
-                    var frame = ByteBuffer()
-                    CaughtUpFrame().write(into: &frame)
-                    write(frame)
+                    write(CaughtUpFrame())
                 case .read(let conversation, let after, let limit):
                     let head = window.head(of: conversation)
                     node.onCore {
@@ -297,9 +288,7 @@ actor Session {
         guard socket != nil else { return }
         guard let backlog, backlog.through > after || !backlog.messages.isEmpty || backlog.lost != nil else {
             // It could not be read just now (no leader, storage busy), or whoever was asked is behind: again, later.
-            _ = context.after(milliseconds: 200) { [weak self] in
-                self?.onCore { $0.endRead(conversation, through: nil, last: after) }
-            }
+            schedule(afterMilliseconds: 200) { $0.endRead(conversation, through: nil, last: after) }
             return
         }
         if let lost = backlog.lost { skip(conversation, cursor: after, lost) }
@@ -341,9 +330,7 @@ actor Session {
     // MARK: Liveness
 
     private func scheduleHeartbeat() {
-        timer = context.after(milliseconds: context.configuration.timing.heartbeatSeconds * 1_000) { [weak self] in
-            self?.onCore { $0.heartbeat() }
-        }
+        timer = schedule(afterMilliseconds: context.configuration.timing.heartbeatSeconds * 1_000) { $0.heartbeat() }
         scheduleTokenTimer()
     }
 
@@ -353,10 +340,8 @@ actor Session {
         tokenTimer = nil
         let due = max(0, tokenDue)
         guard socket != nil, due < Double(context.configuration.timing.heartbeatSeconds) else { return }
-        tokenTimer = context.after(milliseconds: Int(due * 1_000) + 1) { [weak self] in
-            self?.onCore { session in
-                if session.judgeToken() { session.scheduleTokenTimer() }
-            }
+        tokenTimer = schedule(afterMilliseconds: Int(due * 1_000) + 1) { session in
+            if session.judgeToken() { session.scheduleTokenTimer() }
         }
     }
 
@@ -379,11 +364,9 @@ actor Session {
         writeTimer?.cancel()
         writeTimer = nil
         guard !socket.isWritable else { return }
-        writeTimer = context.after(milliseconds: context.configuration.timing.writeTimeoutMilliseconds) { [weak self] in
-            self?.onCore { session in
-                guard let socket = session.socket, !socket.isWritable else { return }
-                session.close(code: 4408, reason: "the client has read nothing for too long")
-            }
+        writeTimer = schedule(afterMilliseconds: context.configuration.timing.writeTimeoutMilliseconds) { session in
+            guard let socket = session.socket, !socket.isWritable else { return }
+            session.close(code: 4408, reason: "the client has read nothing for too long")
         }
     }
 

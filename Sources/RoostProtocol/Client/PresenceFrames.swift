@@ -25,7 +25,7 @@ public struct ClientSubscription: Sendable, Equatable {
 
 /// A session watches the list that it asked for: what was told of those on it before still holds, all others are told
 /// from here on.
-public struct SubscribedFrame: Sendable, Equatable {
+public struct SubscribedFrame: TextFrame, Sendable, Equatable {
     /// That of the subscription.
     public var id: MessageID?
     /// With whom one shares no conversation, or who do not exist: they are not watched.
@@ -61,7 +61,7 @@ extension ByteBuffer {
 }
 
 /// Sent to a session that has subscribed to the user: at once, and when it changes.
-public struct PresenceFrame: Sendable, Equatable {
+public struct PresenceFrame: TextFrame, Sendable, Equatable {
     public var user: UserID
     public var status: PresenceStatus
     public init(user: UserID, status: PresenceStatus) {

@@ -1,8 +1,13 @@
 public import NIOCore
 public import RoostModel
 
+/// A frame from a node to a client, written as JSON text.
+public protocol TextFrame {
+    func write(into buffer: inout ByteBuffer)
+}
+
 /// What a session is, told as its first frame.
-public struct WelcomeFrame: Sendable, Equatable {
+public struct WelcomeFrame: TextFrame, Sendable, Equatable {
     public var session: SessionID
     public var node: NodeID
     public var user: UserID
@@ -54,7 +59,7 @@ public struct WelcomeFrame: Sendable, Equatable {
 }
 
 /// What was unread when the session opened is written; `incomplete` where a partition had no leader in time.
-public struct CaughtUpFrame: Sendable, Equatable {
+public struct CaughtUpFrame: TextFrame, Sendable, Equatable {
     public var incomplete: Bool
     public init(incomplete: Bool = false) { self.incomplete = incomplete }
 
@@ -91,7 +96,7 @@ public enum MessageFrame {
 }
 
 /// A send is committed.
-public struct AcceptedFrame: Sendable, Equatable {
+public struct AcceptedFrame: TextFrame, Sendable, Equatable {
     public var id: MessageID
     public var conversation: ConversationID
     public var seq: UInt64
@@ -118,7 +123,7 @@ public struct AcceptedFrame: Sendable, Equatable {
     }
 }
 
-public struct ErrorFrame: Sendable, Equatable {
+public struct ErrorFrame: TextFrame, Sendable, Equatable {
     public var code: ErrorCode
     public var detail: String
     /// Not before so many milliseconds; chosen by the server so that a herd spreads.
@@ -155,7 +160,7 @@ public struct ErrorFrame: Sendable, Equatable {
 }
 
 /// Messages that retention took before this device had them: seq `from` to `to`, both included.
-public struct SkippedFrame: Sendable, Equatable {
+public struct SkippedFrame: TextFrame, Sendable, Equatable {
     public var conversation: ConversationID
     public var from: UInt64
     public var to: UInt64

@@ -26,7 +26,7 @@ public struct TypingNews: Sendable, Equatable {
 }
 
 /// The same for one session: without its own user.
-public struct TypingFrame: Sendable, Equatable {
+public struct TypingFrame: TextFrame, Sendable, Equatable {
     /// Ids in one frame; `count` tells of all.
     public static let maxUsers = 10
 

@@ -27,7 +27,7 @@ public struct ClientToken: Sendable, Equatable {
 }
 
 /// The session ends with its token, at `expiresAt`, unless the client sends another.
-public struct TokenExpiringFrame: Sendable, Equatable {
+public struct TokenExpiringFrame: TextFrame, Sendable, Equatable {
     /// UNIX seconds.
     public var expiresAt: Int64
     /// Milliseconds until then.
@@ -47,7 +47,7 @@ public struct TokenExpiringFrame: Sendable, Equatable {
 }
 
 /// The session goes on with the new token.
-public struct TokenAcceptedFrame: Sendable, Equatable {
+public struct TokenAcceptedFrame: TextFrame, Sendable, Equatable {
     /// UNIX seconds.
     public var expiresAt: Int64
     public var id: MessageID?

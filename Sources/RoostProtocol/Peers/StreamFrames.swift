@@ -1,4 +1,4 @@
-public import NIOCore
+internal import NIOCore
 public import RoostModel
 
 /// A session as a leader needs it. `slot` numbers it on its node, for the node's epoch.

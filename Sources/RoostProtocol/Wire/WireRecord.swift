@@ -1,4 +1,4 @@
-public import NIOCore
+internal import NIOCore
 internal import RoostModel
 
 /// A record that says once which fields it has: in this order they are written and read.
