@@ -9,7 +9,8 @@ struct Roost: AsyncParsableCommand {
         version: "roost 0.1.0",
         subcommands: [
             UpCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self, LeaveCommand.self,
-            RemoveCommand.self, UsersCommand.self, KeysCommand.self, RegisterCommand.self, LoginCommand.self,
+            RemoveCommand.self, UsersCommand.self, KeysCommand.self, APIKeysCommand.self,
+            RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateCommand.self,
             TortureCommand.self,
         ])

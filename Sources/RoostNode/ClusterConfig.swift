@@ -186,6 +186,7 @@ package struct ClusterConfig: Sendable, Equatable {
     package var limits: Limits
     package var timing: Timing
     package var security: Security
+    package var auth = AuthConfig()
     package var durability: Durability
     /// Whether messages can be searched: every node then keeps an index of those it has.
     package var searches = true

@@ -6,7 +6,7 @@ import RoostModel
 /// columns are the primary key.
 enum CheckedTable: UInt64, CaseIterable, Sendable {
     case facts = 1
-    case hardState, applied, accounts, devices, signingKeys
+    case hardState, applied, accounts, devices, signingKeys, apiKeys
     case conversationKeys, conversations, members, cursors, sendOrders, messages, messageChanges, reactions, mentions,
         expiring
     case messageIDs
@@ -29,6 +29,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .names: ("names", 3, ["partition", "key", "user"])
         case .devices: ("devices", 3, ["partition", "user", "device", "start_at", "created_at", "seen_at", "tokens"])
         case .signingKeys: ("signing_keys", 2, ["partition", "id", "secret", "created_at", "active_at"])
+        case .apiKeys: ("api_keys", 1, ["partition", "list"])
         case .conversationKeys: ("conversation_keys", 1, ["key", "partition", "id"])
         case .conversations:
             (

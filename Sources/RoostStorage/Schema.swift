@@ -66,6 +66,7 @@ enum Schema {
         CREATE TABLE signing_keys (
             partition INTEGER NOT NULL, id TEXT NOT NULL, secret BLOB, created_at INTEGER NOT NULL,
             active_at INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (partition, id)) WITHOUT ROWID;
+        CREATE TABLE api_keys (partition INTEGER PRIMARY KEY, list BLOB, crc INTEGER NOT NULL);
         CREATE TABLE ring (partition INTEGER PRIMARY KEY, ring BLOB, crc INTEGER NOT NULL);
         -- Who hides how far they have read.
         CREATE TABLE receipts_hidden (
@@ -130,6 +131,7 @@ enum Schema {
     /// The tables with a column `partition` that hold state derived from the log.
     static let partitionedStateTables = [
         "applied", "accounts", "names", "devices", "signing_keys", "calls", "ring", "reports", "receipts_hidden",
+        "api_keys",
     ]
     /// The tables with a column `conversation`.
     static let conversationTables = [

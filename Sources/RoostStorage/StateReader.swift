@@ -20,7 +20,8 @@ struct StateReader {
         return StateSnapshot(
             appliedIndex: applied.index, accounts: try accounts(), devices: try devices(),
             conversations: try conversations(), members: try members(), cursors: try cursors(),
-            sendOrders: try sendOrders(), calls: try calls(), signingKeys: try signingKeys(), ring: try ring(),
+            sendOrders: try sendOrders(), calls: try calls(), apiKeys: try apiKeys(),
+            signingKeys: try signingKeys(), ring: try ring(),
             reports: try reports(),
             hidingReceipts: try partitioned(.receiptsHidden, by: "user") { UserID(try $0.uuid(1)) },
             lastStamp: applied.stamp)
@@ -50,6 +51,13 @@ struct StateReader {
                 id: try row.text(1), secret: try row.buffer(2), createdAt: try row.integer(3),
                 activeAt: try row.integer(4))
         }
+    }
+
+    private func apiKeys() throws -> [APIKey] {
+        try partitioned(.apiKeys, by: "partition") { row in
+            var list = try row.buffer(1)
+            do { return try APIKey.decode(list: &list) } catch { throw StoreError.internalError("API keys: \(error)") }
+        }.first ?? []
     }
 
     private func calls() throws -> [CallRow] {

@@ -55,6 +55,7 @@ struct StateRowWriter {
             try dropCursor(of: user, device, in: conversation, partition)
         case .signingKey(let key): try write(key, partition)
         case .signingKeyRemoved(let id): try remove(key: id, partition)
+        case .apiKeys(let keys): try write(keys, partition)
         case .call(let row): try write(row, partition)
         case .callForgotten(let caller, let id): try forget(id, of: caller, partition)
         case .ring(let ring): try write(ring, partition)
@@ -216,6 +217,15 @@ struct StateRowWriter {
 }
 
 extension StateRowWriter {
+    private func write(_ keys: [APIKey], _ partition: PartitionID) throws {
+        var statement = try BoundStatement(db, CheckedTable.apiKeys.insert)
+        statement.reset(.apiKeys)
+        try statement.bind(Int64(partition.value))
+        try statement.bind(APIKey.encode(list: keys))
+        try statement.bindChecksum()
+        try statement.run()
+    }
+
     private func write(_ ring: Ring, _ partition: PartitionID) throws {
         var statement = try BoundStatement(db, CheckedTable.ring.insert)
         statement.reset(.ring)

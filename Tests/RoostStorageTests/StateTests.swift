@@ -47,6 +47,7 @@ import Testing
             hidesLastSeen: true, createdAt: 5)
         let phone = DeviceRecord(user: user(1), device: device("phone"), startAt: 12, createdAt: 13)
         let key = SigningKey(id: "k1", secret: ByteBuffer(bytes: [0, 1, 2]), createdAt: 3)
+        let apiKey = APIKey(id: .zero, name: "shop", scope: .write, hash: key.secret, createdAt: 3, expiresAt: 4)
         let owner = MemberRow(user: user(1), role: .owner, ranges: [SeqRange(after: 0, through: nil)])
         let former = MemberRow(
             user: user(2), role: .member,
@@ -69,7 +70,7 @@ import Testing
                     .account(account), .device(phone), .signingKey(key), .conversation(row(conversation(1), name: "n")),
                     .conversation(row(conversation(2))), .member(conversation: conversation(1), owner),
                     .member(conversation: conversation(1), former), .cursor(cursor), .sendOrder(order),
-                    .report(report),
+                    .report(report), .apiKeys([apiKey]),
                 ] + calls.map { .call($0) }, appliedIndex: 8, lastStamp: 99)
         ])
         let state = try store.loadPartition(4).state
@@ -77,7 +78,7 @@ import Testing
         #expect(state.lastStamp == 99)
         #expect(state.accounts == [account])
         #expect(state.devices == [phone])
-        #expect(state.signingKeys == [key])
+        #expect(state.signingKeys == [key] && state.apiKeys == [apiKey])
         #expect(state.conversations == [row(conversation(1), name: "n"), row(conversation(2))])
         #expect(state.members.map(\.conversation) == [conversation(1), conversation(1)])
         #expect(state.members.map(\.member) == [owner, former])

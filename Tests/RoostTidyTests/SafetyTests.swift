@@ -55,6 +55,12 @@ import Testing
                     "Sources/RoostServer/API/WebSocketAdmission.swift", "Task {",
                     because: "one a session at most; its end is an event of the session"),
                 Allowed(
+                    "Sources/RoostServer/SignIn/IdentityProvider.swift", "Task {",
+                    because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
+                Allowed(
+                    "Sources/RoostServer/ServerAPI/APIKeyCache.swift", "Task {",
+                    because: "one read at a time, shared by all calls, so none of them may cancel it"),
+                Allowed(
                     "Sources/RoostServer/Admin/NodeStatus.swift", "Task {",
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(

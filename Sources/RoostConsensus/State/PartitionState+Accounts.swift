@@ -33,7 +33,10 @@ extension PartitionState {
         switch command.change {
         case .disabled(let disabled):
             // Or they would hold again once it is enabled.
-            if disabled, !record.disabled { record.revocations.revokeAll() }
+            if disabled, !record.disabled {
+                record.dateRevocations(lastStamp)
+                record.revocations.revokeAll()
+            }
             record.disabled = disabled
             // Once more for one already disabled: a session may have slipped in where the first news got lost.
             if disabled { output.revoked.append(user) }

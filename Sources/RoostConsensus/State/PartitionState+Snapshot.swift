@@ -20,6 +20,7 @@ extension PartitionState {
             cursors: byID.flatMap { cursors(at: $0) },
             sendOrders: sendOrders.rows,
             calls: calls.rows,
+            apiKeys: apiKeys,
             signingKeys: keys,
             ring: ring,
             reports: reports,
@@ -41,6 +42,7 @@ extension PartitionState {
         for key in snapshot.signingKeys where !keys.contains(where: { $0.id == key.id }) {
             keys.insert(key, at: keys.lowerBound { $0.id < key.id })
         }
+        apiKeys = snapshot.apiKeys
         ring = snapshot.ring
         reports = snapshot.reports.sorted(by: Self.isReportedBefore)
         hidingReceipts = Set(snapshot.hidingReceipts)
@@ -73,7 +75,7 @@ extension PartitionState {
 extension StateSnapshot: Equatable {
     package static func == (a: StateSnapshot, b: StateSnapshot) -> Bool {
         a.appliedIndex == b.appliedIndex && a.lastStamp == b.lastStamp && a.accounts == b.accounts
-            && a.devices == b.devices && a.conversations == b.conversations
+            && a.devices == b.devices && a.conversations == b.conversations && a.apiKeys == b.apiKeys
             && a.members.elementsEqual(b.members, by: ==) && a.cursors == b.cursors && a.sendOrders == b.sendOrders
             && a.calls == b.calls && a.signingKeys == b.signingKeys && a.ring == b.ring
             && a.reports == b.reports && a.hidingReceipts == b.hidingReceipts

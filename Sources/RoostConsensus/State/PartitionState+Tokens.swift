@@ -14,6 +14,7 @@ extension PartitionState {
         let user = command.user
         guard var account = accountsByUser[user] else { return .rejected(.unknownUser) }
         let now = stamp / 1_000_000
+        account.dateRevocations(stamp)
         switch command.revocation {
         case .token(let token): account.revocations.revoke(token, now: now)
         case .all: account.revocations.revokeAll()
@@ -27,6 +28,23 @@ extension PartitionState {
         accountsByUser[user] = account
         output.changes.append(.account(account))
         output.tokensRevoked.append(UserRevocations(user: user, revocations: account.revocations))
+        return .done
+    }
+
+    mutating func changeAPIKeys(
+        _ command: ChangeAPIKeysCommand, at stamp: Int64, into output: inout ApplyOutput
+    ) -> CommandResult {
+        guard partition == 0 else { return .rejected(.invalid) }
+        var keys = apiKeys
+        if let ended = command.ended {
+            guard let index = keys.firstIndex(where: { $0.id == ended }) else { return .rejected(.unknownKey) }
+            keys[index].expiresAt = min(keys[index].expiresAt ?? .max, stamp &+ Int64(command.graceSeconds) * 1_000_000)
+        }
+        if let added = command.added { keys.append(added) }
+        keys.removeAll { !$0.isValid(at: stamp) }
+        guard keys.count <= APIKey.capacity else { return .rejected(.limitExceeded) }
+        apiKeys = keys
+        output.changes.append(.apiKeys(keys))
         return .done
     }
 

@@ -24,6 +24,8 @@ package struct PartitionState: Sendable {
     var devicesByUser: [UserID: [DeviceRecord]] = [:]
     /// Sorted by id.
     var keys: [SigningKey] = []
+    /// Of partition 0; the oldest first.
+    package internal(set) var apiKeys: [APIKey] = []
     /// Of partition 0; nil until it is founded.
     package internal(set) var ring: Ring?
     /// Of all users, whether they have conversations here or not.
@@ -101,6 +103,7 @@ package struct PartitionState: Sendable {
         case .addSigningKey(let key): return addSigningKey(key, into: &output)
         case .activateSigningKey(let command): return activateSigningKey(command.id, at: stamp, into: &output)
         case .removeSigningKey(let command): return removeSigningKey(command.id, into: &output)
+        case .changeAPIKeys(let command): return changeAPIKeys(command, at: stamp, into: &output)
         case .foundRing(let ring): return foundRing(ring, into: &output)
         case .changeRing(let change): return changeRing(change, into: &output)
         case .later: break

@@ -10,6 +10,7 @@ extension StateChange {
         case account(UserID)
         case device(UserID, DeviceID)
         case call(RaftPeer, UInt64)
+        case apiKeys
         case signingKey(String)
         case report(ConversationID, UInt64, UserID)
         case receiptsHidden(UserID)
@@ -44,6 +45,7 @@ extension StateChange {
         case .deviceForgotten(let user, let device): .device(user, device)
         case .call(let row): .call(row.caller, row.id)
         case .callForgotten(let caller, let id): .call(caller, id)
+        case .apiKeys: .apiKeys
         case .signingKey(let key): .signingKey(key.id)
         case .signingKeyRemoved(let id): .signingKey(id)
         case .report(let report), .reportClosed(let report):

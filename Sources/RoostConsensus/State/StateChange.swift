@@ -26,6 +26,8 @@ package enum StateChange: Sendable, Equatable {
     case sendOrderExpired(session: SessionID, conversation: ConversationID)
     case signingKey(SigningKey)
     case signingKeyRemoved(id: String)
+    /// All of them: they are few, and change rarely.
+    case apiKeys([APIKey])
     case call(CallRow)
     case callForgotten(RaftPeer, id: UInt64)
     case ring(Ring)
@@ -207,6 +209,7 @@ package struct StateSnapshot: Sendable {
     package var sendOrders: [SendOrderRow]
     package var calls: [CallRow]
     package var signingKeys: [SigningKey]
+    package var apiKeys: [APIKey]
     package var ring: Ring?
     package var reports: [MessageReport]
     package var hidingReceipts: [UserID]
@@ -215,7 +218,7 @@ package struct StateSnapshot: Sendable {
     package init(
         appliedIndex: UInt64 = 0, accounts: [AccountRecord] = [], devices: [DeviceRecord] = [],
         conversations: [ConversationRow] = [], members: [(conversation: ConversationID, member: MemberRow)] = [],
-        cursors: [CursorAdvance] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [],
+        cursors: [CursorAdvance] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [], apiKeys: [APIKey] = [],
         signingKeys: [SigningKey] = [], ring: Ring? = nil, reports: [MessageReport] = [],
         hidingReceipts: [UserID] = [], lastStamp: Int64 = 0
     ) {
@@ -228,6 +231,7 @@ package struct StateSnapshot: Sendable {
         self.sendOrders = sendOrders
         self.calls = calls
         self.signingKeys = signingKeys
+        self.apiKeys = apiKeys
         self.ring = ring
         self.reports = reports
         self.hidingReceipts = hidingReceipts

@@ -160,6 +160,7 @@ extension Partition {
         case .reactions(let read): reactions(read, finish)
         case .reports(let read): answer(read, state.reports)
         case .signingKeys(let read): answer(read, state.signingKeys)
+        case .apiKeys(let read): answer(read, state.apiKeys)
         case .ring(let read): answer(read, state.ring)
         case .voters(let read): answer(read, raft.configuration.voters.map(\.node))
         // Answered without a proof.

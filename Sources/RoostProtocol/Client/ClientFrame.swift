@@ -116,9 +116,18 @@ public enum ClientFrame: Sendable, Equatable {
         self = try result.get()
     }
 
-    private static func parse(
-        _ bytes: UnsafeRawBufferPointer, of text: ByteBuffer, contentLimit: Int
-    ) throws(ClientFrameError) -> ClientFrame {
+    /// The fields of a `send` in the body of an HTTP call, which may say in other ways where the message goes.
+    public static func send(parsing text: ByteBuffer, contentLimit: Int) throws(ClientFrameError) -> ClientSend {
+        let result = text.withUnsafeReadableBytes { bytes in
+            Result { () throws(ClientFrameError) -> ClientSend in
+                let (object, id) = try fields(in: bytes)
+                return try send(object, id: id, text: text, contentLimit: contentLimit, needsTarget: false)
+            }
+        }
+        return try result.get()
+    }
+
+    private static func fields(in bytes: UnsafeRawBufferPointer) throws(ClientFrameError) -> (JSONObject, MessageID?) {
         let object: JSONObject
         do {
             object = try JSONObject(bytes, keys: keys)
@@ -130,6 +139,13 @@ public enum ClientFrame: Sendable, Equatable {
         if let duplicate = object.duplicate {
             throw ClientFrameError(code: .invalidField, detail: "duplicate field \(keys[duplicate])", id: id)
         }
+        return (object, id)
+    }
+
+    private static func parse(
+        _ bytes: UnsafeRawBufferPointer, of text: ByteBuffer, contentLimit: Int
+    ) throws(ClientFrameError) -> ClientFrame {
+        let (object, id) = try fields(in: bytes)
         var op = "send"
         if let value = object[Key.op] {
             guard let text = object.string(value) else { throw invalid("op", "a string", id) }
@@ -177,7 +193,7 @@ public enum ClientFrame: Sendable, Equatable {
     }
 
     private static func send(
-        _ object: JSONObject, id: MessageID?, text: ByteBuffer, contentLimit: Int
+        _ object: JSONObject, id: MessageID?, text: ByteBuffer, contentLimit: Int, needsTarget: Bool = true
     ) throws(ClientFrameError) -> ClientSend {
         if object[Key.id] != nil && id == nil { throw invalid("id", "a UUID", nil) }
         var conversation: ConversationID?
@@ -196,7 +212,7 @@ public enum ClientFrame: Sendable, Equatable {
             toUser = name
         }
         let type = try type(object, id)
-        guard conversation != nil || toUser != nil else {
+        guard conversation != nil || toUser != nil || !needsTarget else {
             throw ClientFrameError(code: .missingField, detail: "conversation_id or to_user is missing", id: id)
         }
         let content = try content(object, id: id, text: text, limit: contentLimit)

@@ -44,6 +44,15 @@ public struct AccountRecord: Sendable, Equatable {
 }
 
 extension AccountRecord {
+    /// Whether a username is `issuer:subject`: that of a user whom another system knows and signs in.
+    public static func isExternal(_ username: String) -> Bool { username.utf8.contains(UInt8(ascii: ":")) }
+
+    /// Call this before revoking. An identity provider knows nothing of generations, so those of its users are times in
+    /// microseconds, and its tokens belong to the generation of their `iat`.
+    public mutating func dateRevocations(_ stamp: Int64) {
+        if Self.isExternal(username) { revocations.skip(to: UInt64(clamping: stamp)) }
+    }
+
     /// Whether somebody who looks for them by the beginning of a name finds them.
     public func isFound(by viewer: UserID) -> Bool {
         !disabled && (viewer == user || reachability == .everyone && !blocked.contains(viewer))

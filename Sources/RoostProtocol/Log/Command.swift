@@ -27,6 +27,7 @@ public enum Command: Sendable, Equatable {
     case addSigningKey(SigningKey)
     case activateSigningKey(ActivateSigningKeyCommand)
     case removeSigningKey(RemoveSigningKeyCommand)
+    case changeAPIKeys(ChangeAPIKeysCommand)
     /// The ring as founded, or a newer one than the log has left.
     case foundRing(Ring)
     case changeRing(RingChange)
@@ -61,6 +62,7 @@ enum CommandTag: UInt8 {
     case reportMessage = 24
     case closeReports = 25
     case hideReceipts = 26
+    case changeAPIKeys = 30
     case later = 255
 }
 
@@ -131,6 +133,7 @@ extension Command {
         case .addSigningKey(let command): command
         case .activateSigningKey(let command): command
         case .removeSigningKey(let command): command
+        case .changeAPIKeys(let command): command
         case .foundRing(let command): command
         case .changeRing(let command): command
         case .later(let command): command
@@ -185,6 +188,7 @@ extension Command: WireValue, BinaryCodable {
         case .addSigningKey: self = .addSigningKey(try buffer.read())
         case .activateSigningKey: self = .activateSigningKey(try buffer.read())
         case .removeSigningKey: self = .removeSigningKey(try buffer.read())
+        case .changeAPIKeys: self = .changeAPIKeys(try buffer.read())
         case .foundRing: self = .foundRing(try buffer.read())
         case .changeRing: self = .changeRing(try buffer.read())
         case .later: self = .later(try buffer.read())

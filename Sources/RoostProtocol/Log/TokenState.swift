@@ -59,6 +59,9 @@ public struct TokenRevocations: Sendable, Equatable {
         settle()
     }
 
+    /// Generations only have to grow, so some may be skipped.
+    mutating func skip(to generation: UInt64) { self.generation = max(self.generation, generation) }
+
     /// All tokens issued so far.
     public mutating func revokeAll() {
         generation += 1

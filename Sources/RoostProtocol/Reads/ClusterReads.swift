@@ -12,6 +12,17 @@ extension SigningKeysRead: DeclaredRead, WireEmpty {
     public var request: ReadRequest { .signingKeys(self) }
 }
 
+public struct APIKeysRead: Sendable, Equatable {
+    public init() {}
+}
+
+extension APIKeysRead: DeclaredRead, WireEmpty {
+    public typealias Answer = [APIKey]
+    static var tag: ReadTag { .apiKeys }
+    var home: HomePartition { .first }
+    public var request: ReadRequest { .apiKeys(self) }
+}
+
 /// Of a node: whether it has exactly these signing keys. One that has not asks for them.
 public struct KeysHeldRead: Sendable, Equatable {
     public var digest: UInt64

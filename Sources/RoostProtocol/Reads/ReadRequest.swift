@@ -68,6 +68,7 @@ public enum ReadRequest: Sendable, Equatable {
     case backlogSizes(BacklogSizesRead)
     case outlines(OutlinesRead)
     case signingKeys(SigningKeysRead)
+    case apiKeys(APIKeysRead)
     case keysHeld(KeysHeldRead)
     case nodeStatus(NodeStatusRead)
     case ring(RingRead)
@@ -110,6 +111,7 @@ enum ReadTag: UInt8 {
     case backlogSizes = 34
     case outlines = 35
     case search = 40
+    case apiKeys = 88
 }
 
 extension ReadTag {
@@ -141,6 +143,7 @@ extension ReadTag {
         case .backlogSizes: BacklogSizesRead.self
         case .outlines: OutlinesRead.self
         case .signingKeys: SigningKeysRead.self
+        case .apiKeys: APIKeysRead.self
         case .keysHeld: KeysHeldRead.self
         case .nodeStatus: NodeStatusRead.self
         case .ring: RingRead.self
@@ -180,6 +183,7 @@ extension ReadRequest {
         case .backlogSizes(let read): read
         case .outlines(let read): read
         case .signingKeys(let read): read
+        case .apiKeys(let read): read
         case .keysHeld(let read): read
         case .nodeStatus(let read): read
         case .ring(let read): read

@@ -1,9 +1,10 @@
 internal import Logging
+internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/register`, `/login`.
+/// `/register`, `/login`, and `/auth`, which says whether they work.
 struct AccountRoutes {
     let node: any NodeService
     let tokens: TokenAuthority
@@ -37,17 +38,38 @@ struct AccountRoutes {
         }
     }
 
-    /// The first two need no token: they are sealed before the rest.
+    /// These need no token: they are sealed before the rest.
     func add(to table: RouteTable) {
         table.post("/api/register") { request, context in try await register(request, context) }
         table.post("/api/login") { request, context in try await login(request, context) }
+        table.get("/api/auth") { _, _ in ways() }
         // Whoever reaches the port may send these: no more than a long name and password take.
         table.seal(behind: [MemoryMiddleware(node: node, maxBytes: min(8_192, node.configuration.limits.maxHTTPBody))])
+    }
+
+    private func ways() -> Response {
+        let auth = node.configuration.auth
+        return .json {
+            $0.object {
+                $0.field("passwords", auth.allowsPasswords)
+                $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
+                $0.key("issuers")
+                $0.array(auth.issuers) { json, issuer in
+                    json.object {
+                        $0.field("name", issuer.name)
+                        $0.field("issuer", issuer.issuer)
+                    }
+                }
+            }
+        }
     }
 
     private func register(
         _ request: Request, _ context: APIContext
     ) async throws -> Response {
+        guard node.configuration.auth.isRegistrationOpen else {
+            throw Problem(.forbidden, "registration_closed", "registration is closed: ask for an account")
+        }
         try limits.admitRegistration(from: context.address)
         let credentials = try request.json(Credentials.self)
         let role = try credentials.accountRole() ?? .user

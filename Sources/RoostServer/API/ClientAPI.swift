@@ -5,7 +5,7 @@ package import RoostNode
 /// The client port: the HTTP API, under one path the WebSocket, and beside them the web client.
 package struct ClientAPI: HTTPService {
     private let node: any NodeService
-    private let routes: RoutedService
+    let routes: RoutedService
     private let admission: WebSocketAdmission
     private let chat: WebPages
 
@@ -14,13 +14,16 @@ package struct ClientAPI: HTTPService {
 
     package init(
         node: any NodeService, tokens: TokenAuthority, passwords: PasswordHasher, core: any EventLoop,
-        web: WebSource = .program, logger: Logger
+        web: WebSource = .program, outbound: any OutboundHTTP = OutboundClient(), logger: Logger
     ) {
         self.node = node
         let table = RouteTable()
         let maxBody = node.configuration.limits.maxHTTPBody
         let limits = CallLimits(node: node)
         let accounts = AccountGate(node: node)
+        let authenticator = Authenticator(
+            node: node, tokens: tokens, accounts: accounts, outbound: outbound, logger: logger)
+        let apiKeys = APIKeyMiddleware(node: node, keys: authenticator.apiKeys, audit: AuditLog(node: node))
         AccountRoutes(node: node, tokens: tokens, passwords: passwords, limits: limits, accounts: accounts)
             .add(to: table)
         UserRoutes(node: node).add(to: table)
@@ -38,12 +41,15 @@ package struct ClientAPI: HTTPService {
         SettingsRoutes(node: node).add(to: table)
         DeviceRoutes(node: node, accounts: accounts).add(to: table)
         table.seal(behind: [
-            AuthMiddleware(node: node, tokens: tokens, limits: limits),
+            AuthMiddleware(node: node, authenticator: authenticator, apiKeys: apiKeys, limits: limits),
             MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
             TurnMiddleware(accounts: accounts, limits: limits),
         ])
+        ServerUserRoutes(node: node, tokens: tokens, passwords: passwords, gate: accounts).add(to: table)
+        ServerMessageRoutes(node: node, authenticator: authenticator).add(to: table)
+        table.seal(behind: [apiKeys, MemoryMiddleware(node: node, maxBytes: maxBody)])
         routes = table.service(logger)
-        admission = WebSocketAdmission(node: node, tokens: tokens, core: core)
+        admission = WebSocketAdmission(node: node, authenticator: authenticator, core: core, logger: logger)
         chat = .chat(web)
     }
 

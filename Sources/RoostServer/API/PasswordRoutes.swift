@@ -18,6 +18,8 @@ struct PasswordRoutes {
 
     /// As the caller's token, with a lifetime that begins now.
     private func renew(_ caller: Caller) async throws -> Response {
+        // Otherwise a token of minutes would buy access that the provider can never end.
+        if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
         return try await token(for: account, caller)
     }

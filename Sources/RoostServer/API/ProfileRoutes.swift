@@ -14,15 +14,7 @@ struct ProfileRoutes {
 
     private func get(_ caller: Caller) async throws -> Response {
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
-        return .json {
-            $0.object {
-                $0.fields(of: Person(account))
-                $0.key("meta")
-                $0.raw(account.profile.meta ?? "null")
-                $0.field("role", account.role.name)
-                $0.field("hide_receipts", account.hidesReceipts)
-            }
-        }
+        return .json { $0.object { $0.profile(of: account) } }
     }
 
     /// Every partition is told, since each has conversations of the user or may get some, and then the account, which says
@@ -36,27 +28,41 @@ struct ProfileRoutes {
     }
 
     private struct Change: Decodable {
-        var shown: NameAndAvatar
         var hidesReceipts: Bool?
 
-        private enum Keys: String, CodingKey { case hidesReceipts = "hide_receipts" }
-        init(from decoder: any Decoder) throws {
-            shown = try NameAndAvatar(from: decoder)
-            hidesReceipts = try decoder.container(keyedBy: Keys.self).decodeIfPresent(Bool.self, forKey: .hidesReceipts)
-        }
+        enum CodingKeys: String, CodingKey { case hidesReceipts = "hide_receipts" }
     }
 
     /// What is left out stays as it is; null removes it.
     private func change(_ request: Request, _ context: APIContext) async throws -> Response {
         let body = try request.json(Change.self)
         let caller = try context.caller(calls: body.hidesReceipts == nil ? 1 : node.callsOfAll)
-        try body.shown.check()
+        let change = try request.profileChange()
         if let hides = body.hidesReceipts { try await hideReceipts(hides, of: caller.user) }
-        var change = ProfileChange(name: body.shown.name, avatar: body.shown.avatar)
-        if let meta = JSONBody.raw("meta", in: request.body).map({ String(buffer: $0) }) {
-            change.meta = .some(meta == "null" ? nil : meta)
-        }
         try await node.apply(.changeAccount(.init(caller.user, .profile(change))))
         return try await get(caller)
+    }
+}
+
+extension Request {
+    /// `name`, `avatar` and `meta` of the body.
+    func profileChange() throws -> ProfileChange {
+        guard let shown = try optionalJSON(NameAndAvatar.self) else { return ProfileChange() }
+        try shown.check()
+        var change = ProfileChange(name: shown.name, avatar: shown.avatar)
+        if let meta = JSONBody.raw("meta", in: body).map({ String(buffer: $0) }) {
+            change.meta = .some(meta == "null" ? nil : meta)
+        }
+        return change
+    }
+}
+
+extension JSONText {
+    mutating func profile(of account: AccountRecord) {
+        fields(of: Person(account))
+        key("meta")
+        raw(account.profile.meta ?? "null")
+        field("role", account.role.name)
+        field("hide_receipts", account.hidesReceipts)
     }
 }

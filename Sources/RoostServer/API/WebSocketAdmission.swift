@@ -1,26 +1,30 @@
 internal import Foundation
-package import NIOCore
+internal import Logging
+internal import NIOCore
 internal import NIOHTTP1
 internal import RoostModel
-package import RoostNode
+internal import RoostNode
+internal import RoostProtocol
 
-/// `GET /api/ws/{user_id}`: everything that is decided before there is a session.
-package struct WebSocketAdmission: HTTPService {
-    package static let path = "/api/ws/"
+/// `GET /api/ws/{user}`: everything that is decided before there is a session.
+struct WebSocketAdmission: HTTPService {
+    static let path = "/api/ws/"
 
     private let node: any NodeService
-    private let tokens: TokenAuthority
+    private let authenticator: Authenticator
     private let core: any EventLoop
     private let pace: FramePace
+    private let logger: Logger
 
-    package init(node: any NodeService, tokens: TokenAuthority, core: any EventLoop) {
+    init(node: any NodeService, authenticator: Authenticator, core: any EventLoop, logger: Logger) {
         self.node = node
-        self.tokens = tokens
+        self.authenticator = authenticator
+        self.logger = logger
         self.core = core
         pace = FramePace(messages: node.configuration.limits.messagesPerSecondUser)
     }
 
-    package func answer(_ call: HTTPCall) async -> HTTPAnswer {
+    func answer(_ call: HTTPCall) async -> HTTPAnswer {
         let offer = WebSocketHandshake.Offer(call.head)
         let headers: HTTPHeaders
         do {
@@ -41,9 +45,10 @@ package struct WebSocketAdmission: HTTPService {
     ) async throws(Problem) -> HTTPUpgrade {
         let authorization = call.head.headers.first(name: "authorization").flatMap { bearerToken(in: $0) }
         guard let token = offer.token ?? authorization else { throw .unauthorized("a token is needed") }
-        let caller = try await tokens.verify(token)
-        guard let user = UserID(call.path.dropFirst(Self.path.count)) else {
-            throw .invalid("the path must end with a user id")
+        let caller = try await authenticator.caller(token, as: call.head.actingAs, needing: .write)
+        let name = call.path.dropFirst(Self.path.count)
+        guard let user = name == "me" ? caller.user : UserID(name) else {
+            throw .invalid("the path must end with a user id or with \"me\"")
         }
         guard user == caller.user else { throw .forbidden("the token belongs to another user") }
         let request = try request(call, caller, offer)
@@ -55,6 +60,9 @@ package struct WebSocketAdmission: HTTPService {
         switch await node.openSession(request) {
         case .success(let admitted): pending = admitted
         case .failure(let refusal): throw Problem(refusal)
+        }
+        if case .apiKey(let key) = caller.credential {
+            AuditLog.record(Request(call), APIContext(call, logger), by: key.auditName, .switchingProtocols)
         }
         let (core, pace) = (core, pace)
         let maxFrame = node.configuration.limits.maxFrame
@@ -115,27 +123,28 @@ package struct WebSocketAdmission: HTTPService {
 
     /// For tokens that a session is given later.
     private func check(for user: UserID, _ device: DeviceID) -> TokenCheck {
-        let (tokens, core) = (tokens, core)
+        let (authenticator, core) = (authenticator, core)
         return { token, answer in
             Task {
-                let verdict = await tokens.verdict(on: token, of: user, device)
+                let verdict = await authenticator.verdict(on: token, of: user, device)
                 core.execute { answer(verdict) }
             }
         }
     }
 }
 
-extension TokenAuthority {
+extension Authenticator {
     fileprivate func verdict(on token: String, of user: UserID, _ device: DeviceID) async -> TokenVerdict {
         do throws(Problem) {
-            let caller = try await verify(token)
+            let name = token.hasPrefix(APIKey.prefix) ? user.description : nil
+            let caller = try await caller(token, as: name, needing: .write)
             guard caller.user == user else { return .refused("it belongs to another user") }
             guard caller.device == nil || caller.device == device else {
                 return .refused("it belongs to another device")
             }
             return .holds(.init(stamp: caller.token, issued: caller.issued, expires: caller.expires))
         } catch {
-            return error.status == .unauthorized ? .refused(error.detail) : .unknown
+            return error.status == .serviceUnavailable ? .unknown : .refused(error.detail)
         }
     }
 }

@@ -13,9 +13,16 @@ package final class AccountGate: Sendable {
     /// For the answer; the rest of the call's time is for what it is about.
     private static let patienceMilliseconds = 1_000
 
-    private struct Entry {
+    /// What calls need to know of an account.
+    struct Standing {
+        var role: AccountRole
         var disabled: Bool
         var revocations: TokenRevocations
+    }
+
+    private struct Entry {
+        /// Nil if there is no such account; a failure if it has never been read.
+        var standing: Result<Standing?, Rejection>
         /// Microseconds since 1970.
         var readAt: Int64
     }
@@ -28,11 +35,24 @@ package final class AccountGate: Sendable {
     /// - Throws: 401 for a disabled account or one that does not exist, and for a revoked token. While its partition has
     ///   no leader what was known before decides, or the token alone.
     package func check(_ caller: Caller) async throws(Problem) {
-        let entry = await entry(of: caller.user)
-        if entry.disabled { throw .unauthorized("the account is disabled") }
-        guard entry.revocations.permits(caller.token, on: caller.device) else {
+        guard case .success(let standing) = await entry(of: caller.user).standing else { return }
+        guard let standing, !standing.disabled else { throw .unauthorized("the account is disabled") }
+        if case .apiKey = caller.credential { return }
+        guard standing.revocations.permits(caller.token, on: caller.device) else {
             throw .unauthorized("the token is revoked")
         }
+    }
+
+    /// Nil if there is no such account. Unlike `check`, this waits for a partition that it knows nothing from.
+    func account(_ user: UserID) async throws(Problem) -> Standing? {
+        if case .success(let standing) = await entry(of: user).standing { return standing }
+        let account = try await node.ask(AccountRead(user))
+        forget(user)
+        return account.map(Self.standing)
+    }
+
+    private static func standing(of account: AccountRecord) -> Standing {
+        Standing(role: account.role, disabled: account.disabled, revocations: account.revocations)
     }
 
     /// The next call asks anew: here the user has just changed something.
@@ -42,13 +62,12 @@ package final class AccountGate: Sendable {
         let now = node.wall()
         let remembered = entries.withLockedValue { $0[user] }
         if let remembered, abs(now - remembered.readAt) < Self.lifetime { return remembered }
-        var entry = remembered ?? Entry(disabled: false, revocations: TokenRevocations(), readAt: now)
+        var entry = remembered ?? Entry(standing: .failure(.unavailable), readAt: now)
         entry.readAt = now
         switch await node.within(milliseconds: Self.patienceMilliseconds, { await node.read(AccountRead(user)) }) {
-        case .success(let account?):
-            entry.disabled = account.disabled
-            entry.revocations = account.revocations
-        case .success(nil): entry.disabled = true
+        case .success(let account?): entry.standing = .success(Self.standing(of: account))
+        // Not remembered: it may be created at any moment, even by a call that is running now.
+        case .success(nil): return Entry(standing: .success(nil), readAt: now)
         // From now, or every call would wait as long.
         case .failure: entry.readAt = node.wall()
         }

@@ -23,7 +23,8 @@ struct Accounts: Sendable {
         guard let folded = UsernameRules.fold(username) else {
             throw Problem.invalid(
                 "username must be 1 to \(UsernameRules.maxLength) characters, at most \(UsernameRules.maxBytes) bytes: "
-                    + "visible letters and digits of one script, ASCII punctuation, single spaces in between; not a UUID"
+                    + "visible letters and digits of one script, ASCII punctuation except ':', "
+                    + "single spaces in between; not a UUID"
             )
         }
         try require(password, of: role, byOperator: byOperator)
@@ -66,6 +67,34 @@ struct Accounts: Sendable {
         } catch is PasswordHasher.Busy {
             throw Self.busy
         }
+    }
+
+    func isPassword(_ password: String, of account: AccountRecord?, for asker: PasswordHasher.Asker) async throws -> Bool {
+        guard let account else { return false }
+        do {
+            return try await passwords.verify(password, against: account.passwordHash, for: asker)
+        } catch is PasswordHasher.Busy {
+            throw Self.busy
+        }
+    }
+
+    /// A password would be a way in that the user's identity provider cannot close.
+    func requirePasswords(for username: String) throws(Problem) {
+        if AccountRecord.isExternal(username) { throw .invalid("a user named issuer:subject cannot have a password") }
+    }
+
+    private struct Reset: Decodable {
+        var password: String
+    }
+
+    /// Sets a password without asking for the old one, which ends all of the user's tokens.
+    func resetPassword(of account: AccountRecord, _ request: Request, _ context: APIContext) async throws -> Response {
+        let password = try request.json(Reset.self).password
+        try requirePasswords(for: account.username)
+        try require(password, of: account.role, byOperator: context.key == nil)
+        let hash = try await hash(password, for: .init(context.address, account.user))
+        try await node.apply(.changeAccount(.init(account.user, .passwordHash(hash))))
+        return .json { $0.object { $0.field("status", "updated") } }
     }
 
     /// A proposal that was sent twice conflicts with itself: the salt tells whose account it is.

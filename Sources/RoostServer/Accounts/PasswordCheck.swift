@@ -1,3 +1,4 @@
+internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -9,8 +10,11 @@ struct PasswordCheck: Sendable {
     let limits: CallLimits
 
     /// Nil for a wrong password, an unknown name and a disabled account alike, after the same work.
-    /// - Throws: 429, 503.
+    /// - Throws: 403, 429, 503.
     func account(with password: String, by guesser: Guesser) async throws -> AccountRecord? {
+        guard node.configuration.auth.allowsPasswords else {
+            throw Problem(.forbidden, "passwords_disabled", "passwords are turned off: sign in through the application")
+        }
         guard password.utf8.count <= Accounts.passwordLength.upperBound else { return nil }
         let wait = try limits.admitLogin(of: guesser)
         var account: AccountRecord?

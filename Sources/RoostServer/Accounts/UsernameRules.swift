@@ -1,5 +1,6 @@
 internal import Foundation
 package import RoostModel
+internal import RoostProtocol
 
 /// What a username may be, and when two are the same. User ids are derived from the result, so every node and every
 /// lookup must come to the same: this is the only place that maps names.
@@ -18,7 +19,7 @@ package enum UsernameRules {
         // Most names are ASCII, and the patterns take all of those.
         let isPlain = name.utf8.allSatisfy { (0x21...0x7e).contains($0) }
         guard let folded = isPlain ? name.lowercased() : map(name), folded.count <= maxLength,
-            isPlain || isAllowed(folded)
+            isPlain || isAllowed(folded), !AccountRecord.isExternal(folded)
         else { return nil }
         // It would be taken for a user's id, here or by a client that takes those without hyphens.
         let isID = UUID128(folded) != nil || folded.utf8.count == 32 && folded.allSatisfy(\.isHexDigit)
@@ -27,7 +28,11 @@ package enum UsernameRules {
 
     @Sendable
     package static func userID(of name: String) -> UserID? {
-        fold(name).map { UserID(foldedUsername: $0) }
+        guard let colon = name.firstIndex(of: ":") else { return fold(name).map { UserID(foldedUsername: $0) } }
+        // `issuer:subject` is not mapped: subjects that differ only in case are different people.
+        let (issuer, subject) = (String(name[..<colon]), String(name[colon...].dropFirst()))
+        guard name.utf8.count <= maxBytes, ConfigFile.isName(issuer), DisplayName.isAllowed(subject) else { return nil }
+        return UserID(foldedUsername: "\(issuer)\n\(subject)")
     }
 
     /// Whom an id or a username names.

@@ -5,7 +5,7 @@ package import RoostNode
 
 /// The admin port: health, metrics, what an operator asks when something is wrong, and the dashboard that shows it.
 package struct AdminAPI: HTTPService {
-    private let routes: RoutedService
+    let routes: RoutedService
     private let dashboard: WebPages
 
     /// - Parameters:
@@ -24,11 +24,12 @@ package struct AdminAPI: HTTPService {
         OverviewRoutes(node: node, own: status).add(to: table)
         AdminUserRoutes(node: node, passwords: passwords).add(to: table)
         AdminKeyRoutes(node: node).add(to: table)
+        AdminAPIKeyRoutes(node: node).add(to: table)
         AdminConversationRoutes(node: node).add(to: table)
         AdminMessageRoutes(node: node).add(to: table)
         AdminReportRoutes(node: node).add(to: table)
         table.seal(behind: [
-            AdminMiddleware(tokens: tokens, pages: pages, node: node),
+            AdminMiddleware(tokens: tokens, pages: pages, audit: AuditLog(node: node)),
             MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody),
         ])
         routes = table.service(logger)

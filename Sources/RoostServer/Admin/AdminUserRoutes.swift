@@ -22,6 +22,10 @@ struct AdminUserRoutes {
         table.post("/admin/users/:id/disable") { _, context in try await set(context.id("id"), disabled: true) }
         table.post("/admin/users/:id/enable") { _, context in try await set(context.id("id"), disabled: false) }
         table.post("/admin/users/:id/logout") { _, context in try await logout(context.id("id")) }
+        table.post("/admin/users/:id/password") { request, context in
+            guard let account = try await node.ask(AccountRead(context.user("id"))) else { throw Problem(.unknownUser) }
+            return try await Accounts(node: node, passwords: passwords).resetPassword(of: account, request, context)
+        }
     }
 
     /// A page by user id; a full one says where the next begins (RFC 8288).

@@ -28,7 +28,7 @@ enum ConfigValue: Equatable {
     }
 }
 
-/// A strict parser of RFC 8259, for small files. Errors name line and column.
+/// A strict parser of RFC 8259, for small files and the tokens of identity providers. Errors name line and column.
 struct ConfigJSONParser {
     private static let maxDepth = 16
 
@@ -94,12 +94,13 @@ struct ConfigJSONParser {
         try enter()
         defer { depth -= 1 }
         var members: [ConfigValue.Member] = []
+        var keys: Set<String> = []
         if take("}") { return .object([]) }
         repeat {
             skipSpace()
             guard next == UInt8(ascii: "\"") else { throw error("expected a key in quotes") }
             let key = try string()
-            guard !members.contains(where: { $0.key == key }) else { throw error("duplicate key \"\(key)\"") }
+            guard keys.insert(key).inserted else { throw error("duplicate key \"\(key)\"") }
             guard take(":") else { throw error("expected ':'") }
             members.append(.init(key: key, value: try value()))
         } while take(",")

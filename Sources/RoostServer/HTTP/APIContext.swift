@@ -4,6 +4,13 @@ package import RoostProtocol
 
 /// Whom a token speaks for.
 package struct Caller: Sendable, Equatable {
+    package enum Credential: Sendable, Equatable {
+        /// A token that the cluster issued.
+        case own
+        case provider
+        case apiKey(APIKey)
+    }
+
     package var user: UserID
     package var role: AccountRole
     /// For which the token speaks alone, where it was made for one.
@@ -11,15 +18,17 @@ package struct Caller: Sendable, Equatable {
     package var token: TokenStamp
     /// UNIX seconds.
     package var issued: Double
+    package var credential: Credential
     /// UNIX seconds.
     package var expires: Double { Double(token.expires) }
 
-    package init(user: UserID, role: AccountRole, device: DeviceID?, token: TokenStamp, issued: Double) {
+    package init(user: UserID, role: AccountRole, device: DeviceID?, token: TokenStamp, issued: Double, credential: Credential = .own) {
         self.user = user
         self.role = role
         self.device = device
         self.token = token
         self.issued = issued
+        self.credential = credential
     }
 }
 
@@ -35,6 +44,8 @@ package struct APIContext: Sendable {
     package var authenticated: Caller?
     /// The same.
     var limits: CallLimits?
+    /// Set by `APIKeyMiddleware`.
+    var key: APIKey?
     let audit = AuditNote()
     let held = HeldMemory()
 

@@ -1,16 +1,26 @@
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostNode
+internal import RoostProtocol
 
-/// Lets only calls with a valid bearer token through (RFC 6750).
+/// Lets only calls through that speak for a user: by a bearer token (RFC 6750), or by an API key and `Roost-As`.
 struct AuthMiddleware: Middleware {
     let node: any NodeService
-    let tokens: TokenAuthority
+    let authenticator: Authenticator
+    let apiKeys: APIKeyMiddleware
     let limits: CallLimits
 
     func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
         guard let token = request.bearerToken else { throw Problem.unauthorized("a bearer token is needed") }
-        let caller = try await node.withinHTTPTimeout { try await tokens.verify(token) }
+        guard token.hasPrefix(APIKey.prefix) else { return try await admit(token, request, context, next) }
+        // That puts the call into the audit log, whatever becomes of it.
+        return try await apiKeys.handle(request, context: context) { try await admit(token, $0, $1, next) }
+    }
+
+    private func admit(_ token: String, _ request: Request, _ context: APIContext, _ next: Handler) async throws -> Response {
+        let caller = try await node.withinHTTPTimeout {
+            try await authenticator.caller(token, as: request.head.actingAs, needing: request.isRead ? .read : .write)
+        }
         try await limits.admitCall(of: caller.user)
         var context = context
         context.authenticated = caller
@@ -36,6 +46,11 @@ struct TurnMiddleware: Middleware {
             return response
         }
     }
+}
+
+extension HTTPRequestHead {
+    /// For whom an API key makes the call.
+    var actingAs: String? { headers.whole("roost-as") }
 }
 
 extension Request {

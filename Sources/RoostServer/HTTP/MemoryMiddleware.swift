@@ -16,7 +16,7 @@ struct MemoryMiddleware: Middleware {
 
     func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
         var request = request
-        let isRead = request.method == .GET || request.method == .HEAD
+        let isRead = request.isRead
         if !isRead {
             try hold(min(context.body.length ?? maxBytes, maxBytes), context)
             request.body = try await context.body.read(atMost: maxBytes)

@@ -12,6 +12,7 @@ package struct Request: Sendable {
     package var body = ByteBuffer()
 
     package var method: HTTPMethod { head.method }
+    var isRead: Bool { method == .GET || method == .HEAD }
 
     init(_ call: HTTPCall) {
         head = call.head

@@ -12,6 +12,7 @@ struct StateTables {
     private var sendOrders: [String: SendOrderRow] = [:]
     private var calls: [String: CallRow] = [:]
     private var signingKeys: [String: SigningKey] = [:]
+    private var apiKeys: [APIKey] = []
     private var ring: Ring?
     private var reports: [String: MessageReport] = [:]
     private var hidingReceipts: Set<UserID> = []
@@ -31,6 +32,7 @@ struct StateTables {
             case .sendOrderExpired(let session, let conversation): sendOrders["\(session) \(conversation)"] = nil
             case .signingKey(let key): signingKeys[key.id] = key
             case .signingKeyRemoved(let id): signingKeys[id] = nil
+            case .apiKeys(let keys): apiKeys = keys
             case .call(let row): calls["\(row.caller) \(row.id)"] = row
             case .callForgotten(let caller, let id): calls["\(caller) \(id)"] = nil
             case .ring(let newer): ring = newer
@@ -48,7 +50,7 @@ struct StateTables {
             appliedIndex: appliedIndex, accounts: Array(accounts.values), devices: Array(devices.values),
             conversations: Array(conversations.values), members: Array(members.values),
             cursors: Array(cursors.values), sendOrders: Array(sendOrders.values),
-            calls: Array(calls.values), signingKeys: Array(signingKeys.values), ring: ring,
+            calls: Array(calls.values), apiKeys: apiKeys, signingKeys: Array(signingKeys.values), ring: ring,
             reports: Array(reports.values),
             hidingReceipts: Array(hidingReceipts),
             lastStamp: lastStamp)

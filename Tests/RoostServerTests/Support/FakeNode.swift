@@ -16,6 +16,7 @@ final class FakeNode: NodeService {
         var messages: [Message] = []
         var reports: [MessageReport] = []
         var keys: [SigningKey] = []
+        var apiKeys: [APIKey] = []
         /// Known to partition 0 only, until asked for anew.
         var laterKeys: [SigningKey] = []
         var refreshes = 0
@@ -124,7 +125,7 @@ final class FakeNode: NodeService {
     private static func decide(_ command: Command, _ state: inout State) -> CommandResult {
         let snapshot = StateSnapshot(
             accounts: Array(state.accounts.values), devices: state.devices.values.flatMap(\.self),
-            signingKeys: state.keys)
+            apiKeys: state.apiKeys, signingKeys: state.keys)
         var machine = PartitionState(partition: 0, limits: StateLimits(), restoring: snapshot)
         var output = ApplyOutput()
         machine.apply(
@@ -132,6 +133,7 @@ final class FakeNode: NodeService {
         state.accounts = Dictionary(uniqueKeysWithValues: machine.accounts.map { ($0.user, $0) })
         state.devices = state.accounts.mapValues { machine.devices(of: $0.user) }
         state.keys = machine.signingKeys
+        state.apiKeys = machine.apiKeys
         return output.results.first?.result ?? .done
     }
 
@@ -165,6 +167,7 @@ final class FakeNode: NodeService {
         let isFirst = partition ?? 0 == 0
         switch request {
         case .account(let read): return read.answer(state.accounts[read.user])
+        case .apiKeys(let read): return read.answer(state.apiKeys)
         case .accounts(let read):
             let mine = state.accounts.values.filter {
                 PartitionID(of: $0.user.uuid, count: configuration.partitions) == partition

@@ -38,10 +38,11 @@ extension TestConnection {
         }
     }
 
-    func call(_ method: String, _ path: String, token: String? = nil, body: String? = nil) async throws -> TestResponse
+    func call(_ method: String, _ path: String, token: String? = nil, as user: String? = nil, body: String? = nil) async throws -> TestResponse
     {
         var text = "\(method) \(path) HTTP/1.1\r\nhost: localhost\r\n"
         if let token { text += "authorization: Bearer \(token)\r\n" }
+        if let user { text += "roost-as: \(user)\r\n" }
         if let body { text += "content-type: application/json\r\ncontent-length: \(body.utf8.count)\r\n" }
         text += "\r\n" + (body ?? "")
         try await send(text)

@@ -25,6 +25,7 @@ struct TestServer {
         node: FakeNode = FakeNode(), separateCore: Bool = false, adminTokens: [(name: String, token: String)] = [],
         limits: HTTPLimits = .patient(), maxConnections: Int = 100,
         refusals: Int = 64, tls: ListenerTLS? = nil, web: WebSource = .program,
+        outbound: any OutboundHTTP = OutboundClient(),
         logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
         _ body: (TestServer) async throws -> Void
     ) async throws {
@@ -43,7 +44,7 @@ struct TestServer {
             proxies: TrustedProxies(node.configuration.security.trustedProxies) ?? TrustedProxies(),
             origins: CrossOrigin(node.configuration.security.allowedOrigins), tls: tls,
             service: ClientAPI(
-                node: node, tokens: tokens, passwords: passwords, core: core, web: web, logger: logger))
+                node: node, tokens: tokens, passwords: passwords, core: core, web: web, outbound: outbound, logger: logger))
         let admin = try await HTTPListener.start(
             group: loop, host: "127.0.0.1", port: 0, limits: limits, connections: ConnectionLimits(total: 16),
             service: AdminAPI(

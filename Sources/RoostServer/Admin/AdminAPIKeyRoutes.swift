@@ -1,0 +1,87 @@
+internal import Crypto
+internal import NIOCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// API keys. A key itself is shown once, in the answer that creates it.
+struct AdminAPIKeyRoutes {
+    private static let defaultGraceSeconds: UInt32 = 86_400
+
+    let node: any NodeService
+
+    func add(to table: RouteTable) {
+        table.get("/admin/apikeys") { _, _ in
+            let keys = try await keys()
+            return .json { $0.array(keys) { json, key in json.object { $0.fields(of: key) } } }
+        }
+        table.post("/admin/apikeys") { request, context in
+            let order = try request.json(Order.self)
+            guard ConfigFile.isName(order.name) else { throw Problem.invalid("name \(ConfigFile.nameRule)") }
+            guard let scope = APIKey.Scope.allCases.first(where: { $0.name == order.scope ?? "write" }) else {
+                throw Problem.invalid("scope must be read, write or admin")
+            }
+            return try await create(order.name, scope, ChangeAPIKeysCommand(), context)
+        }
+        table.post("/admin/apikeys/:id/rotate") { request, context in
+            let grace = try request.query("grace_seconds", in: UInt32(0)...31_536_000) ?? Self.defaultGraceSeconds
+            let old = try await key(context, among: keys().filter { $0.expiresAt == nil })
+            return try await create(old.name, old.scope, .init(end: old.id, graceSeconds: grace), context)
+        }
+        table.delete("/admin/apikeys/:id") { _, context in
+            let key = try await key(context, among: keys())
+            try await node.apply(.changeAPIKeys(.init(end: key.id)))
+            return .json { $0.object { $0.field("status", "revoked") } }
+        }
+    }
+
+    private struct Order: Decodable {
+        var name: String
+        var scope: String?
+    }
+
+    private func keys() async throws -> [APIKey] {
+        try await node.ask(APIKeysRead()).filter { $0.isValid(at: node.wall()) }
+    }
+
+    /// By its id, or by a name that only one key has.
+    private func key(_ context: APIContext, among keys: [APIKey]) throws -> APIKey {
+        let text = String(context.parameters["id"] ?? "")
+        let found = keys.filter { $0.id == UUID128(text) || $0.name == text }
+        guard let key = found.first else { throw Problem(.unknownKey) }
+        guard found.count == 1 else { throw Problem.conflict("\(found.count) keys have this name: give the id of one") }
+        return key
+    }
+
+    private func create(
+        _ name: String, _ scope: APIKey.Scope, _ command: ChangeAPIKeysCommand, _ context: APIContext
+    ) async throws -> Response {
+        let secret = APIKey.prefix + Base64URL.encode(SymmetricKey(size: .bits256).withUnsafeBytes { Array($0) })
+        let key = APIKey(
+            id: await node.makeUUID(), name: name, scope: scope, hash: ByteBuffer(bytes: ConstantTime.digest(secret)),
+            createdAt: node.wall())
+        context.audit.set("\(key.auditName) scope=\(scope.name)")
+        var command = command
+        command.added = key
+        if case .rejected(let rejection) = await node.propose(.changeAPIKeys(command)) {
+            guard rejection == .limitExceeded else { throw Problem(rejection) }
+            throw Problem.conflict("there are \(APIKey.capacity) API keys already: revoke one first")
+        }
+        return .json {
+            $0.object {
+                $0.fields(of: key)
+                $0.field("key", secret)
+            }
+        }
+    }
+}
+
+extension JSONText {
+    fileprivate mutating func fields(of key: APIKey) {
+        field("id", key.id.description)
+        field("name", key.name)
+        field("scope", key.scope.name)
+        field("created_at", Timestamps.rfc3339(key.createdAt))
+        field("expires_at", key.expiresAt.map(Timestamps.rfc3339))
+    }
+}

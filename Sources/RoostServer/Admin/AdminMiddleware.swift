@@ -1,0 +1,46 @@
+internal import RoostModel
+package import RoostNode
+
+/// Who may use the admin port.
+struct AdminMiddleware: Middleware {
+    let tokens: AdminTokens
+    let pages: PageGuard
+    let audit: AuditLog
+
+    func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
+        let name = try await audit.admitting(request, context) {
+            try pages.check(request.head)
+            guard let name = tokens.name(of: request.bearerToken) else {
+                throw Problem.unauthorized("the admin token is needed")
+            }
+            return name
+        }
+        return try await audit.run(request, context, by: name, next)
+    }
+}
+
+/// The bearer tokens of the admin port, each with the name of who has it.
+package struct AdminTokens: Sendable {
+    private let digests: [(name: String, digest: [UInt8])]
+    /// On loopback nobody needs one.
+    private let isOpen: Bool
+
+    package init(_ security: ClusterConfig.Security, isOpen: Bool) {
+        var tokens = security.adminTokens.map { ($0.name, $0.token) }
+        if let token = security.adminToken { tokens.append(("admin", token)) }
+        self.init(tokens, isOpen: isOpen)
+    }
+
+    package init(_ tokens: [(name: String, token: String)], isOpen: Bool) {
+        digests = tokens.map { ($0.name, ConstantTime.digest($0.token)) }
+        self.isOpen = isOpen
+    }
+
+    /// Nil for one who may do nothing. Takes as long whichever token it is, and however much of it is right.
+    func name(of given: String?) -> String? {
+        let digest = ConstantTime.digest(given ?? "")
+        var found: String?
+        for (name, expected) in digests where ConstantTime.equal(digest, expected) { found = name }
+        return found ?? (isOpen ? "loopback" : nil)
+    }
+}

@@ -1,0 +1,62 @@
+internal import Logging
+internal import NIOConcurrencyHelpers
+internal import NIOHTTP1
+internal import RoostCluster
+internal import RoostNode
+
+/// What a call has to say of itself in the audit log, beyond its path.
+package final class AuditNote: Sendable {
+    private let text = NIOLockedValueBox<String?>(nil)
+
+    package init() {}
+
+    package var value: String? { text.withLockedValue { $0 } }
+    package func set(_ note: String) { text.withLockedValue { $0 = note } }
+}
+
+/// What operators and API keys did: a line for each call that changes something, and for each that was not let in.
+struct AuditLog: Sendable {
+    private let node: any NodeService
+    /// Whoever guesses tokens must not fill the log.
+    private let refusals = NIOLockedValueBox(TokenBucket())
+
+    init(node: any NodeService) { self.node = node }
+
+    /// Runs the check of a call's credentials, and records a refusal.
+    func admitting<Who>(_ request: Request, _ context: APIContext, _ check: () async throws -> Who) async throws -> Who {
+        do {
+            return try await check()
+        } catch let problem as Problem {
+            if let limit = RateLimit(10), refusals.withLockedValue({ $0.take(limit, now: node.now()) }) == nil {
+                Self.record(request, context, by: "unknown", problem.status, level: .warning)
+            }
+            throw problem
+        }
+    }
+
+    /// Runs a call, and records it unless it only reads.
+    func run(_ request: Request, _ context: APIContext, by name: String, _ next: Handler) async throws -> Response {
+        if request.isRead { return try await next(request, context) }
+        do {
+            let response = try await next(request, context)
+            Self.record(request, context, by: name, response.status)
+            return response
+        } catch {
+            Self.record(request, context, by: name, (error as? Problem)?.status ?? .internalServerError)
+            throw error
+        }
+    }
+
+    static func record(
+        _ request: Request, _ context: APIContext, by name: String, _ status: HTTPResponseStatus,
+        level: Logger.Level = .notice
+    ) {
+        var metadata: Logger.Metadata = [
+            "by": "\(name)", "from": "\(context.address.text)", "method": "\(request.method.rawValue)",
+            "path": "\(request.path)", "status": "\(status.code)",
+        ]
+        if let user = request.head.actingAs { metadata["as"] = "\(user.prefix(UsernameRules.maxBytes))" }
+        if let note = context.audit.value { metadata["what"] = "\(note)" }
+        context.logger.log(level: level, "audit", metadata: metadata)
+    }
+}

@@ -1,0 +1,59 @@
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// The cluster's API keys as partition 0 had them less than a second ago. A key speaks for every user, so unlike
+/// `AccountGate` this does not fall back on older knowledge: without an answer, keys do not work.
+actor APIKeyCache {
+    /// Nanoseconds.
+    private static let lifetime: UInt64 = 800_000_000
+
+    private let node: any NodeService
+    private var keys: [APIKey] = []
+    private var staleAt: UInt64 = 0
+    /// One at a time, however many callers guess.
+    private var reading: Task<Bool, Never>?
+
+    init(node: any NodeService) { self.node = node }
+
+    /// - Throws: 401, 503.
+    func key(_ secret: String) async throws(Problem) -> APIKey {
+        let (hash, asked) = (ConstantTime.digest(secret), node.now())
+        if asked < staleAt, let key = find(hash) { return key }
+        // A read that began before this call may miss a key that was just created, so it cannot refuse one.
+        if await reading?.value == true, asked < staleAt, let key = find(hash) { return key }
+        let read = reading ?? Task { await refresh() }
+        reading = read
+        guard await read.value else { throw .unavailable("the API keys cannot be read right now") }
+        guard let key = find(hash) else { throw .unauthorized("the API key is unknown, revoked or expired") }
+        return key
+    }
+
+    private func find(_ hash: [UInt8]) -> APIKey? {
+        keys.first { ConstantTime.equal($0.hash.readableBytesView, hash) && $0.isValid(at: node.wall()) }
+    }
+
+    private func refresh() async -> Bool {
+        defer { reading = nil }
+        let began = node.now()
+        guard let found = try? await node.ask(APIKeysRead()) else { return false }
+        keys = found
+        staleAt = began + Self.lifetime
+        return true
+    }
+}
+
+extension APIKey {
+    static let prefix = "rk_"
+
+    /// Who the audit log says made a call.
+    var auditName: String { "apikey:\(name)/\(id)" }
+
+    func require(_ needed: Scope) throws(Problem) {
+        guard scope < needed else { return }
+        throw Problem(
+            .forbidden, "insufficient_scope", "this call needs an API key of scope \(needed.name), not \(scope.name)")
+    }
+}

@@ -1,0 +1,149 @@
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// Sending without a session: a back end posts a message in a user's name, to one conversation or to many.
+struct ServerMessageRoutes {
+    private static let maxTargets = 100
+    /// None of the sender's devices, so all of them get the message.
+    private static let device = DeviceID(validated: "_server")
+
+    let node: any NodeService
+    let authenticator: Authenticator
+    /// Calls of one key that run at once.
+    let turns = CallGate(atOnce: 64, share: 1_024)
+
+    func add(to table: RouteTable) {
+        table.post("/api/server/messages") { request, context in
+            let key = try context.apiKey(.write)
+            return try await turns.run(for: UserID(key.id)) { try await post(request, context, key) }
+        }
+    }
+
+    /// What the body has beside the fields of a `send` frame.
+    private struct Envelope: Decodable {
+        var sender: String?
+        var users: [String]?
+        var conversations: [String]?
+
+        enum CodingKeys: String, CodingKey {
+            case sender = "as"
+            case users = "to_users"
+            case conversations = "conversation_ids"
+        }
+    }
+
+    private struct Accepted {
+        var conversation: ConversationID
+        var seq: UInt64
+        var sentAt: Int64
+
+        func write(to json: inout JSONText) {
+            json.field("conversation_id", conversation.description)
+            json.field("seq", seq)
+            json.field("sent_at", microseconds: sentAt)
+        }
+    }
+
+    private func post(_ request: Request, _ context: APIContext, _ key: APIKey) async throws -> Response {
+        let envelope = try request.json(Envelope.self)
+        guard let name = envelope.sender ?? request.head.actingAs else { throw Problem.missing("as") }
+        let message = try message(in: request.body)
+        let sender = try await authenticator.caller(key, as: name, needing: .write).user
+        context.audit.set("as=\(sender)")
+        var generator = SystemRandomNumberGenerator()
+        let id = message.id ?? MessageID(.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator))
+        guard envelope.users == nil, envelope.conversations == nil else {
+            return try await send(copies(of: message, envelope), id, from: sender)
+        }
+        let accepted = try await send(message, id, from: sender)
+        return .json {
+            $0.object {
+                $0.field("id", id.description)
+                accepted.write(to: &$0)
+            }
+        }
+    }
+
+    private func message(in body: ByteBuffer) throws(Problem) -> ClientSend {
+        do {
+            return try ClientFrame.send(parsing: body, contentLimit: node.configuration.limits.maxContent)
+        } catch {
+            throw Problem(error.code == .tooLarge ? .payloadTooLarge : .badRequest, error.code.rawValue, error.detail)
+        }
+    }
+
+    private func copies(of message: ClientSend, _ envelope: Envelope) throws -> [ClientSend] {
+        guard message.conversation == nil, message.toUser == nil else {
+            throw Problem.invalid("to_users and conversation_ids cannot be combined with to_user or conversation_id")
+        }
+        let users = envelope.users ?? []
+        let conversations: [ConversationID] = try ids(
+            envelope.conversations ?? [], "conversation_ids", atMost: Self.maxTargets)
+        guard (1...Self.maxTargets).contains(users.count + conversations.count) else {
+            throw Problem.invalid("to_users and conversation_ids must have 1 to \(Self.maxTargets) entries together")
+        }
+        var copies = Array(repeating: message, count: users.count + conversations.count)
+        for (index, user) in users.enumerated() { copies[index].toUser = user }
+        for (index, conversation) in conversations.enumerated() { copies[users.count + index].conversation = conversation }
+        return copies
+    }
+
+    /// Each copy succeeds or fails by itself. An id counts per conversation, so all share one, and a retry is safe.
+    private func send(_ copies: [ClientSend], _ id: MessageID, from sender: UserID) async throws -> Response {
+        let outcomes = try await concurrently(copies) { copy -> Result<Accepted, Problem> in
+            do { return .success(try await send(copy, id, from: sender)) } catch let problem as Problem {
+                return .failure(problem)
+            }
+        }
+        return .json {
+            $0.object {
+                $0.field("id", id.description)
+                $0.key("results")
+                $0.array(copies.indices) { json, index in
+                    json.object {
+                        $0.field("to", copies[index].toUser ?? copies[index].conversation?.description)
+                        switch outcomes[index] {
+                        case .success(let accepted):
+                            $0.field("status", 200)
+                            accepted.write(to: &$0)
+                        case .failure(let problem):
+                            $0.field("status", Int(problem.status.code))
+                            $0.field("code", problem.code)
+                            $0.field("detail", problem.detail)
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private func send(_ message: ClientSend, _ id: MessageID, from sender: UserID) async throws -> Accepted {
+        let (conversation, peer) = try await destination(of: message, from: sender)
+        // Calls have no order among each other: each is the first send of a session of its own.
+        let order = SendOrder(session: SessionID(.random(in: 1 ... .max)), run: 0, counter: 1, base: 1)
+        let command = SendCommand(
+            conversation: conversation, peer: peer, sender: sender, device: Self.device, id: id, type: message.type,
+            content: message.content, order: order, details: message.details)
+        guard case .sent(_, let seq, let sentAt) = try await node.apply(.send(command)) else {
+            throw Problem(Rejection.unavailable)
+        }
+        return Accepted(conversation: conversation, seq: seq, sentAt: sentAt)
+    }
+
+    private func destination(of message: ClientSend, from sender: UserID) async throws -> (ConversationID, UserID?) {
+        guard let name = message.toUser else {
+            guard let conversation = message.conversation else { throw Problem.missing("conversation_id or to_user") }
+            return (conversation, nil)
+        }
+        guard let peer = UsernameRules.userID(named: name) else { throw Problem(.unknownUser) }
+        let conversation = ConversationID(direct: sender, peer)
+        guard message.conversation ?? conversation == conversation else {
+            throw Problem.invalid("conversation_id is not the conversation with to_user")
+        }
+        if peer != sender { try await node.requireWelcome(sender, by: peer, as: name) }
+        return (conversation, peer)
+    }
+}

@@ -1,0 +1,116 @@
+internal import Foundation
+internal import NIOCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// Accounts and their tokens, as an application's back end manages them.
+struct ServerUserRoutes {
+    let node: any NodeService
+    let tokens: TokenAuthority
+    let passwords: PasswordHasher
+    let gate: AccountGate
+    private var accounts: Accounts { Accounts(node: node, passwords: passwords) }
+
+    func add(to table: RouteTable) {
+        table.put("/api/server/users/:user") { request, context in try await upsert(request, context) }
+        table.post("/api/server/tokens") { request, context in try await mint(request, context) }
+        // The admin port has the same call, but back ends cannot reach that.
+        table.post("/admin/users/:id/password") { request, context in
+            guard let account = try await account(context.user("id"), context) else { throw Problem(.unknownUser) }
+            defer { gate.forget(account.user) }
+            return try await accounts.resetPassword(of: account, request, context)
+        }
+    }
+
+    /// The account, if the key of the call may manage it.
+    private func account(_ user: UserID, _ context: APIContext) async throws -> AccountRecord? {
+        let key = try context.apiKey(.write)
+        let account = try await node.ask(AccountRead(user))
+        if account?.role == .admin { try key.require(.admin) }
+        return account
+    }
+
+    private struct Access: Decodable {
+        var password: String?
+        var disabled: Bool?
+    }
+
+    /// Writes only what differs, so a back end may repeat it at every sign-in without logging anybody out.
+    private func upsert(_ request: Request, _ context: APIContext) async throws -> Response {
+        let user = try context.user("user")
+        let former = try await account(user, context)
+        let (profile, access) = (try request.profileChange(), try request.optionalJSON(Access.self))
+        let username = try former?.username ?? newUsername(context)
+        var changes: [AccountChange] = []
+        let shown = former?.profile ?? UserProfile(name: profile.name ?? nil)
+        if profile.changes(shown) { changes.append(.profile(profile)) }
+        if let password = access?.password {
+            context.audit.set("password")
+            try accounts.requirePasswords(for: username)
+            try accounts.require(password, of: former?.role ?? .user)
+            let asker = PasswordHasher.Asker(context.address, user)
+            if try await !accounts.isPassword(password, of: former, for: asker) {
+                changes.append(.passwordHash(try await accounts.hash(password, for: asker)))
+            }
+        }
+        if let disabled = access?.disabled, disabled != (former?.disabled ?? false) {
+            context.audit.set("disabled=\(disabled)")
+            changes.append(.disabled(disabled))
+        }
+
+        defer { gate.forget(user) }
+        if former == nil, try await !node.ensureAccount(user, username: username, name: shown.name) {
+            // Somebody else created it meanwhile, perhaps as an admin's. Accounts never go, so this happens once.
+            return try await upsert(request, context)
+        }
+        for change in changes { try await node.apply(.changeAccount(.init(user, change))) }
+        if access?.disabled == true { await node.revokeSessions(of: user) }
+        guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
+        return .json {
+            $0.object {
+                $0.profile(of: account)
+                $0.field("disabled", account.disabled)
+                $0.field("created", former == nil)
+            }
+        }
+    }
+
+    private func newUsername(_ context: APIContext) throws -> String {
+        // An id does not tell the name that it was derived from.
+        guard let name = context.parameters["user"]?.removingPercentEncoding, UserID(name) == nil else {
+            throw Problem(.unknownUser)
+        }
+        return AccountRecord.isExternal(name) ? name : UsernameRules.shown(name)
+    }
+
+    private struct TokenOrder: Decodable {
+        var user: String
+        var device: String?
+
+        enum CodingKeys: String, CodingKey {
+            case user
+            case device = "device_id"
+        }
+    }
+
+    private func mint(_ request: Request, _ context: APIContext) async throws -> Response {
+        try context.apiKey(.write)
+        let order = try request.json(TokenOrder.self)
+        let device = order.device.flatMap { DeviceID($0) }
+        guard device?.text == order.device else { throw Problem.wrongDevice }
+        guard let user = UsernameRules.userID(named: order.user), let account = try await account(user, context) else {
+            throw Problem(.unknownUser)
+        }
+        context.audit.set("user=\(user)")
+        guard !account.disabled else { throw Problem.forbidden("the account is disabled") }
+        let issued = try await tokens.issue(to: account, role: account.role, device: device)
+        return .json { $0.token(issued, of: user) }
+    }
+}
+
+extension ProfileChange {
+    fileprivate func changes(_ profile: UserProfile) -> Bool {
+        profile != UserProfile(name: name ?? profile.name, avatar: avatar ?? profile.avatar, meta: meta ?? profile.meta)
+    }
+}

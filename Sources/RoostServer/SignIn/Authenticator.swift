@@ -1,0 +1,85 @@
+internal import Logging
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// Finds out whom a bearer token speaks for: one of the cluster's own, one of an identity provider, or an API key.
+/// Whether the account still accepts the token is for `AccountGate` and the user's partition to say.
+struct Authenticator: Sendable {
+    /// A session that an API key has opened must show it again after so long, so that it ends with a revoked key.
+    private static let keySessionSeconds: Int64 = 3_600
+
+    let apiKeys: APIKeyCache
+    private let node: any NodeService
+    private let tokens: TokenAuthority
+    private let accounts: AccountGate
+    private let providers: [IdentityProvider]
+
+    init(
+        node: any NodeService, tokens: TokenAuthority, accounts: AccountGate, outbound: any OutboundHTTP, logger: Logger
+    ) {
+        self.node = node
+        self.tokens = tokens
+        self.accounts = accounts
+        apiKeys = APIKeyCache(node: node)
+        providers = node.configuration.auth.issuers.map {
+            IdentityProvider($0, node: node, outbound: outbound, logger: logger)
+        }
+    }
+
+    /// - Parameters:
+    ///   - user: the header `Roost-As`.
+    ///   - scope: what an API key needs for the call.
+    func caller(_ token: String, as user: String?, needing scope: APIKey.Scope) async throws(Problem) -> Caller {
+        if token.hasPrefix(APIKey.prefix) { return try await caller(apiKeys.key(token), as: user, needing: scope) }
+        let caller = try await verify(token)
+        guard user == nil else { throw .forbidden("Roost-As needs an API key") }
+        return caller
+    }
+
+    func caller(_ key: APIKey, as name: String?, needing scope: APIKey.Scope) async throws(Problem) -> Caller {
+        try key.require(scope)
+        guard let name else { throw .missing("the header Roost-As") }
+        guard let user = UsernameRules.userID(named: name), let account = try await accounts.account(user) else {
+            throw Problem(.unknownUser)
+        }
+        guard !account.disabled else { throw .forbidden("the account is disabled") }
+        let now = node.wall() / 1_000_000
+        var generator = SystemRandomNumberGenerator()
+        let stamp = TokenStamp(
+            id: .version4(using: &generator), generation: account.revocations.generation,
+            expires: now + Self.keySessionSeconds)
+        return Caller(
+            user: user, role: key.scope == .admin ? account.role : .user, device: nil, token: stamp, issued: Double(now),
+            credential: .apiKey(key))
+    }
+
+    private func verify(_ text: String) async throws(Problem) -> Caller {
+        guard !providers.isEmpty, let token = ProviderToken(text), token.issuer != TokenAuthority.issuer else {
+            return try await tokens.verify(text)
+        }
+        guard let provider = providers.first(where: { $0.issuer.issuer == token.issuer }) else {
+            throw .unauthorized("the token's iss is not among auth.issuers")
+        }
+        let identity = try token.identity(by: provider.issuer, now: Double(node.wall()) / 1e6)
+        try await provider.verifySignature(of: token)
+        let user = identity.caller.user
+        if try await accounts.account(user) == nil {
+            try await node.ensureAccount(user, username: identity.username, name: identity.name)
+        }
+        return identity.caller
+    }
+}
+
+extension NodeService {
+    /// Creates an account without a password. Returns false if another call was faster.
+    @discardableResult
+    func ensureAccount(_ user: UserID, username: String, name: String?) async throws(Problem) -> Bool {
+        let account = AccountRecord(
+            user: user, username: username, passwordHash: "", role: .user, profile: UserProfile(name: name),
+            createdAt: wall())
+        guard case .rejected(let rejection) = await propose(.createAccount(account)) else { return true }
+        guard rejection == .conflict else { throw Problem(rejection) }
+        return false
+    }
+}

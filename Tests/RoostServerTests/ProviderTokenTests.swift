@@ -1,0 +1,104 @@
+import Crypto
+import Foundation
+import Testing
+
+@testable import RoostServer
+
+/// RFC 8725, "JSON Web Token Best Current Practices", section by section.
+@Suite struct ProviderTokenTests {
+    private let shop = TestProvider()
+    private let stranger = P256.Signing.PrivateKey()
+
+    private func expect(good: [String] = [], bad: [String], at place: SourceLocation = #_sourceLocation) async throws {
+        try await shop.run { server in
+            for (status, tokens) in [(200, try good + [shop.token()]), (401, bad)] {
+                for (index, token) in tokens.enumerated() {
+                    let answer = try await server.me(token)
+                    #expect(answer.status == status, "token \(index): \(answer.text)", sourceLocation: place)
+                }
+            }
+        }
+    }
+
+    @Test("3.1, 3.2: the configuration chooses the algorithm") func algorithms() async throws {
+        let publicKey = TestProvider.signer(secret: shop.key.publicKey.pemRepresentation)
+        let edwards = Curve25519.Signing.PrivateKey()
+        let x = Base64URL.encode(Array(edwards.publicKey.rawRepresentation))
+        shop.publish([TestProvider.jwk(shop.key, id: "one"), #"{"kty":"OKP","crv":"Ed25519","kid":"ed","x":"\#(x)"}"#])
+        try await expect(
+            good: [shop.token(header: ["alg": "EdDSA", "kid": "ed"], by: { try edwards.signature(for: $0) })],
+            bad: [
+                shop.token(header: ["alg": "none"], by: { _ in Data() }), shop.token(without: "alg"),
+                shop.token(header: ["alg": "HS256"], by: publicKey), shop.token(header: ["alg": "RS256"]),
+            ])
+    }
+
+    @Test("3.3, 3.4: signatures and keys are validated") func signatures() async throws {
+        shop.publish([TestProvider.jwk(shop.key, id: "one"), TestProvider.jwk(stranger, id: "two", use: "enc")])
+        try await expect(bad: [
+            shop.token(by: TestProvider.signer(stranger)), shop.token(by: { _ in Data() }),
+            shop.token(by: { _ in Data(count: 64) }), shop.token() + "=",
+            shop.token(header: ["kid": "two"], by: TestProvider.signer(stranger)),
+        ])
+    }
+
+    @Test("3.5: secrets are long enough") func shortSecret() throws {
+        let json = #"{"issuers":[{"name":"a","issuer":"a","audience":"a","secret":"hunter2"}]}"#
+        let value = try ConfigJSONParser.parse(Array(json.utf8))
+        let error = #expect(throws: ConfigError.self) { try AuthKeys.read(value) }
+        #expect(error?.path == "auth.issuers[0].secret")
+    }
+
+    @Test("3.7: claims are UTF-8, and can be read in one way only") func encoding() async throws {
+        try await expect(bad: [
+            shop.token(spoil: { $0.data(using: .utf16LittleEndian) ?? Data() }),
+            shop.token(["sub": "~"], spoil: { Data($0.utf8.map { $0 == UInt8(ascii: "~") ? 0xff : $0 }) }),
+            shop.token(spoil: { Data(#"{"sub":"1",\#($0.dropFirst())"#.utf8) }),
+        ])
+    }
+
+    @Test("3.8: the key belongs to the issuer, and the subject is valid") func issuerAndSubject() async throws {
+        let secrets = TestProvider.secrets.map { TestProvider.signer(secret: $0) }
+        try await expect(
+            good: secrets.map { try shop.token(["iss": "app"], header: ["alg": "HS256"], by: $0) },
+            bad: [
+                shop.token(["iss": "app"]), shop.token(header: ["alg": "HS256"], by: secrets[0]),
+                shop.token(["iss": "https://id.shop.example"]), shop.token(["iss": "roost"]), shop.token(without: "iss"),
+                shop.token(without: "sub"), shop.token(["sub": ""]), shop.token(["sub": "a\nb"]),
+            ])
+    }
+
+    @Test("3.9: the audience is ours") func audience() async throws {
+        try await expect(
+            good: [shop.token(["aud": ["billing", "roost"]])],
+            bad: [shop.token(without: "aud"), shop.token(["aud": "roosters"]), shop.token(["aud": [String]()])])
+    }
+
+    @Test("3.10: a token cannot say where its key is") func keysFromElsewhere() async throws {
+        let jwk = try JSONSerialization.jsonObject(with: Data(TestProvider.jwk(stranger, id: "x").utf8))
+        let header: [String: Any] = ["kid": "x", "jku": "https://evil.example/", "x5u": "https://evil.example/", "jwk": jwk]
+        try await expect(
+            good: [shop.token(without: "kid")],
+            bad: [shop.token(header: header, by: TestProvider.signer(stranger)), shop.token(header: ["kid": "../one"])])
+        #expect(Set(shop.outbound.requests.map(\.url)) == ["https://id.shop.example/keys"])
+    }
+
+    @Test("3.11, 3.12: other kinds of JWT are no access tokens") func types() async throws {
+        try await expect(
+            good: [shop.token(header: ["typ": "at+jwt"]), shop.token(without: "typ")],
+            bad: [
+                shop.token(header: ["typ": "logout+jwt"]), shop.token(["events": ["logout": 1]]),
+                shop.token(header: ["crit": ["b64"]]),
+            ])
+    }
+
+    @Test func times() async throws {
+        let now = TestProvider.now
+        try await expect(
+            good: [shop.token(without: "iat"), shop.token(["nbf": now + 30, "exp": Double(now) + 90.5])],
+            bad: [
+                shop.token(without: "exp"), shop.token(["exp": now]), shop.token(["exp": now * 1_000]),
+                shop.token(["exp": "never"]), shop.token(["nbf": now + 61]), shop.token(["iat": now + 61]),
+            ])
+    }
+}

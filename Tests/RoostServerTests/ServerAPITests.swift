@@ -1,0 +1,137 @@
+import Logging
+import NIOConcurrencyHelpers
+import NIOCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+import Testing
+
+@testable import RoostServer
+
+@Suite struct ServerAPITests {
+    @Test func aKeyActsForAUserWithinItsScope() async throws {
+        try await TestServer.run { server in
+            let ann = try await server.user("ann")
+            let (read, write) = try await (server.apiKey("read"), server.apiKey())
+            #expect(try await server.once("PUT", "/api/me", write, as: "Ann", #"{"name":"A."}"#).status == 200)
+            #expect(try await server.me(read, as: "\(ann.id)").object["name"] as? String == "A.")
+            for (method, path) in [
+                ("PUT", "/api/me"), ("POST", "/api/token"), ("PUT", "/api/server/users/bob"),
+                ("POST", "/api/server/tokens"), ("POST", "/api/server/messages"), ("POST", "/admin/users/ann/password"),
+            ] {
+                #expect(try await server.once(method, path, read, as: "ann", "{}").code == "insufficient_scope")
+            }
+            for (key, status) in [(read, 403), (write, 101)] {
+                let connection = try await server.connect()
+                try await connection.send(TestUpgrade.request(user: "me", protocols: key, headers: "roost-as: ann\r\n"))
+                #expect(try await connection.response().status == status)
+            }
+            #expect(try await server.me(write).status == 400)
+            #expect(try await server.me(write, as: "nobody").status == 404)
+            #expect(try await server.me(write + "x", as: "ann").status == 401)
+            #expect(try await server.me(ann.token, as: "bob").status == 403)
+            #expect(try await server.once("POST", "/api/server/tokens", ann.token, #"{"user":"ann"}"#).status == 401)
+        }
+    }
+
+    @Test func onlyAnAdminKeyGetsAnAdminsPowers() async throws {
+        try await TestServer.run { server in
+            let root = try await server.user("root", role: .admin)
+            let body = #"{"user":"root","password":"long enough"}"#
+            for (key, status) in try await [(server.apiKey(), 403), (server.apiKey("admin"), 200)] {
+                #expect(try await server.once("POST", "/api/server/tokens", key, body).status == status)
+                #expect(try await server.once("PUT", "/api/server/users/root", key, body).status == status)
+                #expect(try await server.once("POST", "/admin/users/root/password", key, body).status == status)
+                let path = "/api/presence/nodes?user_ids=\(root.id)"
+                #expect(try await server.once("GET", path, key, as: "root").status == status)
+            }
+        }
+    }
+
+    @Test func keysAreRotatedAndRevoked() async throws {
+        try await TestServer.run { server in
+            _ = try await server.user("ann")
+            let (old, admin) = try await (server.apiKey(), server.connectAdmin())
+            let rotated = try await admin.call("POST", "/admin/apikeys/shop/rotate?grace_seconds=60")
+            let new = try #require(rotated.object["key"] as? String)
+            func statuses(after seconds: Int64) async throws -> [Int] {
+                server.node.state.withLockedValue { $0.wall += seconds * 1_000_000 }
+                return try await [server.me(old, as: "ann").status, server.me(new, as: "ann").status]
+            }
+            #expect(try await statuses(after: 59) == [200, 200])
+            #expect(try await admin.call("DELETE", "/admin/apikeys/shop").status == 409)
+            #expect(try await statuses(after: 1) == [401, 200])
+            server.node.state.withLockedValue { $0.onRead = { _ in .failure(.unavailable) } }
+            #expect(try await statuses(after: 1) == [503, 503])
+            server.node.state.withLockedValue { $0.onRead = nil }
+            #expect(try await statuses(after: 0) == [401, 200])
+            #expect(try await admin.call("DELETE", "/admin/apikeys/shop").status == 200)
+            #expect(try await statuses(after: 1) == [401, 401])
+        }
+    }
+
+    @Test func callsAreAuditedAndTheKeyIsKeptNowhere() async throws {
+        let lines = LogLines()
+        try await TestServer.run(logger: Logger(label: "test") { _ in lines }) { server in
+            _ = try await server.user("ann")
+            let key = try await server.apiKey()
+            _ = try await server.me(key, as: "ann")
+            try await server.once("PUT", "/api/me", key, as: "ann", "{}")
+            _ = try await server.me("rk_guess")
+            #expect(lines.all.map { $0["by"]?.prefix { $0 != "/" } } == ["loopback", "apikey:shop", "unknown"])
+            #expect(lines.all.map { $0["as"] } == [nil, "ann", nil])
+            var log = ByteBuffer()
+            for command in server.node.state.withLockedValue({ $0.proposals }) { command.encode(into: &log) }
+            let listed = try await server.connectAdmin().call("GET", "/admin/apikeys")
+            #expect(listed.array.count == 1)
+            #expect(!"\(lines.all) \(listed.text) \(String(buffer: log))".contains(key.dropFirst(3)))
+        }
+    }
+
+    @Test func anUpsertCanBeRepeated() async throws {
+        try await TestServer.run { server in
+            let key = try await server.apiKey()
+            func put(_ body: String, _ user: String = "ann") async throws -> TestResponse {
+                try await server.once("PUT", "/api/server/users/\(user)", key, body)
+            }
+            let body = #"{"name":"Ann","avatar":"a.png","password":"first"}"#
+            #expect(try await put(body).object["created"] as? Bool == true)
+            let minted = try await server.once("POST", "/api/server/tokens", key, #"{"user":"ann"}"#)
+            let token = try #require(minted.object["access_token"] as? String)
+            server.node.state.withLockedValue { $0.proposals = [] }
+            #expect(try await put(body).object["created"] as? Bool == false)
+            #expect(server.node.state.withLockedValue { $0.proposals.isEmpty })
+            #expect(try await server.me(token).object["avatar"] as? String == "a.png")
+            #expect(try await put(#"{"avatar":null}"#).text.contains(#""name":"Ann","avatar":null"#))
+
+            let login = #"{"username":"ann","password":"second"}"#
+            try await server.once("POST", "/admin/users/ann/password", key, login)
+            #expect(try await server.me(token).status == 401)
+            #expect(try await server.once("POST", "/api/login", nil, login).status == 200)
+            #expect(try await put(#"{"disabled":true}"#).status == 200)
+            #expect(try await server.me(key, as: "ann").status == 403)
+            #expect(try await put(body, "shop:42").status == 400)
+        }
+    }
+
+    @Test func aMessageGoesToManyAndEachHasItsOutcome() async throws {
+        try await TestServer.run { server in
+            let (key, bot, ann) = try await (server.apiKey(), server.user("bot"), server.user("ann"))
+            server.node.state.withLockedValue {
+                $0.onPropose = { $0.sending.map { .sent(conversation: $0.conversation, seq: 7, sentAt: 1) } }
+            }
+            func post(_ fields: String) async throws -> TestResponse {
+                try await server.once("POST", "/api/server/messages", key, #"{"as":"bot","content":{"a": 1}\#(fields)}"#)
+            }
+            #expect(try await post(#","to_user":"ann""#).object["seq"] as? Int == 7)
+            let results = try await post(#","to_users":["nobody","ann"]"#).object["results"] as? [[String: Any]]
+            #expect(results?.map { $0["status"] as? Int } == [404, 200])
+            for wrong in ["", #","to_users":[]"#, #","to_users":["ann"],"to_user":"ann""#, #","to_user":"ann","id":1"#] {
+                #expect(try await post(wrong).status == 400)
+            }
+            let sends = server.node.state.withLockedValue { $0.proposals.compactMap(\.sending) }
+            #expect(sends.map { String(buffer: $0.content) } == [#"{"a": 1}"#, #"{"a": 1}"#])
+            #expect(sends.allSatisfy { $0.sender == bot.id && $0.peer == ann.id })
+        }
+    }
+}

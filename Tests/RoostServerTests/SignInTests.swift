@@ -1,0 +1,113 @@
+import Crypto
+import NIOConcurrencyHelpers
+import RoostModel
+import RoostNode
+import Testing
+
+@testable import RoostServer
+
+/// Accounts, keys and sessions of users whom an identity provider signs in.
+@Suite struct SignInTests {
+    private let shop = TestProvider()
+
+    @Test func theAccountIsMadeAtFirstSight() async throws {
+        try await shop.run { server in
+            let ann = try await server.me(shop.token(["role": "admin"])).object
+            #expect(["username", "name", "role"].map { ann[$0] as? String } == ["shop:42", "Ann", "user"])
+            let again = try await server.once("GET", "/api/users?username=shop:42", shop.token(["sub": 42])).object
+            #expect(again["user_id"] as? String == ann["user_id"] as? String)
+            #expect(shop.node.state.withLockedValue { $0.proposals.count } == 1)
+        }
+    }
+
+    @Test func nobodyElseGetsTheName() async throws {
+        #expect(Set(["shop:a", "shop:A", "app:a", "a"].compactMap(UsernameRules.userID(of:))).count == 4)
+        try await shop.run { server in
+            for name in ["shop:42", "shop：42", #"shop\n42"#] {
+                let body = #"{"username":"\#(name)","password":"secret"}"#
+                #expect(try await server.once("POST", "/api/register", nil, body).status == 400)
+            }
+            #expect(try await server.me(shop.token()).status == 200)
+            let login = #"{"username":"shop:42","password":""}"#
+            #expect(try await server.once("POST", "/api/login", nil, login).status == 401)
+            #expect(try await server.once("POST", "/api/token", shop.token()).status == 403)
+        }
+    }
+
+    @Test func keysRotate() async throws {
+        let next = P256.Signing.PrivateKey()
+        let (old, new) = try (shop.token(), shop.token(header: ["kid": "two"], by: TestProvider.signer(next)))
+        try await shop.run { server in
+            for _ in 1...3 { #expect(try await server.me(old).status == 200) }
+            #expect(shop.outbound.requests.count == 1)
+            shop.publish([TestProvider.jwk(shop.key, id: "one"), TestProvider.jwk(next, id: "two")])
+            #expect(try await server.me(new).status == 200)
+            shop.publish([TestProvider.jwk(next, id: "two")])
+            shop.pass(seconds: 300)
+            for _ in 1...10 { #expect(try await server.me(old).status == 401) }
+            #expect(shop.outbound.requests.count == 5)
+        }
+    }
+
+    @Test func knownKeysOutliveTheProvider() async throws {
+        try await shop.run { server in
+            #expect(try await server.me(shop.token()).status == 200)
+            shop.publish(nil)
+            shop.pass(seconds: 3_000)
+            for user in 1...3 { #expect(try await server.me(shop.token(["sub": user])).status == 200) }
+            #expect(try await server.me(shop.token(header: ["kid": "two"])).status == 503)
+        }
+    }
+
+    @Test func loggingOutEndsTokensButNotTheAccount() async throws {
+        try await shop.run { server in
+            try await server.once("POST", "/api/logout", shop.token())
+            // The same claims under another signature.
+            #expect(try await server.me(shop.token()).status == 401)
+            let (phone, desk) = try (shop.token(["jti": "phone"]), shop.token(["jti": "desk"]))
+            #expect(try await server.once("POST", "/api/logout", phone, #"{"everywhere":true}"#).status == 200)
+            #expect(try await server.me(desk).status == 401)
+            shop.pass(seconds: 1)
+            #expect(try await server.me(shop.token(["iat": TestProvider.now + 1])).status == 200)
+        }
+    }
+
+    @Test func aSessionIsRenewedByTheProvidersNextToken() async throws {
+        try await shop.run { server in
+            let connection = try await server.connect()
+            try await connection.send(TestUpgrade.request(user: "me", protocols: "roost.v1, \(shop.token())"))
+            let check = try #require(try await server.node.sessions.next().request.checkToken)
+            func expiry(_ token: String) async -> Double? {
+                let verdict: TokenVerdict = await withCheckedContinuation { done in
+                    check(token) { done.resume(returning: $0) }
+                }
+                if case .holds(let token) = verdict { return token.expires } else { return nil }
+            }
+            #expect(try await expiry(shop.token(["exp": 1_700_009_000])) == 1_700_009_000)
+            #expect(try await expiry(shop.token(["sub": "43"])) == nil)
+        }
+    }
+
+    @Test(arguments: [(#"{"registration":"closed"}"#, "unauthorized"), (#"{"passwords":false}"#, "passwords_disabled")])
+    func passwordsCanBeRestricted(json: String, login: String) async throws {
+        let auth = try AuthKeys.read(ConfigJSONParser.parse(Array(json.utf8)))
+        try await TestServer.run(node: FakeNode { $0.auth = auth }) { server in
+            let body = #"{"username":"ann","password":"secret"}"#
+            let ways = try await server.once("GET", "/api/auth", nil)
+            #expect(ways.object["registration"] as? String == "closed")
+            #expect(try await server.once("POST", "/api/register", nil, body).code == "registration_closed")
+            #expect(try await server.once("POST", "/api/login", nil, body).code == login)
+        }
+    }
+
+    @Test(arguments: [
+        (#""jwks_url":"https://a/""#, ".audience"), (#""audience":"a""#, ""),
+        (#""audience":"a","jwks_url":"a.example""#, ".jwks_url"),
+        (#""audience":"a","jwks_url":"https://a/","algorithms":["RS256","HS256"]"#, ".algorithms"),
+    ])
+    func aWrongIssuerIsNamed(fields: String, key: String) throws {
+        let value = try ConfigJSONParser.parse(Array(#"{"issuers":[{"name":"a","issuer":"a",\#(fields)}]}"#.utf8))
+        let error = #expect(throws: ConfigError.self) { try AuthKeys.read(value) }
+        #expect(error?.path == "auth.issuers[0]" + key)
+    }
+}
