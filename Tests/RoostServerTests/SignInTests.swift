@@ -11,7 +11,7 @@ import Testing
     private let shop = TestProvider()
 
     @Test func theAccountIsMadeAtFirstSight() async throws {
-        try await shop.run { server in
+        try await shop.run { server throws in
             let ann = try await server.me(shop.token(["role": "admin"])).object
             #expect(["username", "name", "role"].map { ann[$0] as? String } == ["shop:42", "Ann", "user"])
             let again = try await server.once("GET", "/api/users?username=shop:42", shop.token(["sub": 42])).object
@@ -22,7 +22,7 @@ import Testing
 
     @Test func nobodyElseGetsTheName() async throws {
         #expect(Set(["shop:a", "shop:A", "app:a", "a"].compactMap(UsernameRules.userID(of:))).count == 4)
-        try await shop.run { server in
+        try await shop.run { server throws in
             for name in ["shop:42", "shop：42", #"shop\n42"#] {
                 let body = #"{"username":"\#(name)","password":"secret"}"#
                 #expect(try await server.once("POST", "/api/register", nil, body).status == 400)
@@ -37,7 +37,7 @@ import Testing
     @Test func keysRotate() async throws {
         let next = P256.Signing.PrivateKey()
         let (old, new) = try (shop.token(), shop.token(header: ["kid": "two"], by: TestProvider.signer(next)))
-        try await shop.run { server in
+        try await shop.run { server throws in
             for _ in 1...3 { #expect(try await server.me(old).status == 200) }
             #expect(shop.outbound.requests.count == 1)
             shop.publish([TestProvider.jwk(shop.key, id: "one"), TestProvider.jwk(next, id: "two")])
@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test func knownKeysOutliveTheProvider() async throws {
-        try await shop.run { server in
+        try await shop.run { server throws in
             #expect(try await server.me(shop.token()).status == 200)
             shop.publish(nil)
             shop.pass(seconds: 3_000)
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test func loggingOutEndsTokensButNotTheAccount() async throws {
-        try await shop.run { server in
+        try await shop.run { server throws in
             try await server.once("POST", "/api/logout", shop.token())
             // The same claims under another signature.
             #expect(try await server.me(shop.token()).status == 401)
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func aSessionIsRenewedByTheProvidersNextToken() async throws {
-        try await shop.run { server in
+        try await shop.run { server throws in
             let connection = try await server.connect()
             try await connection.send(TestUpgrade.request(user: "me", protocols: "roost.v1, \(shop.token())"))
             let check = try #require(try await server.node.sessions.next().request.checkToken)

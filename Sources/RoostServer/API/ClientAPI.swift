@@ -5,7 +5,7 @@ package import RoostNode
 /// The client port: the HTTP API, under one path the WebSocket, and beside them the web client.
 package struct ClientAPI: HTTPService {
     private let node: any NodeService
-    let routes: RoutedService
+    private let routes: RoutedService
     private let admission: WebSocketAdmission
     private let chat: WebPages
 

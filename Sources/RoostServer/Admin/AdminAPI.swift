@@ -5,7 +5,7 @@ package import RoostNode
 
 /// The admin port: health, metrics, what an operator asks when something is wrong, and the dashboard that shows it.
 package struct AdminAPI: HTTPService {
-    let routes: RoutedService
+    private let routes: RoutedService
     private let dashboard: WebPages
 
     /// - Parameters:

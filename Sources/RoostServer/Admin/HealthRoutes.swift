@@ -6,9 +6,9 @@ struct HealthRoutes {
     let node: any NodeService
 
     func add(to table: RouteTable) {
-        for path in ["/livez", "/healthz"] {
-            table.get(path) { _, _ in .json { $0.object { $0.field("status", "ok") } } }
-        }
+        let alive: Handler = { _, _ in .json { $0.object { $0.field("status", "ok") } } }
+        table.get("/livez", alive)
+        table.get("/healthz", alive)
         table.get("/readyz") { _, _ in
             let view = await node.view()
             guard view.phase == .serving else {

@@ -1,6 +1,6 @@
 /// A JSON value as it stands in a configuration file. Members keep their order, and a key twice is an error, which
 /// is why this is not `JSONDecoder`.
-enum ConfigValue: Equatable {
+enum ConfigValue: Equatable, Sendable {
     case object([Member])
     case array([ConfigValue])
     case string(String)
@@ -10,7 +10,7 @@ enum ConfigValue: Equatable {
     case bool(Bool)
     case null
 
-    struct Member: Equatable {
+    struct Member: Equatable, Sendable {
         var key: String
         var value: ConfigValue
     }

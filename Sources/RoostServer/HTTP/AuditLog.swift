@@ -20,6 +20,9 @@ struct AuditLog: Sendable {
     /// Whoever guesses tokens must not fill the log.
     private let refusals = NIOLockedValueBox(TokenBucket())
 
+    /// Back ends make many calls, which must not drown the few notices of what operators did.
+    static let apiKeyLevel = Logger.Level.info
+
     init(node: any NodeService) { self.node = node }
 
     /// Runs the check of a call's credentials, and records a refusal.
@@ -37,19 +40,20 @@ struct AuditLog: Sendable {
     /// Runs a call, and records it unless it only reads.
     func run(_ request: Request, _ context: APIContext, by name: String, _ next: Handler) async throws -> Response {
         if request.isRead { return try await next(request, context) }
+        let level = context.key == nil ? .notice : Self.apiKeyLevel
         do {
             let response = try await next(request, context)
-            Self.record(request, context, by: name, response.status)
+            Self.record(request, context, by: name, response.status, level: level)
             return response
         } catch {
-            Self.record(request, context, by: name, (error as? Problem)?.status ?? .internalServerError)
+            Self.record(request, context, by: name, (error as? Problem)?.status ?? .internalServerError, level: level)
             throw error
         }
     }
 
     static func record(
         _ request: Request, _ context: APIContext, by name: String, _ status: HTTPResponseStatus,
-        level: Logger.Level = .notice
+        level: Logger.Level
     ) {
         var metadata: Logger.Metadata = [
             "by": "\(name)", "from": "\(context.address.text)", "method": "\(request.method.rawValue)",
