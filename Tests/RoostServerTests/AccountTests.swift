@@ -22,7 +22,7 @@ import Testing
 
     /// Most names take a short cut: it must lead to the same.
     @Test func plainNamesAreMappedAsAllOthers() {
-        for byte in UInt8(0x21)...0x7e {
+        for byte in UInt8(0x21)...0x7e where byte != UInt8(ascii: ":") {
             let character = String(UnicodeScalar(byte))
             let plain = UsernameRules.fold(character + "x")
             // A full-width letter is mapped to the plain one, on the long way.

@@ -63,7 +63,8 @@ import Testing
             good: secrets.map { try shop.token(["iss": "app"], header: ["alg": "HS256"], by: $0) },
             bad: [
                 shop.token(["iss": "app"]), shop.token(header: ["alg": "HS256"], by: secrets[0]),
-                shop.token(["iss": "https://id.shop.example"]), shop.token(["iss": "roost"]), shop.token(without: "iss"),
+                shop.token(["iss": "https://id.shop.example"]), shop.token(["iss": "roost"]),
+                shop.token(without: "iss"),
                 shop.token(without: "sub"), shop.token(["sub": ""]), shop.token(["sub": "a\nb"]),
             ])
     }
@@ -76,7 +77,9 @@ import Testing
 
     @Test("3.10: a token cannot say where its key is") func keysFromElsewhere() async throws {
         let jwk = try JSONSerialization.jsonObject(with: Data(TestProvider.jwk(stranger, id: "x").utf8))
-        let header: [String: Any] = ["kid": "x", "jku": "https://evil.example/", "x5u": "https://evil.example/", "jwk": jwk]
+        let header: [String: Any] = [
+            "kid": "x", "jku": "https://evil.example/", "x5u": "https://evil.example/", "jwk": jwk,
+        ]
         try await expect(
             good: [shop.token(without: "kid")],
             bad: [shop.token(header: header, by: TestProvider.signer(stranger)), shop.token(header: ["kid": "../one"])])

@@ -23,7 +23,8 @@ import Testing
             }
             for (key, status) in [(read, 403), (write, 101)] {
                 let connection = try await server.connect()
-                try await connection.send(TestUpgrade.request(user: "me", protocols: key, headers: "roost-as: ann\r\n"))
+                let headers = "authorization: Bearer \(key)\r\nroost-as: ann\r\n"
+                try await connection.send(TestUpgrade.request(user: "me", headers: headers))
                 #expect(try await connection.response().status == status)
             }
             #expect(try await server.me(write).status == 400)
@@ -121,12 +122,14 @@ import Testing
                 $0.onPropose = { $0.sending.map { .sent(conversation: $0.conversation, seq: 7, sentAt: 1) } }
             }
             func post(_ fields: String) async throws -> TestResponse {
-                try await server.once("POST", "/api/server/messages", key, #"{"as":"bot","content":{"a": 1}\#(fields)}"#)
+                try await server.once(
+                    "POST", "/api/server/messages", key, #"{"as":"bot","content":{"a": 1}\#(fields)}"#)
             }
             #expect(try await post(#","to_user":"ann""#).object["seq"] as? Int == 7)
             let results = try await post(#","to_users":["nobody","ann"]"#).object["results"] as? [[String: Any]]
             #expect(results?.map { $0["status"] as? Int } == [404, 200])
-            for wrong in ["", #","to_users":[]"#, #","to_users":["ann"],"to_user":"ann""#, #","to_user":"ann","id":1"#] {
+            for wrong in ["", #","to_users":[]"#, #","to_users":["ann"],"to_user":"ann""#, #","to_user":"ann","id":1"#]
+            {
                 #expect(try await post(wrong).status == 400)
             }
             let sends = server.node.state.withLockedValue { $0.proposals.compactMap(\.sending) }

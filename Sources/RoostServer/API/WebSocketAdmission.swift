@@ -62,7 +62,9 @@ struct WebSocketAdmission: HTTPService {
         case .failure(let refusal): throw Problem(refusal)
         }
         if case .apiKey(let key) = caller.credential {
-            AuditLog.record(Request(call), APIContext(call, logger), by: key.auditName, .switchingProtocols, level: AuditLog.apiKeyLevel)
+            AuditLog.record(
+                Request(call), APIContext(call, logger), by: key.auditName, .switchingProtocols,
+                level: AuditLog.apiKeyLevel)
         }
         let (core, pace) = (core, pace)
         let maxFrame = node.configuration.limits.maxFrame

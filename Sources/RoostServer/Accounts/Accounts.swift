@@ -69,7 +69,9 @@ struct Accounts: Sendable {
         }
     }
 
-    func isPassword(_ password: String, of account: AccountRecord?, for asker: PasswordHasher.Asker) async throws -> Bool {
+    func isPassword(_ password: String, of account: AccountRecord?, for asker: PasswordHasher.Asker) async throws
+        -> Bool
+    {
         guard let account else { return false }
         do {
             return try await passwords.verify(password, against: account.passwordHash, for: asker)

@@ -49,7 +49,8 @@ enum AuthKeys {
         guard algorithms.allSatisfy(possible.contains) else {
             throw section.failure("algorithms", "this kind of key works with \(possible.joined(separator: ", ")) only")
         }
-        var issuer = AuthConfig.Issuer(name: name, issuer: iss, audiences: audiences, keys: keys, algorithms: algorithms)
+        var issuer = AuthConfig.Issuer(
+            name: name, issuer: iss, audiences: audiences, keys: keys, algorithms: algorithms)
         issuer.userClaim = try section.optionalString("user_claim") ?? issuer.userClaim
         issuer.nameClaim = try section.optionalString("name_claim") ?? issuer.nameClaim
         try section.finish()

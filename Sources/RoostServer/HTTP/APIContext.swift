@@ -22,7 +22,10 @@ package struct Caller: Sendable, Equatable {
     /// UNIX seconds.
     package var expires: Double { Double(token.expires) }
 
-    package init(user: UserID, role: AccountRole, device: DeviceID?, token: TokenStamp, issued: Double, credential: Credential = .own) {
+    package init(
+        user: UserID, role: AccountRole, device: DeviceID?, token: TokenStamp, issued: Double,
+        credential: Credential = .own
+    ) {
         self.user = user
         self.role = role
         self.device = device

@@ -26,7 +26,8 @@ struct AuditLog: Sendable {
     init(node: any NodeService) { self.node = node }
 
     /// Runs the check of a call's credentials, and records a refusal.
-    func admitting<Who>(_ request: Request, _ context: APIContext, _ check: () async throws -> Who) async throws -> Who {
+    func admitting<Who>(_ request: Request, _ context: APIContext, _ check: () async throws -> Who) async throws -> Who
+    {
         do {
             return try await check()
         } catch let problem as Problem {

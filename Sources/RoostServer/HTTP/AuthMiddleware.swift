@@ -17,7 +17,9 @@ struct AuthMiddleware: Middleware {
         return try await apiKeys.handle(request, context: context) { try await admit(token, $0, $1, next) }
     }
 
-    private func admit(_ token: String, _ request: Request, _ context: APIContext, _ next: Handler) async throws -> Response {
+    private func admit(_ token: String, _ request: Request, _ context: APIContext, _ next: Handler) async throws
+        -> Response
+    {
         let caller = try await node.withinHTTPTimeout {
             try await authenticator.caller(token, as: request.head.actingAs, needing: request.isRead ? .read : .write)
         }

@@ -54,7 +54,8 @@ struct ServerMessageRoutes {
         let sender = try await authenticator.caller(key, as: name, needing: .write).user
         context.audit.set("as=\(sender)")
         var generator = SystemRandomNumberGenerator()
-        let id = message.id ?? MessageID(.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator))
+        let id =
+            message.id ?? MessageID(.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator))
         guard envelope.users == nil, envelope.conversations == nil else {
             return try await send(copies(of: message, envelope), id, from: sender)
         }
@@ -87,7 +88,9 @@ struct ServerMessageRoutes {
         }
         var copies = Array(repeating: message, count: users.count + conversations.count)
         for (index, user) in users.enumerated() { copies[index].toUser = user }
-        for (index, conversation) in conversations.enumerated() { copies[users.count + index].conversation = conversation }
+        for (index, conversation) in conversations.enumerated() {
+            copies[users.count + index].conversation = conversation
+        }
         return copies
     }
 

@@ -50,7 +50,8 @@ struct Authenticator: Sendable {
             id: .version4(using: &generator), generation: account.revocations.generation,
             expires: now + Self.keySessionSeconds)
         return Caller(
-            user: user, role: key.scope == .admin ? account.role : .user, device: nil, token: stamp, issued: Double(now),
+            user: user, role: key.scope == .admin ? account.role : .user, device: nil, token: stamp,
+            issued: Double(now),
             credential: .apiKey(key))
     }
 

@@ -11,12 +11,17 @@ package struct WebPages: Sendable {
     /// their files are.
     package static func chat(_ source: WebSource) -> WebPages {
         WebPages(
-            source, [("/client.js", "Clients/JavaScript"), ("/client/", "Clients/JavaScript"), ("/openapi.json", "Web/reference"), ("/asyncapi.json", "Web/reference"), ("/", "Web/chat")],
+            source,
+            [
+                ("/client.js", "Clients/JavaScript"), ("/client/", "Clients/JavaScript"),
+                ("/openapi.json", "Web/reference"), ("/asyncapi.json", "Web/reference"), ("/", "Web/chat"),
+            ],
             policy: "connect-src http: https: ws: wss:; img-src http: https: blob: data:; media-src http: https: blob:")
     }
 
     package static func dashboard(_ source: WebSource) -> WebPages {
-        WebPages(source, [("/openapi.json", "Web/reference/admin"), ("/", "Web/dashboard")], policy: "img-src 'self' data:")
+        WebPages(
+            source, [("/openapi.json", "Web/reference/admin"), ("/", "Web/dashboard")], policy: "img-src 'self' data:")
     }
 
     private init(_ source: WebSource, _ folders: [(String, String)], policy: String) {

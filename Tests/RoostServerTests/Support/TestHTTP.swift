@@ -38,7 +38,8 @@ extension TestConnection {
         }
     }
 
-    func call(_ method: String, _ path: String, token: String? = nil, as user: String? = nil, body: String? = nil) async throws -> TestResponse
+    func call(_ method: String, _ path: String, token: String? = nil, as user: String? = nil, body: String? = nil)
+        async throws -> TestResponse
     {
         var text = "\(method) \(path) HTTP/1.1\r\nhost: localhost\r\n"
         if let token { text += "authorization: Bearer \(token)\r\n" }

@@ -27,7 +27,8 @@ final class TestProvider: Sendable {
     init() {
         outbound = FakeOutbound { [published] _ in
             guard let keys = published.withLockedValue({ $0 }) else { throw OutboundError.timedOut }
-            return OutboundResponse(status: 200, body: ByteBuffer(string: #"{"keys":[\#(keys.joined(separator: ","))]}"#))
+            return OutboundResponse(
+                status: 200, body: ByteBuffer(string: #"{"keys":[\#(keys.joined(separator: ","))]}"#))
         }
         publish([#"{"kty":"unheard-of"}"#, Self.jwk(key, id: "one")])
     }
@@ -56,7 +57,8 @@ final class TestProvider: Sendable {
     ) throws -> String {
         func json(_ usual: [String: Any], _ changes: [String: Any]) throws -> String {
             let fields = usual.merging(changes) { $1 }.filter { $0.key != without }
-            return String(decoding: try JSONSerialization.data(withJSONObject: fields, options: .sortedKeys), as: UTF8.self)
+            return String(
+                decoding: try JSONSerialization.data(withJSONObject: fields, options: .sortedKeys), as: UTF8.self)
         }
         let head = try json(["alg": "ES256", "typ": "JWT", "kid": "one"], header)
         let usual: [String: Any] = [

@@ -44,7 +44,8 @@ struct TestServer {
             proxies: TrustedProxies(node.configuration.security.trustedProxies) ?? TrustedProxies(),
             origins: CrossOrigin(node.configuration.security.allowedOrigins), tls: tls,
             service: ClientAPI(
-                node: node, tokens: tokens, passwords: passwords, core: core, web: web, outbound: outbound, logger: logger))
+                node: node, tokens: tokens, passwords: passwords, core: core, web: web, outbound: outbound,
+                logger: logger))
         let admin = try await HTTPListener.start(
             group: loop, host: "127.0.0.1", port: 0, limits: limits, connections: ConnectionLimits(total: 16),
             service: AdminAPI(
