@@ -9,7 +9,7 @@ public import RoostModel
 public final class RoostClient: Sendable {
     public let servers: [ServerAddress]
     private let http: HTTPClient
-    private let transport: HTTPTransport
+    let transport: HTTPTransport
     /// Nil where no server is secure.
     let tls: ClientTLS?
 
@@ -190,7 +190,7 @@ public final class RoostClient: Sendable {
         guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
     }
 
-    private func get<Value: Decodable>(
+    func get<Value: Decodable>(
         _ path: String, _ query: [(String, String)], _ token: String
     ) async throws(RoostError) -> Value {
         var target = path

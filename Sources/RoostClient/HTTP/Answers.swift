@@ -39,12 +39,17 @@ public struct AccessToken: Sendable, Equatable, Decodable {
 public struct User: Sendable, Equatable, Decodable {
     public let userID: UserID
     public let username: String
+    /// The name to show, if the user has chosen one.
+    public let name: String?
+    public let avatar: String?
 
-    private enum Keys: String, CodingKey { case userID = "user_id", username }
+    private enum Keys: String, CodingKey { case userID = "user_id", username, name, avatar }
     public init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: Keys.self)
         userID = try values.identifier(.userID)
         username = try values.decode(String.self, forKey: .username)
+        name = try values.decodeIfPresent(String.self, forKey: .name)
+        avatar = try values.decodeIfPresent(String.self, forKey: .avatar)
     }
 }
 
@@ -54,13 +59,19 @@ public struct Conversation: Sendable, Equatable, Decodable {
         public let username: String
         /// `member`, `admin` or `owner`.
         public let role: String
+        public let name: String?
+        public let avatar: String?
+        public let readSeq: UInt64
 
-        private enum Keys: String, CodingKey { case userID = "user_id", username, role }
+        private enum Keys: String, CodingKey { case userID = "user_id", username, role, name, avatar, readSeq = "read_seq" }
         public init(from decoder: any Decoder) throws {
             let values = try decoder.container(keyedBy: Keys.self)
             userID = try values.identifier(.userID)
             username = try values.decode(String.self, forKey: .username)
             role = try values.decode(String.self, forKey: .role)
+            name = try values.decodeIfPresent(String.self, forKey: .name)
+            avatar = try values.decodeIfPresent(String.self, forKey: .avatar)
+            readSeq = try values.decodeIfPresent(UInt64.self, forKey: .readSeq) ?? 0
         }
     }
     public let id: ConversationID
@@ -71,9 +82,23 @@ public struct Conversation: Sendable, Equatable, Decodable {
     /// At most 100, oneself among them.
     public let members: [Member]
     public let lastSeq: UInt64
+    public let avatar: String?
+    /// Seconds after which its messages disappear.
+    public let ttl: UInt32?
+    public let readSeq: UInt64
+    public let unread: Int
+    /// Unread messages that mention the user.
+    public let mentions: Int
+    public let lastMessage: StoredMessage?
+    /// UNIX seconds.
+    public let mutedUntil: Double?
+    public let isArchived: Bool
+    public let isPinned: Bool
 
     private enum Keys: String, CodingKey {
         case id, type, name, members, memberCount = "member_count", lastSeq = "last_seq"
+        case avatar, ttl, unread, mentions, archived, pinned
+        case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
     }
     public init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: Keys.self)
@@ -83,6 +108,15 @@ public struct Conversation: Sendable, Equatable, Decodable {
         memberCount = try values.decode(Int.self, forKey: .memberCount)
         members = try values.decode([Member].self, forKey: .members)
         lastSeq = try values.decode(UInt64.self, forKey: .lastSeq)
+        avatar = try values.decodeIfPresent(String.self, forKey: .avatar)
+        ttl = try values.decodeIfPresent(UInt32.self, forKey: .ttl)
+        readSeq = try values.decodeIfPresent(UInt64.self, forKey: .readSeq) ?? 0
+        unread = try values.decodeIfPresent(Int.self, forKey: .unread) ?? 0
+        mentions = try values.decodeIfPresent(Int.self, forKey: .mentions) ?? 0
+        lastMessage = try values.decodeIfPresent(StoredMessage.self, forKey: .lastMessage)
+        mutedUntil = try values.decodeIfPresent(Double.self, forKey: .mutedUntil)
+        isArchived = try values.decodeIfPresent(Bool.self, forKey: .archived) ?? false
+        isPinned = try values.decodeIfPresent(Bool.self, forKey: .pinned) ?? false
     }
 }
 
@@ -115,6 +149,11 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let sentAt: Double
     /// The seq of the message that it answers.
     public let replyTo: UInt64?
+    /// User ids, or `all`.
+    public let mentions: [String]
+    public let meta: JSONValue?
+    /// UNIX seconds.
+    public let expiresAt: Double?
     /// UNIX seconds.
     public let editedAt: Double?
     /// Then the content is null.
@@ -126,7 +165,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     private enum Keys: String, CodingKey {
         case id, seq, type, content, deleted, pinned, reactions, replyTo = "reply_to", editedAt = "edited_at"
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
-        case sentAt = "sent_at"
+        case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta
     }
     public init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: Keys.self)
@@ -139,6 +178,9 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
         content = try values.decode(JSONValue.self, forKey: .content)
         sentAt = try values.decode(Double.self, forKey: .sentAt)
         replyTo = try values.decodeIfPresent(UInt64.self, forKey: .replyTo)
+        mentions = try values.decodeIfPresent([String].self, forKey: .mentions) ?? []
+        meta = try values.decodeIfPresent(JSONValue.self, forKey: .meta)
+        expiresAt = try values.decodeIfPresent(Double.self, forKey: .expiresAt)
         editedAt = try values.decodeIfPresent(Double.self, forKey: .editedAt)
         isDeleted = try values.decodeIfPresent(Bool.self, forKey: .deleted) ?? false
         isPinned = try values.decodeIfPresent(Bool.self, forKey: .pinned) ?? false
@@ -170,9 +212,14 @@ public struct SyncPage: Sendable, Equatable, Decodable {
 public struct AccountSettings: Sendable, Equatable, Codable {
     /// Others do not see when one was online last.
     public var hideLastSeen: Bool
-    public init(hideLastSeen: Bool) { self.hideLastSeen = hideLastSeen }
+    /// Who may write first or add the user to groups: `everyone`, `contacts` or `nobody`. Nil leaves it as it is.
+    public var reachableBy: String?
+    public init(hideLastSeen: Bool, reachableBy: String? = nil) {
+        self.hideLastSeen = hideLastSeen
+        self.reachableBy = reachableBy
+    }
 
-    private enum CodingKeys: String, CodingKey { case hideLastSeen = "hide_last_seen" }
+    private enum CodingKeys: String, CodingKey { case hideLastSeen = "hide_last_seen", reachableBy = "reachable_by" }
 }
 
 /// Of one's own, a device; of others whether they are online at all.

@@ -1,0 +1,56 @@
+/// The user's own profile.
+public struct Profile: Sendable, Equatable, Decodable {
+    public let user: User
+    public let meta: JSONValue?
+    public let role: String
+    public let hidesReceipts: Bool
+
+    private enum Keys: String, CodingKey { case meta, role, hidesReceipts = "hide_receipts" }
+    public init(from decoder: any Decoder) throws {
+        let values = try decoder.container(keyedBy: Keys.self)
+        user = try User(from: decoder)
+        meta = try values.decodeIfPresent(JSONValue.self, forKey: .meta)
+        role = try values.decode(String.self, forKey: .role)
+        hidesReceipts = try values.decode(Bool.self, forKey: .hidesReceipts)
+    }
+}
+
+/// One user's reactions to a message.
+public struct Reaction: Sendable, Equatable, Decodable {
+    public let user: User
+    public let emoji: [String]
+
+    private enum Keys: CodingKey { case emoji }
+    public init(from decoder: any Decoder) throws {
+        user = try User(from: decoder)
+        emoji = try decoder.container(keyedBy: Keys.self).decode([String].self, forKey: .emoji)
+    }
+}
+
+/// A member who has received a message.
+public struct Receipt: Sendable, Equatable, Decodable {
+    public let user: User
+    public let hasRead: Bool
+
+    private enum Keys: CodingKey { case read }
+    public init(from decoder: any Decoder) throws {
+        user = try User(from: decoder)
+        hasRead = try decoder.container(keyedBy: Keys.self).decode(Bool.self, forKey: .read)
+    }
+}
+
+/// `nextCursor` asks for the next page, and is nil at the end.
+public struct ReceiptPage: Sendable, Equatable, Decodable {
+    public let receipts: [Receipt]
+    public let nextCursor: String?
+
+    private enum CodingKeys: String, CodingKey { case receipts, nextCursor = "next_cursor" }
+}
+
+/// Newest first. `nextCursor` asks for older messages, and is nil at the end.
+public struct SearchResults: Sendable, Equatable, Decodable {
+    public let messages: [StoredMessage]
+    public let nextCursor: String?
+
+    private enum CodingKeys: String, CodingKey { case messages, nextCursor = "next_cursor" }
+}

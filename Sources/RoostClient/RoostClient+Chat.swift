@@ -1,0 +1,138 @@
+public import RoostModel
+
+/// Profiles, blocks, settings of conversations, and calls about single messages.
+///
+/// Where a parameter is a double optional, leave it out to keep the value and pass `.some(nil)` to remove it.
+extension RoostClient {
+    // MARK: People
+
+    public func profile(token: String) async throws(RoostError) -> Profile { try await get("/api/me", [], token) }
+
+    @discardableResult
+    public func changeProfile(
+        name: String?? = nil, avatar: String?? = nil, meta: JSONValue? = nil, hidesReceipts: Bool? = nil, token: String
+    ) async throws(RoostError) -> Profile {
+        let fields = [
+            "name": name.map(Self.text), "avatar": avatar.map(Self.text), "meta": meta,
+            "hide_receipts": hidesReceipts.map(JSONValue.bool),
+        ]
+        return try HTTPAnswers.decode(Profile.self, from: await submit("PUT", "/api/me", fields, token))
+    }
+
+    /// Ends all tokens of the user, and returns a new one.
+    public func changePassword(from old: String, to new: String, token: String) async throws(RoostError) -> AccessToken {
+        let answer = try await submit(
+            "PUT", "/api/me/password", ["old": .string(old), "new": .string(new)], token, repeatable: false)
+        return try HTTPAnswers.decode(AccessToken.self, from: answer)
+    }
+
+    /// Deletes the account for good. It leaves its groups, and its messages are removed, soon afterwards.
+    /// - Parameter password: checked if it is given.
+    public func deleteAccount(removingMessages: Bool, password: String? = nil, token: String) async throws(RoostError) {
+        let target = "/api/me?messages=\(removingMessages ? "remove" : "keep")"
+        try await submit("DELETE", target, ["password": password.map(JSONValue.string)], token, repeatable: false)
+    }
+
+    /// Up to 100 users. Those that do not exist are left out.
+    public func users(_ ids: [UserID], token: String) async throws(RoostError) -> [User] {
+        try await get("/api/users", [("ids", ids.map(\.description).joined(separator: ","))], token)
+    }
+
+    public func users(startingWith text: String, token: String) async throws(RoostError) -> [User] {
+        try await get("/api/users", [("q", text)], token)
+    }
+
+    public func blockedUsers(token: String) async throws(RoostError) -> [User] { try await get("/api/blocks", [], token) }
+
+    public func block(_ user: UserID, token: String) async throws(RoostError) {
+        try await submit("PUT", "/api/blocks/\(user)", [:], token)
+    }
+
+    public func unblock(_ user: UserID, token: String) async throws(RoostError) {
+        try await submit("DELETE", "/api/blocks/\(user)", [:], token)
+    }
+
+    // MARK: Conversations
+
+    /// - Parameter ttl: seconds after which new messages disappear.
+    @discardableResult
+    public func changeConversation(
+        _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, ttl: UInt32?? = nil, token: String
+    ) async throws(RoostError) -> Conversation {
+        let seconds: JSONValue? = ttl.map { $0.map { .integer(Int64($0)) } ?? .null }
+        let fields = ["name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds]
+        return try HTTPAnswers.decode(Conversation.self, from: await submit("PUT", "/api/conversations/\(id)", fields, token))
+    }
+
+    /// Changes the user's own settings for a conversation.
+    /// - Parameters:
+    ///   - mutedUntil: UNIX seconds; 0 unmutes it.
+    ///   - clearedTo: hides all messages up to this seq from the user, for good.
+    @discardableResult
+    public func changeSettings(
+        of id: ConversationID, mutedUntil: Double? = nil, isArchived: Bool? = nil, isPinned: Bool? = nil,
+        clearedTo: UInt64? = nil, token: String
+    ) async throws(RoostError) -> Conversation {
+        let fields: [String: JSONValue?] = [
+            "muted_until": mutedUntil.map(JSONValue.number), "archived": isArchived.map(JSONValue.bool),
+            "pinned": isPinned.map(JSONValue.bool), "cleared_to": clearedTo.map { .integer(Int64(clamping: $0)) },
+        ]
+        return try HTTPAnswers.decode(Conversation.self, from: await submit("PUT", "/api/conversations/\(id)/me", fields, token))
+    }
+
+    // MARK: Messages
+
+    /// A message between older and newer ones, newest first.
+    public func history(of id: ConversationID, around seq: UInt64, size: Int = 50, token: String) async throws(RoostError) -> [StoredMessage] {
+        try await get("/api/conversations/\(id)/messages", [("around", "\(seq)"), ("size", "\(size)")], token)
+    }
+
+    /// Up to 50 messages, newest first. Those that the user cannot read are left out.
+    public func messages(_ seqs: [UInt64], in id: ConversationID, token: String) async throws(RoostError) -> [StoredMessage] {
+        let list = seqs.map(String.init).joined(separator: ",")
+        return try await get("/api/conversations/\(id)/messages", [("seqs", list)], token)
+    }
+
+    /// Deletes a message on all of the user's devices. The other members keep it.
+    public func deleteForMe(_ seq: UInt64, in id: ConversationID, token: String) async throws(RoostError) {
+        try await submit("DELETE", "/api/conversations/\(id)/messages/\(seq)?for=me", [:], token)
+    }
+
+    public func reactions(to seq: UInt64, in id: ConversationID, token: String) async throws(RoostError) -> [Reaction] {
+        struct Answer: Decodable { var reactions: [Reaction] }
+        let answer: Answer = try await get("/api/conversations/\(id)/messages/\(seq)/reactions", [], token)
+        return answer.reactions
+    }
+
+    public func receipts(of seq: UInt64, in id: ConversationID, cursor: String? = nil, token: String) async throws(RoostError) -> ReceiptPage {
+        try await get("/api/conversations/\(id)/messages/\(seq)/receipts", cursor.map { [("after", $0)] } ?? [], token)
+    }
+
+    /// Reports a message to the operators.
+    public func report(_ seq: UInt64, in id: ConversationID, reason: String, token: String) async throws(RoostError) {
+        let fields: [String: JSONValue?] = [
+            "conversation_id": .string(id.description), "seq": .integer(Int64(clamping: seq)), "reason": .string(reason),
+        ]
+        try await submit("POST", "/api/reports", fields, token)
+    }
+
+    public func search(_ text: String, in id: ConversationID? = nil, cursor: String? = nil, token: String) async throws(RoostError) -> SearchResults {
+        var query = [("q", text)]
+        if let id { query.append(("conversation_id", id.description)) }
+        if let cursor { query.append(("cursor", cursor)) }
+        return try await get("/api/search", query, token)
+    }
+
+    /// Sends the fields that are not nil, and throws unless the call succeeds.
+    @discardableResult
+    private func submit(
+        _ method: String, _ target: String, _ fields: [String: JSONValue?], _ token: String, repeatable: Bool = true
+    ) async throws(RoostError) -> HTTPAnswer {
+        let body = try HTTPAnswers.encode(fields.compactMapValues { $0 })
+        let answer = try await transport.call(method, target, token: token, body: body, repeatable: repeatable)
+        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        return answer
+    }
+
+    private static func text(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }
+}
