@@ -133,8 +133,8 @@ export class Roost implements Live<RoostState> {
   devices(): Promise<Device[]>
   /** Signs a device out; to connect again it needs a new login. */
   removeDevice(deviceId: string): Promise<void>
-  /** Ends the account for good. */
-  deleteAccount(password: string): Promise<void>
+  /** Ends the account for good. The password is checked if it is given. Messages are kept by default. */
+  deleteAccount(password?: string, options?: { messages?: 'keep' | 'remove' }): Promise<void>
 }
 
 // ------------------------------------------------------------------------------------------------- conversations

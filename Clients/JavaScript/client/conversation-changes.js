@@ -60,8 +60,27 @@ export function read(conversation, seq, counted) {
  */
 export function changed(conversation, change, me) {
   const next = { ...conversation, last_seq: Math.max(conversation.last_seq, change.seq ?? 0) }
+  // An answer with this `last_seq` or a higher one includes the change already.
+  const isNews = next.last_seq > conversation.last_seq
+  if (change.kind === 'members') return isNews ? withMembers(next, change, me) : next
+  if (change.kind === 'conversation') return isNews ? { ...next, name: change.name, avatar: change.avatar } : next
   const last = next.last_message
-  return last?.seq === change.target ? { ...next, last_message: withChange(last, change, me) } : next
+  return last && last.seq === change.target ? { ...next, last_message: withChange(last, change, me) } : next
+}
+
+/**
+ * @param {ConversationRecord} conversation @param {import('./wire').Change} change @param {string} me
+ * @returns {ConversationRecord}
+ */
+function withMembers(conversation, { added, removed, roles }, me) {
+  const staying = conversation.members.filter(({ user_id }) => !removed.includes(user_id) && !added.includes(user_id))
+  const joining = added.map((/** @type {string} */ user_id) => ({ user_id, role: 'member' }))
+  return {
+    ...conversation,
+    members: [...staying, ...joining].map(member => ({ ...member, role: roles[member.user_id] ?? member.role })),
+    member_count: conversation.member_count + added.length - removed.length,
+    left: removed.includes(me),
+  }
 }
 
 /**

@@ -13,6 +13,7 @@ import { timeOf } from './ids.js'
  */
 export function withChange(message, change, me) {
   const { kind, seq } = change
+  if (change.for === 'me') return { ...tombstone(message), hidden: true }
   if (message.deleted || (seq && seq <= (message.changes?.[kind] ?? 0))) return message
   const changed = seq ? { ...message, changes: { ...message.changes, [kind]: seq } } : { ...message }
   switch (kind) {
@@ -22,10 +23,7 @@ export function withChange(message, change, me) {
       if (seq && sent_at < (message.edited_at ?? 0)) return message
       return { ...changed, type, content, edited_at: sent_at }
     }
-    case 'delete': {
-      const { id, conversation_id, seq, number, sender_id, sent_at } = message
-      return { id, conversation_id, seq, number, sender_id, sent_at, type: 'deleted', content: null, deleted: true }
-    }
+    case 'delete': return tombstone(message)
     case 'pin': return { ...changed, pinned: change.pinned }
     case 'react': {
       const isCounted = seq && seq <= (message.changes?.reactions ?? 0)
@@ -36,6 +34,10 @@ export function withChange(message, change, me) {
     default: return message
   }
 }
+
+/** @param {MessageRecord} message @returns {MessageRecord} */
+const tombstone = ({ id, conversation_id, seq, number, sender_id, sent_at }) =>
+  ({ id, conversation_id, seq, number, sender_id, sent_at, type: 'deleted', content: null, deleted: true })
 
 /**
  * The counts of a change hold what everybody had chosen by then, oneself too: `counted` keeps what that was, since

@@ -234,9 +234,9 @@ export class Roost extends Live {
     await this.#core.http.delete(`/devices/${deviceId}`)
   }
 
-  /** @param {string} password */
-  async deleteAccount(password) {
-    await this.#core.http.delete('/me', { password })
+  /** @param {string} [password] @param {{ messages?: 'keep' | 'remove' }} options */
+  async deleteAccount(password, { messages = 'keep' } = {}) {
+    await this.#core.http.delete('/me', { password, messages })
     await this.#core.logout()
   }
 

@@ -225,10 +225,10 @@ export class Views {
 }
 
 /**
- * It has not disappeared by itself.
+ * It has not disappeared by itself, and the user has not deleted it for themselves.
  * @param {MessageRecord} message
  */
-const isThere = ({ expires_at: until }) => until === undefined || Date.now() < until * 1_000
+const isThere = ({ expires_at: until, hidden }) => !hidden && (until === undefined || Date.now() < until * 1_000)
 
 /** @param {number | null | undefined} seconds */
 const milliseconds = seconds => (seconds == null ? null : Math.round(seconds * 1_000))

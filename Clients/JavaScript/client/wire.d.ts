@@ -17,6 +17,8 @@ export interface MessageRecord {
   edited_at?: number
   expires_at?: number
   deleted?: boolean
+  /** Ours: the user has deleted it for themselves, so not even a placeholder is shown. */
+  hidden?: boolean
   pinned?: boolean
   reactions?: Record<string, number>
   my_reactions?: string[]

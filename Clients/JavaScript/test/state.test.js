@@ -34,6 +34,17 @@ suite('a conversation', () => {
     assert.deepEqual([merged(known, notHeardYet).unread, merged(known, notHeardYet).read_seq], [2, 7])
   })
 
+  test('follows changes of its members and name, each once, and counts none as unread', () => {
+    const members = (seq, fields) => ({ kind: 'members', seq, added: [], removed: [], roles: {}, ...fields })
+    const joined = members(1, { added: ['dan'] })
+    const handedOver = members(2, { removed: ['bob'], roles: { eve: 'owner' } })
+    const renamed = { kind: 'conversation', seq: 3, name: 'Tea', avatar: null }
+    const after = [joined, handedOver, joined, renamed].reduce((known, each) => changed(known, each, 'ann'), conversation())
+    assert.deepEqual(after.members.map(({ user_id, role }) => `${user_id} ${role}`), ['ann member', 'eve owner', 'dan member'])
+    assert.deepEqual([after.name, after.member_count, after.unread, after.left], ['Tea', 3, 0, false])
+    assert.equal(changed(after, members(4, { removed: ['ann'] }), 'ann').left, true)
+  })
+
   test('knows how far all others have come', () => {
     const told = withMarks(conversation(), [{ user_id: 'bob', delivered: 8, read: 5 }, { user_id: 'eve', delivered: 6, read: 0 }], 'ann')
     assert.deepEqual(commonMark(told, 'ann'), { delivered: 6, read: 0 })

@@ -52,6 +52,6 @@ class Account:
         """Ends its session and its tokens."""
         await self._api.delete(f"/devices/{segment(device_id)}")
 
-    async def delete(self, password: str) -> None:
-        """Deletes the account, for good."""
-        await self._api.call("DELETE", "/me", {"password": password})
+    async def delete(self, password: str | None = None, *, messages: Literal["keep", "remove"] = "keep") -> None:
+        """Deletes the account, for good. The password is checked if it is given."""
+        await self._api.call("DELETE", "/me", {"password": password, "messages": messages})

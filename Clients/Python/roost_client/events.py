@@ -1,7 +1,7 @@
 """What else happens besides messages. `Roost.events` tells it."""
 
 from dataclasses import dataclass, field
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal, Self, TypeAlias
 
 from .actions import Status
 from .frames import Frame, Json
@@ -10,12 +10,12 @@ from .records import Conversation, Message, Record
 
 @dataclass(frozen=True, kw_only=True)
 class Change(Record):
-    """A message was changed: the one with the `seq` that `target` names."""
+    """A change of the message whose `seq` is `target`, or of the conversation itself."""
 
     kind: str
-    """`edit`, `delete`, `pin` or `reactions`. Ignore those that you don't know."""
+    """`edit`, `delete`, `pin`, `reactions`, `members` or `conversation`. Ignore those that you don't know."""
     seq: int
-    target: int
+    target: int | None = None
     conversation_id: str = ""
     sender_id: str = ""
     sent_at: float = 0
@@ -26,6 +26,19 @@ class Change(Record):
     users: list[dict[str, Any]] = field(default_factory=list)
     emoji: list[str] = field(default_factory=list)
     """Of `react`, which is what the user chose themselves on this device."""
+    for_me: bool = False
+    """Of `delete`: the user has deleted the message only for themselves."""
+    added: list[str] = field(default_factory=list)
+    removed: list[str] = field(default_factory=list)
+    roles: dict[str, str] = field(default_factory=dict)
+    """Of `members`, like `added` and `removed`: the new roles by user id."""
+    name: str | None = None
+    avatar: str | None = None
+
+    @classmethod
+    def of(cls, frame: Frame) -> Self:
+        # `for` is a keyword in Python.
+        return super().of({**frame, "for_me": frame.get("for") == "me"})
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,8 @@ def changed(message: Message, change: Change, me: str) -> Message:
     Changes may arrive in any order and more than once: of each kind the newest counts, and a deleted message stays
     deleted.
     """
+    if change.for_me:
+        return replace(_tombstone(message), hidden=True)
     if message.deleted or change.seq <= message.changed_at.get(change.kind, 0):
         return message
     later = replace(message, changed_at={**message.changed_at, change.kind: change.seq})

@@ -68,6 +68,8 @@ class Message(Record):
     edited_at: float | None = None
     expires_at: float | None = None
     deleted: bool = False
+    hidden: bool = False
+    """The user has deleted it for themselves."""
     pinned: bool = False
     reactions: dict[str, int] = field(default_factory=dict)
     """How often each emoji was chosen, by all users together."""

@@ -185,6 +185,11 @@ class Roost:
         """For everybody, and for good."""
         return await self._change(message, "delete")
 
+    async def delete_for_me(self, message: Message) -> None:
+        """On all of the user's devices. The other members keep the message."""
+        path = f"/conversations/{message.conversation_id}/messages/{message.seq}"
+        await self.api.call("DELETE", path, query={"for": "me"})
+
     async def react(self, message: Message, *emoji: str) -> Message:
         """Replaces all of the user's reactions to the message."""
         return await self._change(message, "react", emoji=list(emoji))

@@ -81,6 +81,8 @@ def test_what_others_do_is_told(cluster: Cluster) -> None:
             assert changed(message, await first(events, Change), bob.user_id).pinned
             assert (await ann.delete(sent)).deleted
             assert changed(message, await first(events, Change), bob.user_id).deleted
+            await bob.delete_for_me(message)
+            assert changed(message, await first(events, Change), bob.user_id).hidden
             ann.typing(chat.id)
             assert (await first(events, Typing)).user_ids == [ann.user_id]
             bob.watch(ann.user_id)

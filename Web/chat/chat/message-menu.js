@@ -16,7 +16,7 @@ export function messageMenu(chat, message, place, { reply, edit }) {
     ], place)
   }
   const { role, type } = chat.conversation
-  const leads = role === 'owner' || role === 'admin'
+  const leads = type !== 'direct' && (role === 'owner' || role === 'admin')
   const there = message.seq !== null && !message.deleted
   openMenu('Message', [
     there && reactions(chat, message, place),
@@ -26,7 +26,7 @@ export function messageMenu(chat, message, place, { reply, edit }) {
     there && [message.pinned ? 'Unpin' : 'Pin', () => attempt(chat.pin(message, !message.pinned))],
     there && message.mine && type !== 'self' && ['Who has read it', () => show('receipts', chat, message)],
     there && !message.mine && ['Report', () => show('report', message)],
-    there && (message.mine || leads) && ['Delete', () => remove(chat, message)],
+    role && message.seq !== null && ['Delete', () => remove(chat, message, there && (message.mine || leads))],
   ], place)
 }
 
@@ -43,8 +43,10 @@ function reactions(chat, message, place) {
   return element('div', { role: 'group', className: 'emoji-row' }, ...buttons, more)
 }
 
-async function remove(chat, message) {
-  if (await ask('Delete this message for everyone?', ['Delete'])) await attempt(chat.delete(message))
+async function remove(chat, message, mayDeleteForAll) {
+  const choices = { ...(mayDeleteForAll && { 'Delete for everyone': 'all' }), 'Delete for me': 'me' }
+  const answer = await ask('Delete this message?', Object.keys(choices))
+  if (answer) await attempt(chat.delete(message, { for: choices[answer] }))
 }
 
 async function copyText(text) {

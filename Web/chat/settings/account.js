@@ -1,5 +1,5 @@
 import { forgetDrafts } from '../chat/drafts.js'
-import { field, form } from '../dialogs/dialog.js'
+import { field, form, option } from '../dialogs/dialog.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { note } from '../notes.js'
@@ -26,8 +26,9 @@ export function deletion() {
   const password = field('Password', {
     name: 'password', type: 'password', required: true, autocomplete: 'current-password',
   })
-  const end = values => leave(() => roost.deleteAccount(values.password))
-  return form({ className: 'final' }, [warning, password], 'Delete my account', end)
+  const messages = option('Also delete all my messages, for everyone', { name: 'messages', value: 'remove' })
+  const end = values => leave(() => roost.deleteAccount(values.password, { messages: values.messages }))
+  return form({ className: 'final' }, [warning, messages, password], 'Delete my account', end)
 }
 
 async function leave(end) {

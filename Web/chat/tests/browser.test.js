@@ -42,8 +42,12 @@ describe('two people', { skip, timeout: 120_000 }, () => {
     await press(alice, 'hi alice', '👍')
     await bob.see('.mine .reactions', '👍')
     await press(alice, 'hello bob', 'Delete')
-    await alice.click('.ask button', 'Delete')
+    await alice.click('.ask button', 'Delete for everyone')
     await bob.see('chat-message', 'Message deleted')
+    await press(bob, 'Message deleted', 'Delete')
+    await bob.click('.ask button', 'Delete for me')
+    await bob.see('message-list:not(:has(chat-message.note))')
+    await alice.see('chat-message.note', 'Message deleted')
   })
 
   test('what somebody writes is never read as HTML', async () => {
