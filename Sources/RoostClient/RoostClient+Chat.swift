@@ -20,7 +20,8 @@ extension RoostClient {
     }
 
     /// Ends all tokens of the user, and returns a new one.
-    public func changePassword(from old: String, to new: String, token: String) async throws(RoostError) -> AccessToken {
+    public func changePassword(from old: String, to new: String, token: String) async throws(RoostError) -> AccessToken
+    {
         let answer = try await submit(
             "PUT", "/api/me/password", ["old": .string(old), "new": .string(new)], token, repeatable: false)
         return try HTTPAnswers.decode(AccessToken.self, from: answer)
@@ -42,7 +43,9 @@ extension RoostClient {
         try await get("/api/users", [("q", text)], token)
     }
 
-    public func blockedUsers(token: String) async throws(RoostError) -> [User] { try await get("/api/blocks", [], token) }
+    public func blockedUsers(token: String) async throws(RoostError) -> [User] {
+        try await get("/api/blocks", [], token)
+    }
 
     public func block(_ user: UserID, token: String) async throws(RoostError) {
         try await submit("PUT", "/api/blocks/\(user)", [:], token)
@@ -61,7 +64,8 @@ extension RoostClient {
     ) async throws(RoostError) -> Conversation {
         let seconds: JSONValue? = ttl.map { $0.map { .integer(Int64($0)) } ?? .null }
         let fields = ["name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds]
-        return try HTTPAnswers.decode(Conversation.self, from: await submit("PUT", "/api/conversations/\(id)", fields, token))
+        return try HTTPAnswers.decode(
+            Conversation.self, from: await submit("PUT", "/api/conversations/\(id)", fields, token))
     }
 
     /// Changes the user's own settings for a conversation.
@@ -77,18 +81,23 @@ extension RoostClient {
             "muted_until": mutedUntil.map(JSONValue.number), "archived": isArchived.map(JSONValue.bool),
             "pinned": isPinned.map(JSONValue.bool), "cleared_to": clearedTo.map { .integer(Int64(clamping: $0)) },
         ]
-        return try HTTPAnswers.decode(Conversation.self, from: await submit("PUT", "/api/conversations/\(id)/me", fields, token))
+        return try HTTPAnswers.decode(
+            Conversation.self, from: await submit("PUT", "/api/conversations/\(id)/me", fields, token))
     }
 
     // MARK: Messages
 
     /// A message between older and newer ones, newest first.
-    public func history(of id: ConversationID, around seq: UInt64, size: Int = 50, token: String) async throws(RoostError) -> [StoredMessage] {
+    public func history(of id: ConversationID, around seq: UInt64, size: Int = 50, token: String)
+        async throws(RoostError) -> [StoredMessage]
+    {
         try await get("/api/conversations/\(id)/messages", [("around", "\(seq)"), ("size", "\(size)")], token)
     }
 
     /// Up to 50 messages, newest first. Those that the user cannot read are left out.
-    public func messages(_ seqs: [UInt64], in id: ConversationID, token: String) async throws(RoostError) -> [StoredMessage] {
+    public func messages(_ seqs: [UInt64], in id: ConversationID, token: String) async throws(RoostError)
+        -> [StoredMessage]
+    {
         let list = seqs.map(String.init).joined(separator: ",")
         return try await get("/api/conversations/\(id)/messages", [("seqs", list)], token)
     }
@@ -104,19 +113,24 @@ extension RoostClient {
         return answer.reactions
     }
 
-    public func receipts(of seq: UInt64, in id: ConversationID, cursor: String? = nil, token: String) async throws(RoostError) -> ReceiptPage {
+    public func receipts(of seq: UInt64, in id: ConversationID, cursor: String? = nil, token: String)
+        async throws(RoostError) -> ReceiptPage
+    {
         try await get("/api/conversations/\(id)/messages/\(seq)/receipts", cursor.map { [("after", $0)] } ?? [], token)
     }
 
     /// Reports a message to the operators.
     public func report(_ seq: UInt64, in id: ConversationID, reason: String, token: String) async throws(RoostError) {
         let fields: [String: JSONValue?] = [
-            "conversation_id": .string(id.description), "seq": .integer(Int64(clamping: seq)), "reason": .string(reason),
+            "conversation_id": .string(id.description), "seq": .integer(Int64(clamping: seq)),
+            "reason": .string(reason),
         ]
         try await submit("POST", "/api/reports", fields, token)
     }
 
-    public func search(_ text: String, in id: ConversationID? = nil, cursor: String? = nil, token: String) async throws(RoostError) -> SearchResults {
+    public func search(_ text: String, in id: ConversationID? = nil, cursor: String? = nil, token: String)
+        async throws(RoostError) -> SearchResults
+    {
         var query = [("q", text)]
         if let id { query.append(("conversation_id", id.description)) }
         if let cursor { query.append(("cursor", cursor)) }

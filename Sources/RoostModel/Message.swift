@@ -76,6 +76,19 @@ public struct MessageDetails: Sendable, Equatable {
 extension Message {
     /// When nobody can read it any more, microseconds since 1970; nil: it stays.
     public var expiresAt: Int64? { details?.ttl.map { sentAt &+ Int64($0) * 1_000_000 } }
+
+    /// Bytes of the part that can be large, for limiting pages and frames.
+    package var payloadBytes: Int {
+        if case .members(let members)? = change?.kind { 17 * members.users.count } else { content.readableBytes }
+    }
+
+    /// The event for a change of the conversation itself. No client has chosen an id, so it is derived from the seq.
+    package init(_ change: MessageChange, of conversation: ConversationID, number: UInt64, sentAt: Int64) {
+        self.init(
+            id: MessageID(.version5(namespace: conversation.uuid, name: String(change.target).utf8)),
+            conversation: conversation, seq: change.target, number: number, sender: change.author,
+            originDevice: .reader, type: "", content: ByteBuffer(), sentAt: sentAt, change: change)
+    }
 }
 
 extension Identifier where Kind == UserKind {
@@ -83,7 +96,7 @@ extension Identifier where Kind == UserKind {
     public static var everybody: UserID { UserID(.zero) }
 }
 
-/// A change of a message: what it does, to which one.
+/// A change of a message, or of the conversation itself.
 public struct MessageChange: Sendable, Equatable {
     public enum Kind: Sendable, Equatable {
         /// Type and content of the event replace the message's.
@@ -92,8 +105,13 @@ public struct MessageChange: Sendable, Equatable {
         case delete
         case pin(Bool)
         case reactions(ReactionChange)
+        /// The sender of the event has deleted the message for themselves. Nobody else is told.
+        case hide
+        case members(MembersChange)
+        /// Both values as they are from now on.
+        case conversation(name: String?, avatar: String?)
     }
-    /// The seq of the message.
+    /// The seq of the message. A change of the conversation has its own seq here.
     public var target: UInt64
     /// Who wrote it. That never changes: whoever proposes looks it up, and applying needs no look.
     public var author: UserID
@@ -102,6 +120,29 @@ public struct MessageChange: Sendable, Equatable {
         self.target = target
         self.author = author
         self.kind = kind
+    }
+}
+
+/// Who joined, left or got another role in one step. Each list is sorted by user.
+public struct MembersChange: Sendable, Equatable {
+    public var added: [UserID]
+    public var removed: [UserID]
+    public var roles: [RoleChange]
+    public init(added: [UserID] = [], removed: [UserID] = [], roles: [RoleChange] = []) {
+        self.added = added
+        self.removed = removed
+        self.roles = roles
+    }
+
+    public var users: [UserID] { added + removed + roles.map(\.user) }
+}
+
+public struct RoleChange: Sendable, Equatable {
+    public var user: UserID
+    public var role: MemberRole
+    public init(user: UserID, role: MemberRole) {
+        self.user = user
+        self.role = role
     }
 }
 

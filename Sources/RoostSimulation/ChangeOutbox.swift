@@ -29,11 +29,12 @@ extension Message {
         case .edit:
             (type, content) = (event.type, event.content)
             state.editedAt = event.sentAt
-        case .delete:
+        case .delete, .hide:
             (type, content, details) = ("deleted", ByteBuffer(string: "null"), nil)
             state = MessageState(isDeleted: true)
         case .pin(let isPinned): state.isPinned = isPinned
         case .reactions(let reactions): state.reactions = reactions.counts
+        case .members, .conversation: return
         }
         self.state = state == MessageState() ? nil : state
     }

@@ -211,7 +211,7 @@ package final class LogWatch: @unchecked Sendable {
         var payload = entry.payload
         let stamped = entry.stamped
         if let send = stamped?.command.sending,
-            let stripped = entry.stripped(hash: ContentHash.of(type: send.type, content: send.content))
+            let stripped = entry.stripped(hash: ContentHash.of(send))
         {
             payload = stripped.payload
         }

@@ -25,10 +25,13 @@ package struct MessageQuery: Sendable {
     package var time: Int64
     /// Changes above it are not for the reader.
     package var changesEnd: UInt64
+    /// Seqs of messages to leave out; sorted.
+    package var hidden: [UInt64]
     /// - Parameter time: 0 for messages as they stand in the tables.
     package init(
         partition: PartitionID, conversation: ConversationID, wanted: Wanted, at time: Int64, after: UInt64,
-        before: UInt64, descending: Bool = false, skip: Int = 0, limit: Int, maxBytes: Int, changesEnd: UInt64 = .max
+        before: UInt64, descending: Bool = false, skip: Int = 0, limit: Int, maxBytes: Int, changesEnd: UInt64 = .max,
+        hidden: [UInt64] = []
     ) {
         self.partition = partition
         self.conversation = conversation
@@ -41,6 +44,7 @@ package struct MessageQuery: Sendable {
         self.maxBytes = maxBytes
         self.time = time
         self.changesEnd = changesEnd
+        self.hidden = hidden
     }
 }
 

@@ -9,13 +9,16 @@ enum ChangeKind: Int64 {
     case delete = 2
     case pin = 3
     case reactions = 4
+    /// Members, name or avatar. The target is the event itself, and the value the whole change.
+    case conversation = 5
 
     init(_ change: MessageChange) {
         switch change.kind {
         case .edit: self = .edit
-        case .delete: self = .delete
+        case .delete, .hide: self = .delete
         case .pin: self = .pin
         case .reactions: self = .reactions
+        case .members, .conversation: self = .conversation
         }
     }
 }
@@ -64,12 +67,20 @@ struct MessageReader {
             // Numbers have no gaps, so that skipping is arithmetic and not a walk.
             let first = try search.before(low)
             let last = try search.row(high).number
-            page.skipped = Int(min(UInt64(query.skip), last - first))
-            guard page.skipped < last - first else { return page }
+            var (steps, passed) = (UInt64(query.skip), UInt64(0))
+            // Each hidden message on the way takes one more step.
+            for seq in query.descending ? query.hidden.reversed() : query.hidden where (low...high).contains(seq) {
+                let number = try search.row(seq).number
+                guard (query.descending ? last + 1 - number : number - first) <= steps else { break }
+                steps += 1
+                passed += 1
+            }
+            page.skipped = Int(min(steps, last - first) - passed)
+            guard steps < last - first else { return page }
             if query.descending {
-                high = try search.last { $0.number <= last - UInt64(page.skipped) }
+                high = try search.last { $0.number <= last - steps }
             } else {
-                low = try search.last { $0.number <= first + UInt64(page.skipped) } + 1
+                low = try search.last { $0.number <= first + steps } + 1
             }
         }
         try read(query, low, high, into: &page)
@@ -92,7 +103,7 @@ struct MessageReader {
                 return
             }
             if let found = try event(row, query, isBehind: &page.isBehind) {
-                bytes += found.message.content.readableBytes
+                bytes += found.message.payloadBytes
                 guard bytes <= query.maxBytes || page.messages.isEmpty else {
                     page.isWhole = false
                     return
@@ -107,12 +118,14 @@ struct MessageReader {
     private func event(_ row: Row, _ query: MessageQuery, isBehind: inout Bool) throws -> LoggedMessage? {
         try row.check(.messages, of: partition)
         let (seq, index) = (try row.bits(1), try row.bits(2))
+        if query.hidden.contains(seq) { return nil }
+        if try row.bits(6) == seq { return try announcement(row).map { .init(index: index, message: $0) } }
         let send = try SendCommand(row, position: LogPosition(partition, index), first: Self.logColumn)
         guard send.conversation == conversation else {
             throw StoreError.internalError(
                 "partition \(partition), messages: index \(index) is of another conversation")
         }
-        if let change = send.change, try isOvertaken(change, seq, query) { return nil }
+        if let change = send.change, change.kind != .hide, try isOvertaken(change, seq, query) { return nil }
         var changes = hasChanges && send.change == nil ? try self.changes(of: seq) : [:]
         if query.changesEnd < .max { changes = Self.changes(changes, through: query.changesEnd) }
         let expiresAt = send.change == nil ? try expiry(of: seq) : nil
@@ -132,6 +145,15 @@ struct MessageReader {
             message.details = details
         }
         return LoggedMessage(index: index, message: message)
+    }
+
+    /// A change of the conversation itself; nil once retention has removed it.
+    private func announcement(_ row: Row) throws -> Message? {
+        guard var value = try changes(of: row.bits(1))[.conversation]?.value else { return nil }
+        guard let change = try? MessageChange(decoding: &value) else {
+            throw StoreError.internalError("partition \(partition), message_changes: a change cannot be decoded")
+        }
+        return Message(change, of: conversation, number: try row.bits(5), sentAt: try row.integer(3))
     }
 
     /// What a message was like then. Text that has been replaced since is gone, and with it, for such a reader, the message.

@@ -130,7 +130,7 @@ package protocol NodeStore: KnownMessages, Sendable {
     ) throws(StoreError) -> ExpiringMessages
     /// How many messages, and mentions of the user among them, stand above `seq`.
     func unread(
-        partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange
+        partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64]
     ) throws(StoreError) -> (messages: UInt64, mentions: UInt64)
     /// The highest seq whose message was sent before `stamp`; 0 where there is none.
     func lastSeq(partition: PartitionID, conversation: ConversationID, sentBefore stamp: Int64) throws(StoreError)

@@ -45,7 +45,7 @@ extension SQLiteStore {
     }
 
     package func unread(
-        partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange
+        partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64]
     ) throws(StoreError) -> (messages: UInt64, mentions: UInt64) {
         try readSnapshot { db in
             guard let key = try keys.key(ConversationKey(partition: partition, id: conversation), db) else {
@@ -58,16 +58,18 @@ extension SQLiteStore {
             guard end > seq, end >= bounds.lowerBound else { return (0, 0) }
             // What is below all rows was removed, and nobody reads it any more.
             let read = seq < bounds.lowerBound ? try search.before(bounds.lowerBound) : try search.row(seq).number
-            let messages = try search.row(end).number - read
+            let hidden = hidden.filter { $0 > seq && $0 >= bounds.lowerBound && $0 <= end }
+            let all = try search.row(end).number - read
+            let messages = all - min(all, UInt64(hidden.count))
             guard messages > 0 else { return (0, 0) }
             var mentions: UInt64 = 0
             for name in [user, .everybody] {
-                mentions += UInt64(
-                    max(
-                        0,
-                        try db.firstInteger(
-                            "SELECT count(*) FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?",
-                            key, name, seq, end) ?? 0))
+                let count = try db.firstInteger(
+                    """
+                    SELECT count(*) FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?
+                    AND seq NOT IN (SELECT value FROM json_each(?))
+                    """, key, name, seq, end, "[\(hidden.map(String.init).joined(separator: ","))]")
+                mentions += UInt64(clamping: count ?? 0)
             }
             return (messages, min(mentions, messages))
         }

@@ -23,6 +23,9 @@ extension StateRowWriter {
         case .reactions(let change):
             for set in change.users { try write(set, target: target, key) }
             value = ReactionCount.encode(change.counts)
+        case .members, .conversation: value = row.change.encoded
+        // Stored in the member's settings.
+        case .hide: return
         }
         var statement = try BoundStatement(db, CheckedTable.messageChanges.insert)
         statement.reset(.messageChanges)

@@ -78,6 +78,8 @@ struct StateRowWriter {
         try insertMessage.bind(row.lastMessageAt)
         try insertMessage.bindChecksum()
         try insertMessage.run()
+        // A change of the conversation itself is never looked up by its id.
+        guard row.target != row.seq else { return }
         insertMessageID.reset(.messageIDs)
         try insertMessageID.bind(key)
         try insertMessageID.bind(bits: StableHash.of(row.id.uuid))

@@ -22,7 +22,8 @@ private let dave = UserID(UUID128(high: 1, low: 3))
             ),
             ("/delete 12 ", .change(12, .delete)), ("/react 12 👍  ❤️", .change(12, .react(["👍", "❤️"]))),
             ("/react 12", .change(12, .react([]))), ("/pin 12", .change(12, .pin(true))),
-            ("/unpin 12", .change(12, .pin(false))),
+            ("/unpin 12", .change(12, .pin(false))), ("/hide 12", .hide(12)), ("/read 12", .read(12)),
+            ("/search red apple", .search("red apple")),
         ] as [(String, TerminalLine)])
     func reads(_ line: String, _ expected: TerminalLine) { #expect(TerminalLine(line) == expected) }
 
@@ -62,7 +63,6 @@ private let dave = UserID(UUID128(high: 1, low: 3))
             id: MessageID(.zero), conversation: elsewhere ? ConversationID(.zero) : chat, seq: 12, sender: bob,
             originDevice: DeviceID(validated: "d"), type: "text", content: content, sentAt: 0, details: details,
             state: state, change: change.map { MessageChange(target: 7, author: bob, kind: $0) })
-        var printer = printer
         return String(printer.line(message).dropFirst(9))
     }
 
@@ -79,6 +79,10 @@ private let dave = UserID(UUID128(high: 1, low: 3))
     @Test func showsChanges() {
         #expect(line("new\ntext", change: .edit) == #"bob edited #7 → new\ntext"#)
         #expect(line(change: .delete) == "bob deleted #7")
+        #expect(line(change: .hide) == "you deleted #7 for yourself")
+        #expect(line(change: .members(MembersChange(added: [carol]))) == "bob added carol")
+        let handover = MembersChange(removed: [bob], roles: [RoleChange(user: carol, role: .owner)])
+        #expect(line(change: .members(handover)) == "bob left; carol is now owner")
         #expect(line(change: .pin(false)) == "bob unpinned #7")
         #expect(line(change: .delete, elsewhere: true) == "bob deleted a message elsewhere")
         let sets = [UserReactions(user: bob, emoji: ["👍", "🎉"]), UserReactions(user: carol, emoji: [])]

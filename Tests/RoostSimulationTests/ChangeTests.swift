@@ -66,7 +66,7 @@ import Testing
         ada.send(to: group, "hello")
         for device in [eve, late] {
             #expect(world.run(10_000) { device.received[group]?.count == 1 }, "seed \(seed)")
-            #expect(device.session?.messages.allSatisfy { $0.change == nil } == true, "seed \(seed)")
+            #expect(device.session?.messages.allSatisfy { $0.change?.kind != .edit } == true, "seed \(seed)")
         }
         try world.change(group, by: "ada", .remove, "bob")
         ada.change(group, 1, .edit(type: "text", content: text("secret")))
@@ -85,10 +85,11 @@ import Testing
         let devices = try names.map { try world.device($0, "phone") }
         ada.send(to: group, "who comes?")
         #expect(world.run(10_000) { devices.allSatisfy { $0.received[group]?.count == 1 } }, "seed \(seed)")
-        for device in devices { device.change(group, 1, .react(["🎉"])) }
+        let seq = try #require(ada.accepted.values.first).seq
+        for device in devices { device.change(group, seq, .react(["🎉"])) }
         #expect(world.run(10_000) { devices.allSatisfy { !$0.isChanging } }, "seed \(seed)")
         world.run(2_000)
-        let told = (ada.session?.messages ?? []).filter { $0.change != nil }
+        let told = (ada.session?.messages ?? []).filter { $0.change?.target == seq }
         #expect((1...3).contains(told.count), "seed \(seed): \(told.count) frames")
         guard case .reactions(let last)? = told.last?.change?.kind else {
             Issue.record("seed \(seed): not told of reactions")

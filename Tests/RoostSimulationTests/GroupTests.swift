@@ -44,7 +44,7 @@ import Testing
         #expect(ada.accepted[first] != nil && bob.accepted[second] != nil, "seed \(seed)")
         #expect(bob.refused[refused[0]] == .notMember && cyd.refused[refused[1]] == .notMember, "seed \(seed)")
         #expect(eve.refused[stranger] == .notMember && eve.received[channel] == nil, "seed \(seed)")
-        #expect(cyd.received[channel]?.map(\.seq) == [1, 2], "seed \(seed)")
+        #expect(cyd.received[channel]?.map(\.seq) == [1, 3], "seed \(seed)")
     }
 
     /// A message and a change of members meet in one batch of the log: what counts is which came first.
@@ -101,6 +101,6 @@ import Testing
         #expect(try world.change(group, by: "ada", .add, "bob") == .done, "seed \(seed)")
         for number in 0..<5 { ada.send(to: group, "again \(number)") }
         world.expectWhole()
-        #expect(bob.received[group]?.map(\.seq) == Array(1...10) + Array(21...25), "seed \(seed)")
+        #expect(bob.received[group]?.map(\.seq) == Array(1...10) + Array(23...27), "seed \(seed)")
     }
 }

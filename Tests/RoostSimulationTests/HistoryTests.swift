@@ -50,7 +50,8 @@ import Testing
             if part.isEmpty { break }
             seen += part.map(\.seq)
         }
-        #expect(seen == Array(1...UInt64(Self.count + 20)))
+        let count = UInt64(Self.count)
+        #expect(seen == Array(1...count) + Array(count + 3...count + 22))
     }
 
     @Test func sync() throws {

@@ -124,7 +124,7 @@ import Testing
             for number in 0..<count { ada.send(to: group, "m\(number)") }
             #expect(world.run(5_000) { ada.outbox.isEmpty })
         }
-        // Bob reads 1 ... 10 and 21 ... 25.
+        // Bob reads 1 ... 10 and 23 ... 27.
         send(10)
         try world.change(group, by: "ada", .remove, "bob")
         send(10)
@@ -135,17 +135,17 @@ import Testing
             let read = HistoryRead(of: group, for: bob, before: before, after: after, skip: skip, limit: limit)
             return try? world.read(read, at: world.pick(world.cluster.nodeIDs)).get().map(\.seq)
         }
-        #expect(page(limit: 4) == [25, 24, 23, 22], "seed \(seed)")
-        #expect(page(skip: 4, limit: 4) == [21, 10, 9, 8], "seed \(seed)")
+        #expect(page(limit: 4) == [27, 26, 25, 24], "seed \(seed)")
+        #expect(page(skip: 4, limit: 4) == [23, 10, 9, 8], "seed \(seed)")
         #expect(page(skip: 5, limit: 4) == [10, 9, 8, 7], "seed \(seed)")
         #expect(page(skip: 14, limit: 4) == [1], "seed \(seed)")
         #expect(page(skip: 15, limit: 4) == [], "seed \(seed)")
         #expect(page(skip: .max, limit: 100) == [], "seed \(seed)")
-        #expect(page(before: 23, limit: 3) == [22, 21, 10], "seed \(seed)")
-        #expect(page(before: .max, limit: 1) == [25], "seed \(seed)")
-        #expect(page(after: 9, limit: 3) == [10, 21, 22], "seed \(seed)")
+        #expect(page(before: 25, limit: 3) == [24, 23, 10], "seed \(seed)")
+        #expect(page(before: .max, limit: 1) == [27], "seed \(seed)")
+        #expect(page(after: 9, limit: 3) == [10, 23, 24], "seed \(seed)")
         #expect(page(after: .max, limit: 3) == [], "seed \(seed)")
-        #expect(page(after: 0, limit: 100) == Array(1...10) + Array(21...25), "seed \(seed)")
+        #expect(page(after: 0, limit: 100) == Array(1...10) + Array(23...27), "seed \(seed)")
     }
 
     /// Page after page, whatever their size, brings everything once, while more is sent.

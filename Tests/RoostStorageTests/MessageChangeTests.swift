@@ -218,7 +218,8 @@ struct MessageChangeTests {
         try replica.apply(event(4, "4", by: author, details: MessageDetails(mentions: [.everybody])))
         func unread(above seq: UInt64) throws -> [UInt64] {
             let found = try replica.store.unread(
-                partition: 1, conversation: conversation, by: reader, in: SeqRange(after: seq, through: nil))
+                partition: 1, conversation: conversation, by: reader, in: SeqRange(after: seq, through: nil), hidden: []
+            )
             return [found.messages, found.mentions]
         }
         #expect(try unread(above: 0) == [3, 2])

@@ -9,8 +9,6 @@ struct MessagePrinter {
     /// Where lines typed here go. Only its messages have their numbers then: commands refer to them.
     private let chat: ConversationID?
     private let names: @Sendable (UserID) -> String?
-    private var cache: [UserID: String] = [:]
-    private static let maxCached = 1_000
     /// Whose reactions are told one by one.
     private static let maxReacting = 5
 
@@ -20,12 +18,12 @@ struct MessagePrinter {
         self.names = names
     }
 
-    mutating func line(_ message: Message) -> String {
+    func line(_ message: Message) -> String {
         let text = message.change.map { describe($0, in: message) } ?? describe(message)
         return Console.harmless("\(Self.time(message.sentAt)) \(text)", inOneLine: true)
     }
 
-    private mutating func describe(_ message: Message) -> String {
+    private func describe(_ message: Message) -> String {
         var notes = message.type == "text" ? [] : [message.type]
         if let seq = message.details?.replyTo { notes.append("reply to #\(seq)") }
         if message.details?.mentions.contains(where: { $0 == user || $0 == .everybody }) == true {
@@ -37,26 +35,55 @@ struct MessagePrinter {
             notes += state.reactions.map { "\($0.emoji) \($0.count)" }
         }
         let number = isNumbered(message) ? "#\(message.seq) " : ""
-        let head = number + name(message.sender) + (notes.isEmpty ? "" : " [\(notes.joined(separator: ", "))]")
+        let head = number + name(of: message.sender) + (notes.isEmpty ? "" : " [\(notes.joined(separator: ", "))]")
         return message.state?.isDeleted == true ? head : "\(head) → \(content(message))"
     }
 
-    private mutating func describe(_ change: MessageChange, in message: Message) -> String {
+    private func describe(_ change: MessageChange, in message: Message) -> String {
         let target = isNumbered(message) ? "#\(change.target)" : "a message elsewhere"
         switch change.kind {
-        case .edit: return "\(name(message.sender)) edited \(target) → \(content(message))"
-        case .delete: return "\(name(message.sender)) deleted \(target)"
-        case .pin(let isPinned): return "\(name(message.sender)) \(isPinned ? "pinned" : "unpinned") \(target)"
+        case .edit: return "\(name(of: message.sender)) edited \(target) → \(content(message))"
+        case .delete: return "\(name(of: message.sender)) deleted \(target)"
+        case .hide: return "you deleted \(target) for yourself"
+        case .members(let members):
+            return describe(members, by: message.sender) + (isNumbered(message) ? "" : " (in another group)")
+        case .conversation(let title, _):
+            let group = isNumbered(message) ? "the group" : "another group"
+            return
+                "\(name(of: message.sender)) changed \(group): \(title.map { "it is called \($0)" } ?? "it has no name")"
+        case .pin(let isPinned): return "\(name(of: message.sender)) \(isPinned ? "pinned" : "unpinned") \(target)"
         case .reactions(let reactions):
             var parts: [String] = []
             if reactions.users.count > Self.maxReacting {
                 parts = reactions.counts.map { "\($0.emoji) \($0.count)" }
             } else {
                 for set in reactions.users {
-                    parts.append("\(name(set.user)) \(set.emoji.isEmpty ? "none" : set.emoji.joined(separator: " "))")
+                    parts.append(
+                        "\(name(of: set.user)) \(set.emoji.isEmpty ? "none" : set.emoji.joined(separator: " "))")
                 }
             }
             return "reactions to \(target): \(parts.joined(separator: ", "))"
+        }
+    }
+
+    private func describe(_ change: MembersChange, by actor: UserID) -> String {
+        func list(_ users: [UserID]) -> String {
+            users.count > 20 ? "\(users.count) members" : users.map(name).joined(separator: ", ")
+        }
+        var parts: [String] = []
+        if !change.added.isEmpty { parts.append("\(name(of: actor)) added \(list(change.added))") }
+        if !change.removed.isEmpty {
+            parts.append(name(of: actor) + (change.removed == [actor] ? " left" : " removed \(list(change.removed))"))
+        }
+        return (parts + change.roles.map { "\(name(of: $0.user)) is now \($0.role.name)" }).joined(separator: "; ")
+    }
+
+    /// Whose names the line for this message needs.
+    static func users(in message: Message) -> [UserID] {
+        switch message.change?.kind {
+        case .members(let change): [message.sender] + change.users
+        case .reactions(let change): change.users.prefix(maxReacting).map(\.user)
+        default: [message.sender]
         }
     }
 
@@ -65,14 +92,6 @@ struct MessagePrinter {
     private func content(_ message: Message) -> String { message.text ?? String(buffer: message.content) }
 
     func name(of user: UserID) -> String { names(user) ?? String(user.description.prefix(8)) }
-
-    private mutating func name(_ user: UserID) -> String {
-        if let known = cache[user] { return known }
-        if cache.count >= Self.maxCached { cache.removeAll() }
-        let name = name(of: user)
-        cache[user] = name
-        return name
-    }
 
     /// Local time of the day; with the date where `now` is another day.
     static func time(_ microseconds: Int64, now: Int64? = nil) -> String {

@@ -20,6 +20,9 @@ struct SessionTerminal {
     private static let connectSeconds = 5.0
 
     let session: RoostSession
+    let client: RoostClient
+    let token: String
+    let names: NameCache
     let printer: MessagePrinter
     let showsMessages: Bool
     /// Whose coming and going is printed, with their names.
@@ -64,8 +67,8 @@ struct SessionTerminal {
     }
 
     private func printMessages() async throws {
-        var printer = printer
         for try await message in session.messages where showsMessages {
+            await names.load(MessagePrinter.users(in: message))
             Console.out(printer.line(message))
             if isSeen { await session.markRead(message.conversation, upTo: message.seq) }
         }
@@ -112,6 +115,7 @@ struct SessionTerminal {
                 Console.note("not watched, because they have not written to you yet: \(names)")
             case .typing(_, let users):
                 guard showsMessages, !users.isEmpty else { continue }
+                await self.names.load(users)
                 let names = users.map { printer.name(of: $0) }.joined(separator: ", ")
                 Console.note("\(names) \(users.count == 1 ? "is" : "are") typing")
             case .serverError(let error):
@@ -121,15 +125,20 @@ struct SessionTerminal {
                 guard showsMessages, isTyped, frame.conversation == chat?.id, case .marks(let marks) = frame.receipts
                 else { continue }
                 for reader in await state.newReaders(marks) where reader != printer.user {
+                    await names.load([reader])
                     Console.note("\(printer.name(of: reader)) has read your messages")
                 }
             case .conversation(let news):
                 // One hears of direct ones by their first message.
                 guard showsMessages, news.type == "group" || news.type == "channel" else { continue }
+                // Once is enough: later changes of its name and members are printed as they happen.
+                let isKnown = names[news.id] != nil
+                names.remember(news.name ?? news.id.description, for: news.id)
+                if isKnown { continue }
                 Console.note("\(news.type) \(news.name ?? "without a name"), \(news.memberCount) members: \(news.id)")
             case .left(let conversation):
                 guard showsMessages else { continue }
-                Console.note("you are no longer in \(conversation)")
+                Console.note("you are no longer in \(names[conversation] ?? conversation.description)")
             case .connecting: break
             }
         }
@@ -200,12 +209,40 @@ struct SessionTerminal {
             return await session.submit(
                 content: content, to: chat.target, details: MessageDetails(replyTo: replyTo, mentions: mentions))
         case (.change(let seq, let change), let chat?): return await session.submit(change, of: seq, in: chat.id)
+        case (.read(let seq), let chat?):
+            await session.markRead(chat.id, upTo: seq)
+            return nil
+        case (.hide(let seq), let chat?):
+            if await succeeds({ try await client.deleteForMe(seq, in: chat.id, token: token) }) { return nil }
+        case (.search(let words), _): if await succeeds({ try await search(words) }) { return nil }
         case (.mistake(let reason), _): Console.error(reason)
-        case (.text, nil), (.change, nil):
+        case (.text, nil), (.change, nil), (.read, nil), (.hide, nil):
             Console.error("no recipient: use --to or --conversation, or type a frame")
         }
         await state.couldNotSend()
         return nil
+    }
+
+    private func succeeds(_ call: () async throws -> Void) async -> Bool {
+        do {
+            try await call()
+            return true
+        } catch {
+            Console.error("\(error)")
+            return false
+        }
+    }
+
+    private func search(_ words: String) async throws {
+        let found = try await client.search(words, in: chat?.id, token: token).messages
+        await names.load(found.map(\.sender))
+        if found.isEmpty { Console.note("nothing found") }
+        for message in found.reversed() {
+            let text = (message.content["text"] ?? message.content).stringValue ?? ""
+            Console.out(
+                Console.harmless("found #\(message.seq) \(printer.name(of: message.sender)) → \(text)", inOneLine: true)
+            )
+        }
     }
 
     private func confirm(_ line: TerminalLine, _ accepted: Accepted, _ state: TerminalState) async {

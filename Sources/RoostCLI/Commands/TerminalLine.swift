@@ -9,6 +9,9 @@ enum TerminalLine: Equatable {
     case text(String, replyTo: UInt64? = nil)
     /// Of the message with this seq.
     case change(UInt64, ClientChange.Kind)
+    case hide(UInt64)
+    case read(UInt64)
+    case search(String)
     case frame(String)
     case help
     /// Why it is none of these.
@@ -19,8 +22,11 @@ enum TerminalLine: Equatable {
         /reply 12 TEXT      answers message #12
         /edit 12 TEXT       replaces the text of your message #12
         /delete 12          deletes message #12 for everybody
+        /hide 12            deletes message #12 for you only
         /react 12 👍        sets your reactions to message #12; none: /react 12
         /pin 12, /unpin 12  pins message #12, or unpins it
+        /read 12            marks everything up to message #12 as read
+        /search WORDS       finds messages
         //TEXT              sends /TEXT
         {…}                 sends a frame of the protocol as it is
         """
@@ -51,6 +57,10 @@ enum TerminalLine: Equatable {
         case "/reply": return seq > 0 && !rest.isEmpty ? .text(rest, replyTo: seq) : .mistake("type /reply 12 TEXT")
         case "/edit": return change(.edit(text: rest), usage: "12 TEXT", if: !rest.isEmpty)
         case "/delete": return change(.delete, usage: "12", if: rest.isEmpty)
+        case "/hide": return seq > 0 && rest.isEmpty ? .hide(seq) : .mistake("type /hide 12")
+        case "/read": return seq > 0 && rest.isEmpty ? .read(seq) : .mistake("type /read 12")
+        case "/search":
+            return words.count > 1 ? .search(words.dropFirst().joined(separator: " ")) : .mistake("type /search WORDS")
         case "/react":
             return change(.react(rest.split(separator: " ").map(String.init)), usage: "12 👍", if: true)
         case "/pin", "/unpin": return change(.pin(words[0] == "/pin"), usage: "12", if: rest.isEmpty)

@@ -82,9 +82,12 @@ struct WebSocketCommand: AsyncParsableCommand {
         let token = AccessToken(token: entry.token, userID: id, expiresIn: entry.expires)
         let session = await client.connect(
             .token(token), device: device, start: start, options: options, frameObserver: observer)
-        let printer = MessagePrinter(user: id, chat: chat?.id, names: names(id, chat?.members ?? [:]))
+        let names = NameCache(client: client, token: entry.token)
+        for (member, name) in chat?.members ?? [:] { names.remember(name, for: member) }
+        let printer = MessagePrinter(user: id, chat: chat?.id) { names[$0] }
         let terminal = SessionTerminal(
-            session: session, printer: printer, showsMessages: !json, watched: watched, chat: chat, stays: stay,
+            session: session, client: client, token: entry.token, names: names, printer: printer, showsMessages: !json,
+            watched: watched, chat: chat, stays: stay,
             lastSeconds: Self.lastSeconds)
         let failed: Bool
         do {
@@ -136,7 +139,7 @@ struct WebSocketCommand: AsyncParsableCommand {
         for word in (presence ?? "").split(separator: ",") {
             let name = String(word)
             if let id = UserID(name) {
-                users[id] = TokenStore.standard().username(of: id) ?? String(name.prefix(8))
+                users[id] = try await client.users([id], token: token).first?.username ?? name
             } else {
                 let found = try await client.user(named: name, token: token)
                 users[found.userID] = found.username
@@ -152,12 +155,5 @@ struct WebSocketCommand: AsyncParsableCommand {
             throw Failure("--start: must be all, now or UNIX seconds", .usage)
         }
         return .at(time)
-    }
-
-    /// Names that are known without asking: a name's id is derived from it only by the server.
-    private func names(_ own: UserID, _ members: [UserID: String]) -> @Sendable (UserID) -> String? {
-        let store = TokenStore.standard()
-        let user = user
-        return { id in id == own ? user : members[id] ?? store.username(of: id) }
     }
 }

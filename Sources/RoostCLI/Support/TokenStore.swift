@@ -35,9 +35,6 @@ struct TokenStore {
         }
     }
 
-    /// The name of a user who logged in here.
-    func username(of user: UserID) -> String? { read().last { $0.userID == user.description }?.username }
-
     func save(_ entry: Entry) throws {
         do {
             try FileManager.default.createDirectory(

@@ -63,7 +63,9 @@ public struct Conversation: Sendable, Equatable, Decodable {
         public let avatar: String?
         public let readSeq: UInt64
 
-        private enum Keys: String, CodingKey { case userID = "user_id", username, role, name, avatar, readSeq = "read_seq" }
+        private enum Keys: String, CodingKey {
+            case userID = "user_id", username, role, name, avatar, readSeq = "read_seq"
+        }
         public init(from decoder: any Decoder) throws {
             let values = try decoder.container(keyedBy: Keys.self)
             userID = try values.identifier(.userID)

@@ -7,8 +7,15 @@ package import RoostProtocol
 package enum ContentHash {
     package static func of(_ send: SendCommand) -> UInt64 {
         let hash = of(type: send.type, content: send.content)
-        // What a change says beside these is looked up when it is decided.
-        guard send.change == nil, let details = send.details else { return hash }
+        if var change = send.change {
+            // Only what the sender asked for counts, not what the leader has added.
+            change.author = send.sender
+            if case .reactions(let all) = change.kind {
+                change.kind = .reactions(ReactionChange(users: all.users.filter { $0.user == send.sender }))
+            }
+            return StableHash.mix(hash ^ of(type: "", content: change.encoded))
+        }
+        guard let details = send.details else { return hash }
         return StableHash.mix(hash ^ details.hash)
     }
 

@@ -47,8 +47,14 @@ struct MemberTable: Sendable {
         return ranges
     }
 
+    /// Whether the user has deleted the message for themselves.
+    func hasHidden(_ user: UserID, _ seq: UInt64) -> Bool {
+        guard let hidden = settings[user]?.hidden else { return false }
+        return hidden[hidden.lowerBound { $0 < seq }...].first == seq
+    }
+
     func canRead(_ user: UserID, _ seq: UInt64) -> Bool {
-        if settings[user] != nil { return visible(to: user).contains { $0.contains(seq) } }
+        if settings[user] != nil { return !hasHidden(user, seq) && visible(to: user).contains { $0.contains(seq) } }
         if let position = current(user), seq > standings[position].after { return true }
         guard let position = pastPosition(user) else { return false }
         return past[position].ranges.contains { $0.contains(seq) }

@@ -59,7 +59,9 @@ extension PartitionState {
             guard record.blocked.count < limits.blockedUsers else { return .rejected(.limitExceeded) }
             record.blocked.insert(other, at: place)
         case .unblock(let other): record.blocked.removeAll { $0 == other }
-        case .deleted:
+        case .cleanedUp: record.cleanup = nil
+        case .deleted(let cleanup):
+            record.cleanup = record.cleanup ?? cleanup
             if !record.disabled { record.revocations.revokeAll() }
             record.disabled = true
             // No password has it.
@@ -71,6 +73,7 @@ extension PartitionState {
         }
         guard record != former else { return .done }
         accountsByUser[user] = record
+        cleanups[user] = record.cleanup
         output.changes.append(.account(record))
         return .done
     }

@@ -11,6 +11,10 @@ extension PartitionState {
         guard let position = position(of: command.conversation), change.target <= conversations[position].lastSeq else {
             return .rejected(.noConversation(command.conversation))
         }
+        if change.kind == .hide {
+            if let answer = hide(change.target, from: command.sender, at: position, into: &output) { return answer }
+            return append(command, to: position, hash: hash, index: index, stamp: stamp, into: &output)
+        }
         let result = append(command, to: position, hash: hash, index: index, stamp: stamp, into: &output)
         if case .sent(_, let seq, _) = result, !limits.planted.contains(.changesForgotten) {
             output.changes.append(
@@ -20,6 +24,31 @@ extension PartitionState {
                         mentions: command.details?.mentions ?? [])))
         }
         return result
+    }
+
+    /// Gives a change of members, name or avatar the next seq. The log entry says only what was asked for, so the
+    /// effect is stored in a row of its own.
+    mutating func announce(
+        _ kind: MessageChange.Kind, by actor: UserID, at position: Int, stamp: Int64, into output: inout ApplyOutput
+    ) {
+        let previousSentAt = conversations[position].lastSentAt
+        let (seq, sentAt) = takeSeq(at: position, stamp: stamp)
+        let row = conversations[position].row
+        let change = MessageChange(target: seq, author: actor, kind: kind)
+        let event = Message(change, of: row.id, number: row.lastNumber, sentAt: sentAt)
+        // Filed under a sender who does not exist, so no send is ever mistaken for a repetition of the event.
+        pending.insert(
+            .init(conversation: row.id, sender: .everybody, id: event.id),
+            .init(index: appliedIndex, seq: seq, sentAt: sentAt, contentHash: 0))
+        output.changes += [
+            .conversation(row),
+            .message(
+                MessageRow(
+                    conversation: row.id, seq: seq, index: appliedIndex, sentAt: sentAt, id: event.id, sender: actor,
+                    contentHash: 0, number: row.lastNumber, target: seq, lastMessageAt: row.lastMessageAt)),
+            .changed(ChangeRow(conversation: row.id, seq: seq, change: change)),
+        ]
+        output.committed.append(CommittedMessage(index: appliedIndex, message: event, previousSentAt: previousSentAt))
     }
 
     /// Why the sender may not make the change; nil: they may.
@@ -32,24 +61,32 @@ extension PartitionState {
         // Its sender need not be a member any more.
         if command.isExpiry { return message == nil || message?.state?.isDeleted == true ? .unknownMessage : nil }
         guard let role = conversation.members.role(of: command.sender) else { return .notMember }
-        guard let message, message.change == nil, message.state?.isDeleted != true,
+        guard let message, message.change == nil, message.state?.isDeleted != true || change.kind == .hide,
             conversation.members.canRead(command.sender, change.target)
         else { return .unknownMessage }
         let isManaged = !conversation.isDirect
         // Who has blocked somebody is not reached by them this way either.
-        if conversation.isDirect, conversation.members.isShown(change.target, toWhoBlocked: command.sender) {
+        if conversation.isDirect, change.kind != .hide,
+            conversation.members.isShown(change.target, toWhoBlocked: command.sender)
+        {
             return .notAllowed
         }
         switch change.kind {
         case .edit: return message.sender == command.sender ? nil : .notAllowed
         case .delete: return message.sender == command.sender || isManaged && role != .member ? nil : .notAllowed
         case .pin: return conversation.type != .channel || role != .member ? nil : .notAllowed
-        case .reactions: return nil
+        case .reactions, .hide: return nil
+        case .members, .conversation: return .invalid
         }
     }
 
     /// The answer to a change that was made already, of whose answer nobody heard.
     package func answer(toRepeated command: SendCommand, known: some KnownMessages) -> CommandResult? {
-        answer(toKnown: command, hash: ContentHash.of(command), before: .max, known: known)
+        if let change = command.change, change.kind == .hide,
+            hidden(by: command.sender, in: command.conversation).contains(change.target)
+        {
+            return .done
+        }
+        return answer(toKnown: command, hash: ContentHash.of(command), before: .max, known: known)
     }
 }

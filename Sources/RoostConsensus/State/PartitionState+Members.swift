@@ -3,34 +3,49 @@ internal import RoostProtocol
 
 extension PartitionState {
     /// All or nothing. What is so already is no error, so that a retry finds it done.
-    mutating func changeMembers(_ command: ChangeMembersCommand, into output: inout ApplyOutput) -> CommandResult {
+    mutating func changeMembers(
+        _ command: ChangeMembersCommand, at stamp: Int64, into output: inout ApplyOutput
+    ) -> CommandResult {
         if let answer = answer(to: command) { return answer }
         guard let position = position(of: command.conversation) else {
             return .rejected(.noConversation(command.conversation))
         }
-        let users = sortedOnce(command.users)
-        // Those who leave are told as well.
-        let before = conversations[position].members.users
-        defer {
-            let joined = users.filter { user in
-                conversations[position].members.isCurrent(user)
-                    && before[before.lowerBound { $0 < user }...].first != user
-            }
-            output.news.append((command.conversation, before + joined))
+        let change = effect(of: command, on: conversations[position].members)
+        guard change != MembersChange() else { return .done }
+        // Users join before the event and leave after it, so that both get it.
+        for user in change.added { join(user, role: .member, at: position, into: &output) }
+        announce(.members(change), by: command.actor, at: position, stamp: stamp, into: &output)
+        output.news.append((command.conversation, conversations[position].members.users))
+        for user in change.removed {
+            conversations[position].members.leave(user, at: conversations[position].lastSeq)
+            memberships[user]?.leave(position)
+            memberChanged(user, at: position, into: &output)
         }
-        switch command.action {
-        case .add:
-            for user in users where !conversations[position].members.isCurrent(user) {
-                join(user, role: .member, at: position, into: &output)
-            }
-        case .remove:
-            remove(users, at: position, into: &output)
-        case .promote:
-            setRole(.admin, of: users, ifNow: .member, at: position, into: &output)
-        case .demote:
-            setRole(.member, of: users, ifNow: .admin, at: position, into: &output)
+        for new in change.roles {
+            conversations[position].members.setRole(new.role, of: new.user)
+            memberChanged(new.user, at: position, into: &output)
         }
         return .done
+    }
+
+    private func effect(of command: ChangeMembersCommand, on members: MemberTable) -> MembersChange {
+        let users = sortedOnce(command.users)
+        func roles(from old: MemberRole, to new: MemberRole) -> [RoleChange] {
+            users.filter { members.role(of: $0) == old }.map { RoleChange(user: $0, role: new) }
+        }
+        switch command.action {
+        case .add: return MembersChange(added: users.filter { !members.isCurrent($0) })
+        case .promote: return MembersChange(roles: roles(from: .member, to: .admin))
+        case .demote: return MembersChange(roles: roles(from: .admin, to: .member))
+        case .remove:
+            var change = MembersChange(removed: users.filter(members.isCurrent))
+            if users.contains(where: { members.role(of: $0) == .owner }),
+                let next = members.successor(without: Set(users))
+            {
+                change.roles = [RoleChange(user: next, role: .owner)]
+            }
+            return change
+        }
     }
 
     /// A refusal, or `.done` for one who has left already.
@@ -97,30 +112,5 @@ extension PartitionState {
             if action == .demote && present == .owner { return .notAllowed }
         }
         return nil
-    }
-
-    private mutating func remove(_ users: [UserID], at position: Int, into output: inout ApplyOutput) {
-        let leaving = users.filter { conversations[position].members.isCurrent($0) }
-        let ownerLeaves = leaving.contains { conversations[position].members.role(of: $0) == .owner }
-        let successor = ownerLeaves ? conversations[position].members.successor(without: Set(leaving)) : nil
-        for user in leaving {
-            conversations[position].members.leave(user, at: conversations[position].lastSeq)
-            memberships[user]?.leave(position)
-            memberChanged(user, at: position, into: &output)
-        }
-        if let successor {
-            conversations[position].members.setRole(.owner, of: successor)
-            memberChanged(successor, at: position, into: &output)
-        }
-    }
-
-    private mutating func setRole(
-        _ role: MemberRole, of users: [UserID], ifNow present: MemberRole, at position: Int,
-        into output: inout ApplyOutput
-    ) {
-        for user in users where conversations[position].members.role(of: user) == present {
-            conversations[position].members.setRole(role, of: user)
-            memberChanged(user, at: position, into: &output)
-        }
     }
 }

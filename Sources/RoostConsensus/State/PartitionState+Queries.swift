@@ -29,15 +29,12 @@ extension PartitionState {
     }
 
     /// Those of `users`, in their order, whose presence `user` may see: both are members of some conversation now, and
-    /// they have written in it and not blocked the user there. So nobody sees a stranger's by writing to them or putting them
+    /// they have written in it. So nobody sees a stranger's by writing to them or putting them
     /// into a group.
     package func contacts(of user: UserID, among users: [UserID]) -> [UserID] {
         guard let own = memberships[user] else { return [] }
         return users.filter { other in
-            memberships[other]?.shares(with: own) {
-                let members = conversations[$0].members
-                return members.hasWritten(other) && members.settings(of: other).hiddenAbove == nil
-            } ?? false
+            memberships[other]?.shares(with: own) { conversations[$0].members.hasWritten(other) } ?? false
         }
     }
 
@@ -143,6 +140,39 @@ extension PartitionState {
     package func canRead(_ user: UserID, _ conversation: ConversationID, _ seq: UInt64) -> Bool {
         guard let position = position(of: conversation), seq <= conversations[position].lastSeq else { return false }
         return conversations[position].members.canRead(user, seq)
+    }
+
+    /// The messages that the user has deleted for themselves; sorted. `readable` does not leave them out.
+    package func hidden(by user: UserID, in conversation: ConversationID) -> [UInt64] {
+        position(of: conversation).map { conversations[$0].members.settings(of: user).hidden } ?? []
+    }
+
+    /// Whether to give the user an event that was read from their `readable` ranges.
+    package func shows(_ event: Message, to user: UserID) -> Bool {
+        guard let position = position(of: event.conversation) else { return false }
+        guard let change = event.change else { return !conversations[position].members.hasHidden(user, event.seq) }
+        // A change reveals something about its message.
+        return change.kind == .hide
+            ? event.sender == user : conversations[position].members.canRead(user, change.target)
+    }
+
+    /// The next conversation that a deleted account must leave or search for its messages, and the seqs to search.
+    package func nextToClean(_ read: LeftoversRead) -> (id: ConversationID, mustLeave: Bool, seqs: SeqRange)? {
+        var next: (id: ConversationID, mustLeave: Bool, seqs: SeqRange)?
+        for position in memberships[read.user]?.all ?? [] {
+            let conversation = conversations[Int(position)]
+            let id = conversation.id
+            guard id >= read.after?.conversation ?? id, id <= next?.id ?? id else { continue }
+            let ranges = conversation.members.ranges(of: read.user)
+            let done = read.after?.conversation == id ? read.after?.seq ?? 0 : 0
+            let after = max(done, ranges.first?.after ?? 0, conversation.retention.floor)
+            let through = ranges.last?.through ?? conversation.lastSeq
+            let mustLeave = !conversation.isDirect && conversation.members.isCurrent(read.user)
+            if mustLeave || read.cleanup == .removeMessages && after < through {
+                next = (id, mustLeave, SeqRange(after: after, through: through))
+            }
+        }
+        return next
     }
 
     /// The last seq of a change that the user may learn of.

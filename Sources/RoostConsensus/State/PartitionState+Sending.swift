@@ -95,7 +95,7 @@ extension PartitionState {
         // A message meant for one user must not end up among others, whoever took the id for a group.
         if command.peer != nil && !conversation.isDirect { return .conflict }
         guard let role = conversation.members.role(of: command.sender) else { return .notMember }
-        if command.details?.replyTo ?? 0 > conversation.lastSeq { return .unknownMessage }
+        if let seq = command.details?.replyTo, !canRead(command.sender, conversation.id, seq) { return .unknownMessage }
         // They would not see their own message on another device.
         if conversation.members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
         return conversation.type == .channel && role == .member ? .notAllowed : nil
@@ -109,17 +109,20 @@ extension PartitionState {
         return isAtConversationLimit(command.sender) ? .limitExceeded : nil
     }
 
+    mutating func takeSeq(at position: Int, stamp: Int64) -> (seq: UInt64, sentAt: Int64) {
+        lastSentAt = max(stamp, lastSentAt &+ 1)
+        conversations[position].lastSeq &+= 1
+        conversations[position].lastSentAt = lastSentAt
+        return (conversations[position].lastSeq, lastSentAt)
+    }
+
     mutating func append(
         _ command: SendCommand, to position: Int, hash: UInt64, index: UInt64, stamp: Int64,
         into output: inout ApplyOutput
     ) -> CommandResult {
         let previousSentAt = conversations[position].lastSentAt
         let isMessage = command.change == nil
-        let seq = conversations[position].lastSeq &+ 1
-        let sentAt = max(stamp, lastSentAt &+ 1)
-        lastSentAt = sentAt
-        conversations[position].lastSeq = seq
-        conversations[position].lastSentAt = sentAt
+        let (seq, sentAt) = takeSeq(at: position, stamp: stamp)
         if isMessage {
             conversations[position].lastNumber += 1
             conversations[position].lastMessageAt = sentAt

@@ -4,7 +4,7 @@ internal import RoostProtocol
 /// What a conversation is called, how long its messages stay, and what each member sets for themselves.
 extension PartitionState {
     mutating func changeConversation(
-        _ command: ChangeConversationCommand, into output: inout ApplyOutput
+        _ command: ChangeConversationCommand, at stamp: Int64, into output: inout ApplyOutput
     ) -> CommandResult {
         guard let position = position(of: command.conversation) else {
             return .rejected(.noConversation(command.conversation))
@@ -24,6 +24,11 @@ extension PartitionState {
         if let name = command.name { conversations[position].name = name }
         if let avatar = command.avatar { conversations[position].avatar = avatar }
         if let ttl = command.ttl { conversations[position].ttl = ttl }
+        let (name, avatar) = (conversations[position].name, conversations[position].avatar)
+        if name != former.name || avatar != former.avatar {
+            announce(
+                .conversation(name: name, avatar: avatar), by: command.actor, at: position, stamp: stamp, into: &output)
+        }
         if conversations[position].row != former {
             output.changes.append(.conversation(conversations[position].row))
             output.news.append((command.conversation, conversations[position].members.receivers))
@@ -43,8 +48,23 @@ extension PartitionState {
         settings.isArchived = command.isArchived ?? settings.isArchived
         settings.isPinned = command.isPinned ?? settings.isPinned
         settings.clearedTo = max(settings.clearedTo, min(command.clearedTo ?? 0, conversation.lastSeq))
+        settings.hidden = settings.hidden.filter { $0 > settings.clearedTo }
         set(settings, of: command.user, at: position, into: &output)
         return .done
+    }
+
+    /// Deletes a message for one member. Returns the answer if nothing changes.
+    mutating func hide(_ seq: UInt64, from user: UserID, at position: Int, into output: inout ApplyOutput)
+        -> CommandResult?
+    {
+        if conversations[position].members.hasHidden(user, seq) { return .done }
+        var settings = conversations[position].members.settings(of: user)
+        let floor = conversations[position].retention.floor
+        settings.hidden.removeFirst(settings.hidden.lowerBound { $0 <= floor })
+        settings.hidden.insert(seq, at: settings.hidden.lowerBound { $0 < seq })
+        guard settings.hidden.count <= StateLimits.hiddenMessages else { return .rejected(.limitExceeded) }
+        set(settings, of: user, at: position, into: &output)
+        return nil
     }
 
     mutating func setBlocked(

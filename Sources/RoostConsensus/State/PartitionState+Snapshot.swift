@@ -32,6 +32,7 @@ extension PartitionState {
     mutating func restore(_ snapshot: StateSnapshot) {
         for record in snapshot.accounts where accountsByUser[record.user] == nil {
             accountsByUser[record.user] = record
+            cleanups[record.user] = record.cleanup
         }
         for record in snapshot.devices {
             let position = devicesByUser[record.user, default: []].lowerBound { $0.device < record.device }

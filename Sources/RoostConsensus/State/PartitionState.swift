@@ -20,6 +20,8 @@ package struct PartitionState: Sendable {
     package internal(set) var lastStamp: Int64
 
     var accountsByUser: [UserID: AccountRecord] = [:]
+    /// Deleted accounts whose conversations are not cleaned up yet.
+    package internal(set) var cleanups: [UserID: AccountCleanup] = [:]
     /// Sorted by device.
     var devicesByUser: [UserID: [DeviceRecord]] = [:]
     /// Sorted by id.
@@ -89,8 +91,8 @@ package struct PartitionState: Sendable {
         case .forgetDevices(let command): forgetDevices(command.devices, into: &output)
         case .dropCursors(let command): dropCursors(of: command.devices, into: &output)
         case .createConversation(let command): return createConversation(command, stamp: stamp, into: &output)
-        case .changeMembers(let command): return changeMembers(command, into: &output)
-        case .changeConversation(let command): return changeConversation(command, into: &output)
+        case .changeMembers(let command): return changeMembers(command, at: stamp, into: &output)
+        case .changeConversation(let command): return changeConversation(command, at: stamp, into: &output)
         case .setMemberSettings(let command): return setMemberSettings(command, into: &output)
         case .setBlocked(let command): return setBlocked(command, at: stamp, into: &output)
         case .reportMessage(let report): return reportMessage(report, at: stamp, into: &output)

@@ -21,6 +21,8 @@ package struct StateLimits: Sendable, Equatable {
     /// UTF-8 bytes of an avatar, and of what a user's clients keep in the profile.
     package static let avatarBytes = 1_024
     package static let metaBytes = 4_096
+    /// Messages of one conversation that a member may delete for themselves.
+    package static let hiddenMessages = 1_000
     /// Whom one user may block.
     package let blockedUsers = 1_000
     package var signingKeys: Int

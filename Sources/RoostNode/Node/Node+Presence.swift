@@ -40,12 +40,16 @@ extension Node {
     // MARK: Who may watch whom
 
     /// Those of `users` whose presence the user may see, as the leaders say; nil where that can't be known.
+    /// `blocking` are those whom the user could see, had they not blocked the user.
     func contacts(
-        of user: UserID, among users: [UserID], _ completion: @escaping @Sendable ([UserID]?) -> Void
+        of user: UserID, among users: [UserID],
+        _ completion: @escaping @Sendable (_ contacts: [UserID]?, _ blocking: [UserID]) -> Void
     ) {
         acquaintances(of: user, among: users) { [weak self] found in
-            guard let found, let self else { return completion(nil) }
-            self.onCore { $0.leaveOutBlocking(user, among: found, completion) }
+            guard let found, let self else { return completion(nil, []) }
+            self.onCore { node in
+                node.leaveOutBlocking(user, among: found) { completion($0, Set(found).subtracting($0 ?? []).sorted()) }
+            }
         }
     }
 

@@ -40,7 +40,7 @@ extension Node {
             case .nobody: onCore { $0.enterKnown(guest, to: host, completion) }
             case .contacts:
                 onCore { node in
-                    node.contacts(of: guest, among: [host]) { [weak node] found in
+                    node.contacts(of: guest, among: [host]) { [weak node] found, _ in
                         guard let node, let found else { return completion(.unavailable) }
                         if !found.isEmpty { return completion(.welcome) }
                         node.onCore { $0.enterKnown(guest, to: host, completion) }

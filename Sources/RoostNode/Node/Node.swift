@@ -322,6 +322,7 @@ package actor Node: CoreActor {
         // Each once a second.
         for (place, partition) in sortedPartitions.enumerated() where UInt64(place) % 10 == ticks % 10 {
             partition.onCore { $0.sweepExpired() }
+            partition.onCore { $0.sweepDeletedAccounts() }
         }
         // One partition after the other.
         let led = sortedPartitions

@@ -65,7 +65,7 @@ extension Partition {
             if let known = state.answer(toRepeated: job.command, known: filter) {
                 reply(known, to: job.origin)
             } else if let refusal = state.refusal(
-                of: job.command, job.change, of: job.command.isExpiry ? message : readable)
+                of: job.command, job.change, of: job.command.isExpiry || job.change.kind == .hide ? message : readable)
             {
                 reply(.rejected(refusal), to: job.origin)
             } else if accepted.isEmpty, !mayDeliver(job.command) {
@@ -75,9 +75,10 @@ extension Partition {
             }
         }
         if abandonsDistrusted() { return giveUp(accepted, of: target) }
-        guard let first = accepted.first, let message else { return settle(target) }
-        var command = first.command
-        var change = first.change
+        // Gathered reactions go under the id of the last, because no later one has replaced what it says.
+        guard let last = accepted.last, let message else { return settle(target) }
+        var command = last.command
+        var change = last.change
         change.author = message.sender
         switch change.kind {
         case .edit:
@@ -89,14 +90,14 @@ extension Partition {
         case .reactions:
             if isPlanted(.reactionsAdded) { accepted = adding(accepted, to: sets) }
             change.kind = .reactions(Self.gather(accepted, with: sets))
-        case .delete, .pin: break
+        case .delete, .pin, .hide, .members, .conversation: break
         }
         command.change = change
         var encoded = ByteBuffer()
         ProposedCommand(.send(command)).encode(into: &encoded)
-        desk.began(target, first.origin, with: accepted.dropFirst().map(\.origin))
-        inFlight.remove(first.origin)
-        append(encoded, .send(command), origin: first.origin)
+        desk.began(target, last.origin, with: accepted.dropLast().map(\.origin))
+        inFlight.remove(last.origin)
+        append(encoded, .send(command), origin: last.origin)
     }
 
     /// The last word of each user, and what it makes of the reactions that there are.

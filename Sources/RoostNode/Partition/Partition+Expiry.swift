@@ -47,9 +47,8 @@ extension Partition {
         let partition = id
         node.onCore { node in
             let command = SendCommand(
-                conversation: message.conversation, peer: nil, sender: message.sender, device: .reader,
-                id: MessageID(.version4(using: &node.generator)), type: "", content: ByteBuffer(), order: .none,
-                change: MessageChange(target: message.seq, author: message.sender, kind: .delete))
+                .delete, of: message.seq, in: message.conversation, by: message.sender,
+                id: MessageID(.version4(using: &node.generator)))
             _ = node.call(.propose(.send(command)), partition: partition) { [weak self] _ in
                 self?.onCore { $0.expiry.pending -= 1 }
             }

@@ -148,6 +148,7 @@ extension Partition {
         case .backlogSizes(let read): answer(read, backlogSizes(read))
         case .outlines(let read): outlines(read, finish)
         case .history(let read): history(read, finish)
+        case .leftovers(let read): leftovers(read, finish)
         case .search(let read): search(read, finish)
         case .backlog(let read):
             backlog(
@@ -199,12 +200,12 @@ extension Partition {
                     var conversation = conversation
                     let unread = try store.unread(
                         partition: partition, conversation: conversation.id, by: user,
-                        in: SeqRange(after: read, through: seen.through))
+                        in: SeqRange(after: read, through: seen.through), hidden: conversation.settings.hidden)
                     let last = try store.page(
                         MessageQuery(
                             partition: partition, conversation: conversation.id, wanted: .messages(for: user), at: time,
                             after: seen.after, before: (seen.through ?? .max - 1) + 1, descending: true, limit: 1,
-                            maxBytes: .max, changesEnd: end))
+                            maxBytes: .max, changesEnd: end, hidden: conversation.settings.hidden))
                     conversation.reading = ReadingState(
                         readSeq: read, unread: unread.messages, mentions: unread.mentions,
                         lastMessage: last.messages.first?.message)
@@ -368,6 +369,7 @@ extension Partition {
         let floor = state.retention(of: conversation).floor
         let (partition, time) = (id, clusterTime)
         let changesEnd = state.changesEnd(for: user, in: conversation)
+        let hidden = state.hidden(by: user, in: conversation)
         let descending = after == nil
         fromStore(
             for: user, of: [conversation],
@@ -383,7 +385,8 @@ extension Partition {
                         MessageQuery(
                             partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
                             after: range.after, before: high, descending: descending, skip: toSkip,
-                            limit: Int(read.limit) - found.count, maxBytes: room, changesEnd: changesEnd))
+                            limit: Int(read.limit) - found.count, maxBytes: room, changesEnd: changesEnd, hidden: hidden
+                        ))
                     room -= Self.bytes(of: page.messages)
                     toSkip -= page.skipped
                     found.append(contentsOf: page.messages.map(\.message))
@@ -400,7 +403,7 @@ extension Partition {
     }
 
     private static func bytes(of messages: [LoggedMessage]) -> Int {
-        messages.reduce(0) { $0 + $1.message.content.readableBytes }
+        messages.reduce(0) { $0 + $1.message.payloadBytes }
     }
 
     private struct BacklogPage: Sendable {
@@ -460,10 +463,7 @@ extension Partition {
             // The floor of now: what was removed while it was read is told as well.
             let lost = partition.state.lost(
                 by: user, in: conversation, after: max(after, page.start), before: page.messages.first?.seq)
-            // A change tells what the message is like: only to who may read that.
-            let messages = page.messages.filter { message in
-                message.change.map { partition.state.canRead(user, conversation, $0.target) } ?? true
-            }
+            let messages = page.messages.filter { partition.state.shows($0, to: user) }
             finish(
                 partition, Backlog(messages: messages, through: isWhole ? head : max(after, reached), lost: lost))
         }

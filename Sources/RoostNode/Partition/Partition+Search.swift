@@ -27,7 +27,10 @@ extension Partition {
             for: read.user, of: conversations,
             { (store: any NodeStore) throws(StoreError) -> SearchPage in try store.search(query) },
             failed: { finish($0, .failure(.unavailable)) }
-        ) { finish($0, read.answer($1)) }
+        ) { partition, page in
+            let messages = page.messages.filter { partition.state.shows($0, to: read.user) }
+            finish(partition, read.answer(SearchPage(messages: messages, reached: page.reached)))
+        }
     }
 }
 

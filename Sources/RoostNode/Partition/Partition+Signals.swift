@@ -47,7 +47,9 @@ extension Partition {
         guard !subscriptions.isEmpty else { return }
         var moved: OrderedDictionary<ConversationID, Set<UserID>> = [:]
         for change in changes {
-            if case .cursor(let cursor) = change { moved[cursor.conversation, default: []].insert(cursor.user) }
+            guard case .cursor(let cursor) = change else { continue }
+            moved[cursor.conversation, default: []].insert(cursor.user)
+            if cursor.device == .reader { tellOwnDevices(of: cursor) }
         }
         for (conversation, users) in moved {
             let members = state.members(of: conversation)
@@ -63,6 +65,16 @@ extension Partition {
             tell(members.filter { !state.hidesReceipts($0) }, as: nil)
             // Each sees only how far they have read themselves. A count would tell them nothing.
             if !isLarge { for user in members where state.hidesReceipts(user) { tell([user], as: user) } }
+        }
+    }
+
+    /// What was read on one device changes the counts on the others. Users with a single device are spared the read.
+    private func tellOwnDevices(of mark: CursorAdvance) {
+        let connected = subscriptions.subscribers(of: mark.user)
+        guard let listener = connected.first(where: \.signals) else { return }
+        let known = state.cursors(of: mark.conversation, [mark.user]).map(\.device) + connected.map(\.device)
+        if known.contains(where: { $0 != .reader && $0 != listener.device }) {
+            tellNews(of: mark.conversation, to: [mark.user])
         }
     }
 

@@ -72,7 +72,7 @@ extension Partition {
             var bytes = 0
             let part = rest.prefix { item in
                 defer {
-                    bytes += item.message.content.readableBytes
+                    bytes += item.message.payloadBytes
                     bytes += state.members(of: item.message.conversation).count * Self.targetBytes
                 }
                 return bytes < Self.replyBytes
@@ -92,7 +92,8 @@ extension Partition {
                 membersChanged
                 ? state.readers(of: conversation, item.message.seq) : state.receivers(of: conversation)
             // A change tells what the message is like: only to who may read that.
-            if let change = item.message.change {
+            // Others' sessions get a deletion for one user too and step over it: a gap would cost each of them a read.
+            if let change = item.message.change, change.kind != .hide {
                 users = users.filter { state.canRead($0, conversation, change.target) }
             }
             for user in users {

@@ -56,6 +56,8 @@ extension Partition {
             let isWhole =
                 !partition.isRetired
                 && sources.allSatisfy { partition.state.retention(of: $0.conversation).floor == $0.floor }
+            var reply = reply
+            reply.messages = reply.messages.filter { partition.state.shows($0, to: request.user) }
             finish(partition, isWhole ? request.answer(reply) : .failure(.unavailable))
         }
     }

@@ -37,6 +37,7 @@ actor Partition: CoreActor {
     var typing = TypingTable()
     var desk = ChangeDesk()
     var expiry = ExpiryWatch()
+    var cleanupJobs: [UserID: CleanupJob] = [:]
 
     // Reads that wait for a proof of leadership, then for the state to be as new.
     var reads: [UInt64: PendingRead] = [:]

@@ -13,6 +13,8 @@ struct PresenceCheck: Sendable {
     var notBefore: UInt64 = 0
     /// What the session watches.
     var users: [UserID] = []
+    /// Those who have blocked the user, and were reported as offline.
+    var blocking: Set<UserID> = []
 }
 
 extension Session {
@@ -37,13 +39,13 @@ extension Session {
         presenceCheck.isUnderWay = true
         presenceCheck.notBefore = now + PresenceCheck.interval
         node.onCore {
-            $0.contacts(of: self.request.user, among: wanted.users) { [weak self] contacts in
-                self?.onCore { $0.presenceChecked(wanted, contacts) }
+            $0.contacts(of: self.request.user, among: wanted.users) { [weak self] contacts, blocking in
+                self?.onCore { $0.presenceChecked(wanted, contacts, blocking: blocking) }
             }
         }
     }
 
-    private func presenceChecked(_ wanted: ClientSubscription, _ contacts: [UserID]?) {
+    private func presenceChecked(_ wanted: ClientSubscription, _ contacts: [UserID]?, blocking: [UserID]) {
         presenceCheck.isUnderWay = false
         guard socket != nil else { return }
         defer { afterCheck() }
@@ -58,9 +60,13 @@ extension Session {
                 retryAfter: UInt32.random(in: 5_000...15_000, using: &messageIDs))
         }
         presenceCheck.users = contacts
-        let known = Set(contacts)
+        let known = Set(contacts + blocking)
         // The same of strangers and of those who do not exist.
         write(SubscribedFrame(id: wanted.id, refused: wanted.users.filter { !known.contains($0) }))
+        // A refusal would give the block away. They look like somebody who is offline and hides since when.
+        let untold = blocking.filter { !presenceCheck.blocking.contains($0) }
+        presenceCheck.blocking = Set(blocking)
+        tell(untold.map { PresenceFrame(user: $0, status: .offline(lastSeen: nil)) })
     }
 
     /// What came meanwhile is next; else whether the session may still watch whom it watches, after a while.

@@ -7,7 +7,9 @@ extension Session {
     func handle(_ frame: ByteBuffer) {
         context.counters.framesReceived.increment()
         do throws(ClientFrameError) {
-            switch try ClientFrame(parsing: frame, contentLimit: context.configuration.limits.maxContent) {
+            switch try ClientFrame(
+                parsing: frame, contentLimit: context.configuration.limits.maxContent, userID: context.userID)
+            {
             case .ack(let n):
                 if !acknowledge(n) {
                     refuse(.invalidField, "n: \(n) is above the last delivery sent, \(window.lastNumber)", id: nil)

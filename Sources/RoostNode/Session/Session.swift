@@ -218,6 +218,7 @@ actor Session: CoreActor {
     private func isPassedOver(_ message: Message) -> Bool {
         if let change = message.change {
             guard request.changes else { return true }
+            if change.kind == .hide { return message.sender != request.user }
             if case .reactions = change.kind { return false }
         }
         return message.originDevice == request.device && message.sender == request.user

@@ -78,7 +78,7 @@ extension ClientFrame {
                 throw ClientFrameError(code: .missingField, detail: "emoji is missing", id: id)
             }
             guard let emoji = object.strings(value), emoji.count <= maxReactions, Set(emoji).count == emoji.count,
-                emoji.allSatisfy(isReaction)
+                emoji.allSatisfy(isEmoji)
             else { throw invalid("emoji", "an array of up to \(maxReactions) different emoji", id) }
             return .react(emoji)
         case "pin":
@@ -90,16 +90,26 @@ extension ClientFrame {
         }
     }
 
-    /// Any short text that shows and has no space in it: which signs are emoji changes every year.
-    private static func isReaction(_ text: String) -> Bool {
+    /// Exactly one emoji. Whole blocks of pictographs count, so that next year's emoji work with this year's server.
+    private static func isEmoji(_ text: String) -> Bool {
+        func isPictograph(_ scalar: Unicode.Scalar) -> Bool {
+            !scalar.isASCII && scalar.properties.isEmoji || (0x1f300...0x1faff).contains(scalar.value)
+        }
         let scalars = text.unicodeScalars
-        return (1...32).contains(text.utf8.count)
-            && scalars.contains { !$0.properties.isDefaultIgnorableCodePoint }
-            && !scalars.contains { $0.properties.isWhitespace || $0.value < 0x20 || (0x7f...0x9f).contains($0.value) }
+        guard text.utf8.count <= 64, text.count == 1, let first = scalars.first else { return false }
+        let isKeycap = first.properties.isEmoji && scalars.last == "\u{20e3}"
+        guard isPictograph(first) || isKeycap else { return false }
+        return scalars.dropFirst().allSatisfy { scalar in
+            switch scalar.value {
+            // The joiner, the keycap, the emoji variation selector, and the tags of regional flags.
+            case 0x200d, 0x20e3, 0xfe0f, 0xe0020...0xe007f: true
+            default: isPictograph(scalar)
+            }
+        }
     }
 
     static func details(
-        _ object: JSONObject, id: MessageID?, text: ByteBuffer
+        _ object: JSONObject, id: MessageID?, text: ByteBuffer, userID: (String) -> UserID?
     ) throws(ClientFrameError) -> MessageDetails? {
         var details = MessageDetails()
         if let value = object[Key.replyTo] {
@@ -110,11 +120,11 @@ extension ClientFrame {
         }
         if let value = object[Key.mentions] {
             guard let mentions = object.strings(value), mentions.count <= maxMentions else {
-                throw invalid("mentions", "an array of up to \(maxMentions) user ids, or \"all\"", id)
+                throw invalid("mentions", "an array of up to \(maxMentions) user ids or names, or \"all\"", id)
             }
             for mention in mentions {
-                guard let user = mention == "all" ? UserID.everybody : UserID(mention) else {
-                    throw invalid("mentions", "an array of user ids, or \"all\"", id)
+                guard let user = mention == "all" ? UserID.everybody : UserID(mention) ?? userID(mention) else {
+                    throw invalid("mentions", "an array of user ids or names, or \"all\"", id)
                 }
                 if !details.mentions.contains(user) { details.mentions.append(user) }
             }

@@ -109,19 +109,27 @@ public enum ClientFrame: Sendable, Equatable {
 
     /// Reads the readable bytes of `text`. Content longer than `contentLimit` bytes is `too_large`. A member of ours that
     /// stands there twice is an `invalid_field`; members not known are ignored.
-    public init(parsing text: ByteBuffer, contentLimit: Int) throws(ClientFrameError) {
+    /// - Parameter userID: turns a username into an id, for fields that take both.
+    public init(parsing text: ByteBuffer, contentLimit: Int, userID: (String) -> UserID? = { _ in nil })
+        throws(ClientFrameError)
+    {
         let result = text.withUnsafeReadableBytes { bytes in
-            Result { () throws(ClientFrameError) in try Self.parse(bytes, of: text, contentLimit: contentLimit) }
+            Result { () throws(ClientFrameError) in
+                try Self.parse(bytes, of: text, contentLimit: contentLimit, userID: userID)
+            }
         }
         self = try result.get()
     }
 
     /// The fields of a `send` in the body of an HTTP call, which may say in other ways where the message goes.
-    public static func send(parsing text: ByteBuffer, contentLimit: Int) throws(ClientFrameError) -> ClientSend {
+    public static func send(parsing text: ByteBuffer, contentLimit: Int, userID: (String) -> UserID?)
+        throws(ClientFrameError) -> ClientSend
+    {
         let result = text.withUnsafeReadableBytes { bytes in
             Result { () throws(ClientFrameError) -> ClientSend in
                 let (object, id) = try fields(in: bytes)
-                return try send(object, id: id, text: text, contentLimit: contentLimit, needsTarget: false)
+                return try send(
+                    object, id: id, text: text, contentLimit: contentLimit, userID: userID, needsTarget: false)
             }
         }
         return try result.get()
@@ -143,7 +151,7 @@ public enum ClientFrame: Sendable, Equatable {
     }
 
     private static func parse(
-        _ bytes: UnsafeRawBufferPointer, of text: ByteBuffer, contentLimit: Int
+        _ bytes: UnsafeRawBufferPointer, of text: ByteBuffer, contentLimit: Int, userID: (String) -> UserID?
     ) throws(ClientFrameError) -> ClientFrame {
         let (object, id) = try fields(in: bytes)
         var op = "send"
@@ -152,7 +160,7 @@ public enum ClientFrame: Sendable, Equatable {
             op = text
         }
         switch op {
-        case "send": return .send(try send(object, id: id, text: text, contentLimit: contentLimit))
+        case "send": return .send(try send(object, id: id, text: text, contentLimit: contentLimit, userID: userID))
         case "ack":
             guard let value = object[Key.n] else {
                 throw ClientFrameError(code: .missingField, detail: "n is missing", id: id)
@@ -163,8 +171,13 @@ public enum ClientFrame: Sendable, Equatable {
             guard let value = object[Key.presence] else {
                 throw ClientFrameError(code: .missingField, detail: "presence is missing", id: id)
             }
-            guard let users = object.uuids(value) else { throw invalid("presence", "an array of user ids", id) }
-            return .subscribe(ClientSubscription(id: id, users: users.map { UserID($0) }))
+            // Each name has to be normalised and hashed, so there may be only a few.
+            guard let texts = object.strings(value), texts.count(where: { UserID($0) == nil }) <= maxMentions else {
+                throw invalid("presence", "an array of user ids and up to \(maxMentions) names", id)
+            }
+            let users = texts.compactMap { UserID($0) ?? userID($0) }
+            guard users.count == texts.count else { throw invalid("presence", "an array of user ids or names", id) }
+            return .subscribe(ClientSubscription(id: id, users: users))
         case "token":
             guard let value = object[Key.token] else {
                 throw ClientFrameError(code: .missingField, detail: "token is missing", id: id)
@@ -193,7 +206,8 @@ public enum ClientFrame: Sendable, Equatable {
     }
 
     private static func send(
-        _ object: JSONObject, id: MessageID?, text: ByteBuffer, contentLimit: Int, needsTarget: Bool = true
+        _ object: JSONObject, id: MessageID?, text: ByteBuffer, contentLimit: Int, userID: (String) -> UserID?,
+        needsTarget: Bool = true
     ) throws(ClientFrameError) -> ClientSend {
         if object[Key.id] != nil && id == nil { throw invalid("id", "a UUID", nil) }
         var conversation: ConversationID?
@@ -218,7 +232,7 @@ public enum ClientFrame: Sendable, Equatable {
         let content = try content(object, id: id, text: text, limit: contentLimit)
         return ClientSend(
             id: id, conversation: conversation, toUser: toUser, type: type, content: content,
-            details: try details(object, id: id, text: text))
+            details: try details(object, id: id, text: text, userID: userID))
     }
 
     static func content(

@@ -45,8 +45,10 @@ public enum JSONMessage {
     }
 
     private static func write(_ change: MessageChange, of message: Message, into buffer: inout ByteBuffer) {
-        buffer.writeStaticString(",\"target\":")
-        buffer.writeJSON(number: change.target)
+        if change.target != message.seq {
+            buffer.writeStaticString(",\"target\":")
+            buffer.writeJSON(number: change.target)
+        }
         buffer.writeStaticString(",\"sender_id\":")
         buffer.writeJSON(id: message.sender)
         buffer.writeStaticString(",\"sent_at\":")
@@ -56,6 +58,13 @@ public enum JSONMessage {
             buffer.writeStaticString(",\"kind\":\"edit\"")
             writeContent(of: message, into: &buffer)
         case .delete: buffer.writeStaticString(",\"kind\":\"delete\"")
+        case .hide: buffer.writeStaticString(",\"kind\":\"delete\",\"for\":\"me\"")
+        case .members(let members): write(members, into: &buffer)
+        case .conversation(let name, let avatar):
+            buffer.writeStaticString(",\"kind\":\"conversation\",\"name\":")
+            if let name { buffer.writeJSON(string: name) } else { buffer.writeStaticString("null") }
+            buffer.writeStaticString(",\"avatar\":")
+            if let avatar { buffer.writeJSON(string: avatar) } else { buffer.writeStaticString("null") }
         case .pin(let isPinned):
             buffer.writeStaticString(",\"kind\":\"pin\"")
             buffer.writeStaticString(isPinned ? ",\"pinned\":true" : ",\"pinned\":false")
@@ -72,6 +81,21 @@ public enum JSONMessage {
             }
             buffer.writeInteger(UInt8(ascii: "]"))
         }
+    }
+
+    private static func write(_ members: MembersChange, into buffer: inout ByteBuffer) {
+        buffer.writeStaticString(",\"kind\":\"members\",\"added\":")
+        buffer.writeJSON(strings: members.added.map(\.description))
+        buffer.writeStaticString(",\"removed\":")
+        buffer.writeJSON(strings: members.removed.map(\.description))
+        buffer.writeStaticString(",\"roles\":{")
+        for (index, change) in members.roles.enumerated() {
+            if index > 0 { buffer.writeInteger(UInt8(ascii: ",")) }
+            buffer.writeJSON(id: change.user)
+            buffer.writeInteger(UInt8(ascii: ":"))
+            buffer.writeJSON(string: change.role.name)
+        }
+        buffer.writeInteger(UInt8(ascii: "}"))
     }
 
     /// Each field with the comma before it.

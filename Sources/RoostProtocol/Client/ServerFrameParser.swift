@@ -71,6 +71,7 @@ private struct FieldReader {
     enum Field: Int, CaseIterable {
         case op, id, conversation, seq, sender, origin, type, content, sentAt, n, session, node, user, device, heartbeat
         case maxFrame, window, incomplete, code, detail, retryable, retryAfter, from, to, news, left
+        case added, removed, roles, name, avatar, audience
         case status, lastSeen, refused, expiresAt, expiresIn, users, count
         case number, target, kind, pinned, counts, changedUsers, editedAt, deleted, reactions, ownReactions, replyTo
         case mentions, silent, meta, marks, nodes, delivered, read
@@ -78,7 +79,8 @@ private struct FieldReader {
     static let keys: [StaticString] = [
         "op", "id", "conversation_id", "seq", "sender_id", "origin_device_id", "type", "content", "sent_at", "n",
         "session", "node_id", "user_id", "device_id", "heartbeat", "max_frame", "window", "incomplete", "code",
-        "detail", "retryable", "retry_after_ms", "from", "to", "conversation", "left", "status", "last_seen", "refused",
+        "detail", "retryable", "retry_after_ms", "from", "to", "conversation", "left",
+        "added", "removed", "roles", "name", "avatar", "for", "status", "last_seen", "refused",
         "expires_at", "expires_in_ms", "user_ids", "count",
         "number", "target", "kind", "pinned", "counts", "users", "edited_at", "deleted", "reactions", "my_reactions",
         "reply_to", "mentions", "silent", "meta", "marks", "nodes", "delivered", "read",
@@ -202,7 +204,11 @@ private struct FieldReader {
         case "edit":
             kind = .edit
             (type, content) = (try string(.type), try bytes(.content))
-        case "delete": kind = .delete
+        case "delete": kind = has(.audience) ? .hide : .delete
+        case "members":
+            kind = .members(MembersChange(added: try users(.added), removed: try users(.removed), roles: try roles()))
+        case "conversation":
+            kind = .conversation(name: object.string(try value(.name)), avatar: object.string(try value(.avatar)))
         case "pin": kind = .pin(try bool(.pinned))
         case "reactions":
             kind = .reactions(ReactionChange(users: try reactionsOfUsers(), counts: try counts(.counts)))
@@ -213,7 +219,19 @@ private struct FieldReader {
         return Message(
             id: try identifier(.id), conversation: try identifier(.conversation), seq: try number(.seq), sender: sender,
             originDevice: .reader, type: type, content: content, sentAt: try time(.sentAt),
-            change: MessageChange(target: try number(.target), author: sender, kind: kind))
+            change: MessageChange(target: try number(has(.target) ? .target : .seq), author: sender, kind: kind))
+    }
+
+    private func roles() throws(ServerFrameError) -> [RoleChange] {
+        guard let fields = object.members(try value(.roles)) else { throw wrong(.roles) }
+        var roles: [RoleChange] = []
+        for (id, value) in fields {
+            guard let user = UserID(id),
+                let role = MemberRole.allCases.first(where: { $0.name == object.string(value) })
+            else { throw wrong(.roles) }
+            roles.append(RoleChange(user: user, role: role))
+        }
+        return roles
     }
 
     private func counts(_ field: Field) throws(ServerFrameError) -> [ReactionCount] {

@@ -46,6 +46,14 @@ public enum Reachability: UInt8, Sendable, CaseIterable {
 
 extension Reachability: WireTag {}
 
+/// What happens to the messages of a deleted account. It leaves its groups either way.
+public enum AccountCleanup: UInt8, Sendable, CaseIterable {
+    case keepMessages = 1
+    case removeMessages = 2
+}
+
+extension AccountCleanup: WireTag {}
+
 /// What may be changed of an account. Decided when applied, like every command.
 public enum AccountChange: Sendable, Equatable {
     /// That ends its sessions, and refuses its tokens for good.
@@ -59,7 +67,9 @@ public enum AccountChange: Sendable, Equatable {
     case block(UserID)
     case unblock(UserID)
     /// For good; its name is nobody else's later.
-    case deleted
+    case deleted(AccountCleanup)
+    /// The cleanup of a deleted account is complete.
+    case cleanedUp
 }
 
 public struct ChangeAccountCommand: Sendable, Equatable {
@@ -89,6 +99,7 @@ extension AccountChange: WireValue {
         case unblock = 7
         case hidesReceipts = 8
         case deleted = 9
+        case cleanedUp = 10
     }
 
     func encode(into buffer: inout ByteBuffer) {
@@ -105,7 +116,8 @@ extension AccountChange: WireValue {
         case .passwordHash(let hash): put(.passwordHash, hash)
         case .block(let user): put(.block, user)
         case .unblock(let user): put(.unblock, user)
-        case .deleted: buffer.writeByte(Kind.deleted.rawValue)
+        case .deleted(let cleanup): put(.deleted, cleanup)
+        case .cleanedUp: buffer.writeByte(Kind.cleanedUp.rawValue)
         }
     }
 
@@ -119,7 +131,8 @@ extension AccountChange: WireValue {
         case .passwordHash: self = .passwordHash(try buffer.read())
         case .block: self = .block(try buffer.read())
         case .unblock: self = .unblock(try buffer.read())
-        case .deleted: self = .deleted
+        case .deleted: self = .deleted(try buffer.read())
+        case .cleanedUp: self = .cleanedUp
         }
     }
 }

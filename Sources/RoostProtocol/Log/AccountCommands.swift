@@ -22,11 +22,14 @@ public struct AccountRecord: Sendable, Equatable {
     /// Microseconds since 1970.
     public var createdAt: Int64
     public var revocations: TokenRevocations
+    /// Set from the deletion of the account until its conversations are cleaned up.
+    public var cleanup: AccountCleanup?
     public init(
         user: UserID, username: String, passwordHash: String, role: AccountRole, disabled: Bool = false,
         hidesLastSeen: Bool = false, hidesReceipts: Bool = false, reachability: Reachability = .everyone,
         profile: UserProfile = .init(),
-        blocked: [UserID] = [], createdAt: Int64, revocations: TokenRevocations = .init()
+        blocked: [UserID] = [], createdAt: Int64, revocations: TokenRevocations = .init(),
+        cleanup: AccountCleanup? = nil
     ) {
         self.user = user
         self.username = username
@@ -40,6 +43,7 @@ public struct AccountRecord: Sendable, Equatable {
         self.blocked = blocked
         self.createdAt = createdAt
         self.revocations = revocations
+        self.cleanup = cleanup
     }
 }
 
@@ -67,12 +71,12 @@ extension AccountRecord: StoredCommand, WireRecord, BinaryCodable {
         FieldList({
             (
                 $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
-                $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations
+                $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup
             )
         }) {
             Self(
                 user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5, hidesReceipts: $6,
-                reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11)
+                reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11, cleanup: $12)
         }
     }
 }

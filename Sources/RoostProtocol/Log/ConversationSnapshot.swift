@@ -28,21 +28,24 @@ public struct MemberSettings: Sendable, Hashable {
     public var clearedTo: UInt64
     /// They have the other of a direct conversation blocked: messages above this seq are not shown to them.
     public var hiddenAbove: UInt64?
+    /// Seqs of the messages that they have deleted for themselves; sorted.
+    public var hidden: [UInt64]
     public init(
         mutedUntil: Int64 = 0, isArchived: Bool = false, isPinned: Bool = false, clearedTo: UInt64 = 0,
-        hiddenAbove: UInt64? = nil
+        hiddenAbove: UInt64? = nil, hidden: [UInt64] = []
     ) {
         self.mutedUntil = mutedUntil
         self.isArchived = isArchived
         self.isPinned = isPinned
         self.clearedTo = clearedTo
         self.hiddenAbove = hiddenAbove
+        self.hidden = hidden
     }
 }
 
 extension MemberSettings: WireRecord, BinaryCodable {
     static var fields: some WireFields<Self> {
-        FieldList({ ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove) }, Self.init)
+        FieldList({ ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove, $0.hidden) }, Self.init)
     }
 }
 

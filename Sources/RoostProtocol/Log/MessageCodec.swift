@@ -72,7 +72,7 @@ extension MessageDetails: WireRecord {
     }
 }
 
-extension MessageChange: WireRecord {
+extension MessageChange: WireRecord, BinaryCodable {
     static var fields: some WireFields<Self> { FieldList({ ($0.target, $0.author, $0.kind) }, Self.init) }
 }
 
@@ -84,6 +84,9 @@ extension MessageChange.Kind: WireValue {
         case pin = 3
         case unpin = 4
         case reactions = 5
+        case hide = 6
+        case members = 7
+        case conversation = 8
     }
 
     func encode(into buffer: inout ByteBuffer) {
@@ -94,6 +97,14 @@ extension MessageChange.Kind: WireValue {
         case .reactions(let change):
             buffer.writeByte(Tag.reactions.rawValue)
             change.encode(into: &buffer)
+        case .hide: buffer.writeByte(Tag.hide.rawValue)
+        case .members(let change):
+            buffer.writeByte(Tag.members.rawValue)
+            change.encode(into: &buffer)
+        case .conversation(let name, let avatar):
+            buffer.writeByte(Tag.conversation.rawValue)
+            name.encode(into: &buffer)
+            avatar.encode(into: &buffer)
         }
     }
 
@@ -104,8 +115,20 @@ extension MessageChange.Kind: WireValue {
         case .pin: self = .pin(true)
         case .unpin: self = .pin(false)
         case .reactions: self = .reactions(try buffer.read())
+        case .hide: self = .hide
+        case .members: self = .members(try buffer.read())
+        case .conversation:
+            self = .conversation(name: try buffer.readOptional("name"), avatar: try buffer.readOptional("avatar"))
         }
     }
+}
+
+extension MembersChange: WireRecord {
+    static var fields: some WireFields<Self> { FieldList({ ($0.added, $0.removed, $0.roles) }, Self.init) }
+}
+
+extension RoleChange: WireRecord {
+    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.role) }, Self.init) }
 }
 
 extension ReactionChange: WireRecord {

@@ -55,7 +55,16 @@ public struct SendCommand: Sendable, Equatable {
         self.removedHash = removedHash
     }
 
-    /// The conversation's leader deletes the message, since its time has come.
+    /// A change that comes from no session. All devices of the sender are told.
+    public init(
+        _ kind: MessageChange.Kind, of seq: UInt64, in conversation: ConversationID, by user: UserID, id: MessageID
+    ) {
+        self.init(
+            conversation: conversation, peer: nil, sender: user, device: .reader, id: id, type: "",
+            content: ByteBuffer(), order: .none, change: MessageChange(target: seq, author: user, kind: kind))
+    }
+
+    /// The server deletes the message, because its time is up or its sender's account was deleted.
     public var isExpiry: Bool { device == .reader && change?.kind == .delete }
 }
 
@@ -117,7 +126,8 @@ extension Command {
         guard case .send(var send) = self, send.removedHash == nil else { return nil }
         send.type = ""
         send.content = ByteBuffer()
-        send.details = send.change == nil ? send.details?.ttl.map { MessageDetails(ttl: $0) } : nil
+        let kept = MessageDetails(replyTo: send.details?.replyTo, ttl: send.details?.ttl)
+        send.details = send.change == nil && !kept.isEmpty ? kept : nil
         if case .reactions = send.change?.kind { send.change?.kind = .reactions(ReactionChange(users: [])) }
         send.removedHash = hash
         return .send(send)

@@ -61,6 +61,7 @@ public enum ReadRequest: Sendable, Equatable {
     case cursors(CursorsRead)
     case history(HistoryRead)
     case backlog(BacklogRead)
+    case leftovers(LeftoversRead)
     case search(SearchRead)
     case message(MessageRead)
     case reactions(ReactionsRead)
@@ -111,6 +112,7 @@ enum ReadTag: UInt8 {
     case backlogSizes = 34
     case outlines = 35
     case search = 40
+    case leftovers = 80
     case apiKeys = 88
 }
 
@@ -136,6 +138,7 @@ extension ReadTag {
         case .cursors: CursorsRead.self
         case .history: HistoryRead.self
         case .backlog: BacklogRead.self
+        case .leftovers: LeftoversRead.self
         case .search: SearchRead.self
         case .message: MessageRead.self
         case .reactions: ReactionsRead.self
@@ -176,6 +179,7 @@ extension ReadRequest {
         case .cursors(let read): read
         case .history(let read): read
         case .backlog(let read): read
+        case .leftovers(let read): read
         case .search(let read): read
         case .message(let read): read
         case .reactions(let read): read

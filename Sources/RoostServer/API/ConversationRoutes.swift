@@ -72,9 +72,11 @@ struct ConversationRoutes {
         }
         let command = CreateConversationCommand(
             id: id, type: type, name: body.name, creator: caller.user, members: others)
-        guard case .conversation(let made) = try await node.apply(.createConversation(command)) else {
+        guard case .conversation(var made) = try await node.apply(.createConversation(command)) else {
             throw Problem(Rejection.unavailable)
         }
+        guard made.lastSeq == 0 else { return try await node.conversationAnswer(id, for: caller.user) }
+        made.reading = ReadingState(readSeq: 0, unread: 0, mentions: 0, lastMessage: nil)
         return try await node.answer(made)
     }
 

@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -15,11 +16,31 @@ struct HistoryRoutes {
             if let seqs = request.query("seqs") { return try await some(seqs, context.id("id"), context) }
             return try await page(request, context.id("id"), context.caller())
         }
+        table.delete("/api/conversations/:id/messages/:seq") { request, context in
+            try await hide(request, context.seq("seq"), context.id("id"), context.caller())
+        }
         table.get("/api/conversations/:id/messages/:seq/reactions") { _, context in
             try await reactions(context.seq("seq"), context.id("id"), context.caller())
         }
         table.get("/api/conversations/:id/messages/:seq/receipts") { request, context in
             try await receipts(request, context.seq("seq"), context.id("id"), context.caller())
+        }
+    }
+
+    private func hide(_ request: Request, _ seq: UInt64, _ id: ConversationID, _ caller: Caller) async throws
+        -> Response
+    {
+        guard request.query("for") == "me" else {
+            throw Problem.invalid("add ?for=me; to delete a message for everybody, send a delete frame")
+        }
+        let command = SendCommand(.hide, of: seq, in: id, by: caller.user, id: MessageID(await node.makeUUID()))
+        switch await node.propose(.send(command)) {
+        case .rejected(.limitExceeded):
+            throw Problem(
+                .badRequest, "limit_exceeded",
+                "you have deleted too many single messages here; clear older ones with cleared_to")
+        case .rejected(let rejection): throw Problem(rejection)
+        default: return .json { $0.object { $0.field("status", "deleted") } }
         }
     }
 

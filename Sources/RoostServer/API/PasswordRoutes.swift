@@ -1,3 +1,4 @@
+internal import NIOCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -49,15 +50,22 @@ struct PasswordRoutes {
     }
 
     private struct Farewell: Decodable {
-        var password: String
+        var password: String?
+        var messages: String?
     }
 
-    /// What the user wrote stays.
+    /// One log entry ends the account. Its leader cleans up afterwards, whatever happens to this node.
     private func delete(_ request: Request, _ context: APIContext) async throws -> Response {
         let caller = try context.caller()
-        let body = try request.json(Farewell.self)
-        _ = try await account(of: caller, with: body.password, as: "password", context)
-        try await node.apply(.changeAccount(.init(caller.user, .deleted)))
+        let body = request.body.readableBytes > 0 ? try request.json(Farewell.self) : Farewell()
+        let cleanup: AccountCleanup =
+            switch request.query("messages") ?? body.messages {
+            case nil, "keep": .keepMessages
+            case "remove": .removeMessages
+            default: throw Problem.invalid("messages must be keep or remove")
+            }
+        if let password = body.password { _ = try await account(of: caller, with: password, as: "password", context) }
+        try await node.apply(.changeAccount(.init(caller.user, .deleted(cleanup))))
         accounts.forget(caller.user)
         return .json { $0.object { $0.field("status", "deleted") } }
     }

@@ -11,7 +11,7 @@ struct PresenceRoutes {
     func add(to table: RouteTable) {
         table.get("/api/presence/nodes") { request, context in try await byNode(request, context.caller()) }
         table.get("/api/presence/:user") { _, context in
-            try await ofUser(context.id("user"), context.caller(calls: node.callsOfAll))
+            try await ofUser(context.user("user"), context.caller(calls: node.callsOfAll))
         }
     }
 
@@ -40,8 +40,11 @@ struct PresenceRoutes {
             }
         }
         guard seesAll else {
-            let last = isHidden ? nil : rows.map(\.last).max()
-            let isOnline = rows.contains { $0.node != nil }
+            // A refusal would give a block away.
+            let isBlocked = try await node.ask(WelcomesRead(by: [user], of: caller.user), of: partition).contains(
+                where: \.isBlocked)
+            let last = isHidden || isBlocked ? nil : rows.map(\.last).max()
+            let isOnline = !isBlocked && rows.contains { $0.node != nil }
             return .json {
                 $0.array([isOnline]) { json, isOnline in
                     json.object {
@@ -65,7 +68,7 @@ struct PresenceRoutes {
 
     private func byNode(_ request: Request, _ caller: Caller) async throws -> Response {
         guard caller.role == .admin else { throw Problem.forbidden("only admins may do this") }
-        let users = try request.ids("user_ids", UserID.self, atMost: Self.maxUsers)
+        let users = try request.users("user_ids", atMost: Self.maxUsers)
         let online = await node.presence(of: users).filter(\.online)
             .sorted { ($0.node, $0.user, $0.device) < ($1.node, $1.user, $1.device) }
         return .json {

@@ -22,7 +22,9 @@ struct SyncRoutes {
 
     private func sync(_ request: Request, _ caller: Caller) async throws -> Response {
         if let text = request.query("user_id") {
-            guard let user = UserID(text) else { throw Problem.invalid("user_id must be a UUID") }
+            guard let user = UsernameRules.userID(named: text) else {
+                throw Problem.invalid("user_id must be a user's id or username")
+            }
             guard user == caller.user else { throw Problem.forbidden("you can sync only your own messages") }
         }
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxLimit) ?? Self.defaultLimit

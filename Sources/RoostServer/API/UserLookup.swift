@@ -52,7 +52,7 @@ extension NodeService {
         return ids.compactMap { byID[$0] }
     }
 
-    /// Whether `watcher` may see when the user is online.
+    /// Whether `watcher` shares a conversation with the user in which the user has written.
     /// - Throws: 503 where no partition says so, and not all have answered.
     func isContact(_ user: UserID, of watcher: UserID) async throws -> Bool {
         var isWhole = true
@@ -61,11 +61,7 @@ extension NodeService {
                 isWhole = false
                 continue
             }
-            guard !found.isEmpty else { continue }
-            let welcomes = try await byPartition([user], of: \.uuid) {
-                try await ask(WelcomesRead(by: $0, of: watcher), of: $1)
-            }
-            return !welcomes.contains(where: \.isBlocked)
+            if !found.isEmpty { return true }
         }
         guard isWhole else {
             throw Problem.unavailable("the users you share conversations with cannot be looked up right now")

@@ -70,7 +70,8 @@ struct ServerMessageRoutes {
 
     private func message(in body: ByteBuffer) throws(Problem) -> ClientSend {
         do {
-            return try ClientFrame.send(parsing: body, contentLimit: node.configuration.limits.maxContent)
+            return try ClientFrame.send(
+                parsing: body, contentLimit: node.configuration.limits.maxContent, userID: UsernameRules.userID(of:))
         } catch {
             throw Problem(error.code == .tooLarge ? .payloadTooLarge : .badRequest, error.code.rawValue, error.detail)
         }

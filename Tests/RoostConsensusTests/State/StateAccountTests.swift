@@ -76,12 +76,15 @@ import Testing
         machine.apply(.changeAccount(.init(user(1), .profile(.init(name: "Ada")))))
         machine.apply(.changeAccount(.init(user(1), .block(user(2)))))
         let token = TokenStamp(id: .zero, generation: 0, expires: .max)
-        #expect(machine.apply(.changeAccount(.init(user(1), .deleted))) == .done)
+        #expect(machine.apply(.changeAccount(.init(user(1), .deleted(.removeMessages)))) == .done)
         #expect(machine.last.revoked == [user(1)] && !machine.state.permits(token, of: user(1), on: nil))
         machine.restart()
         let left = machine.state.account(user(1))
         #expect(left?.username == account(1).username && left?.passwordHash == "" && left?.disabled == true)
         #expect(left?.profile == UserProfile() && left?.blocked == [] && left?.reachability == .nobody)
+        #expect(machine.state.cleanups == [user(1): .removeMessages])
+        machine.apply(.changeAccount(.init(user(1), .cleanedUp)))
+        #expect(machine.state.cleanups.isEmpty)
         #expect(machine.apply(.createAccount(account(1))) == .rejected(.conflict))
     }
 

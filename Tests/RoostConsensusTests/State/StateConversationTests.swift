@@ -199,7 +199,7 @@ import Testing
         var machine = Machine()
         machine.create(group(1), by: a, with: [b])
         machine.change(group(1), .add, [d, c, b, d], by: a)
-        #expect(machine.last.changes.count == 2)
+        #expect(machine.last.changes.count { if case .member = $0 { true } else { false } } == 2)
         #expect(machine.state.members(of: group(1)) == [a, b, c, d])
         machine.change(group(1), .promote, [b, c], by: a)
         #expect(machine.role(b, in: group(1)) == .admin && machine.role(c, in: group(1)) == .admin)
@@ -258,12 +258,12 @@ import Testing
         #expect(machine.change(group(1), .add, [c], by: a) == .done)
         for round in 0..<2 as Range<UInt64> {
             machine.send(round, to: group(1), from: a)
-            machine.change(group(1), .remove, [c], by: a)
-            let again = machine.change(group(1), .add, [c], by: a)
+            machine.change(group(1), .remove, [d], by: a)
+            let again = machine.change(group(1), .add, [d], by: a)
             #expect(again == .done)
-            machine.change(group(1), .remove, [c], by: a)
+            machine.change(group(1), .remove, [d], by: a)
             machine.send(10 + round, to: group(1), from: a)
-            #expect(machine.change(group(1), .add, [c], by: a) == (round == 0 ? .done : .rejected(.limitExceeded)))
+            #expect(machine.change(group(1), .add, [d], by: a) == (round == 0 ? .done : .rejected(.limitExceeded)))
         }
     }
 
@@ -281,15 +281,16 @@ import Testing
         machine.send(7, to: group(1), from: a)
         let state = machine.state
         #expect(
-            state.readableRanges(b, group(1)) == [SeqRange(after: 2, through: 4), SeqRange(after: 6, through: nil)])
-        #expect((0...9).filter { state.canRead(b, group(1), $0) } == [3, 4, 7])
+            state.readableRanges(b, group(1)) == [SeqRange(after: 2, through: 6), SeqRange(after: 8, through: nil)])
+        // The changes of members are 3, 6 and 9.
+        #expect((0...12).filter { state.canRead(b, group(1), $0) } == [3, 4, 5, 6, 9, 10])
         #expect(
             state.readable(b, group(1), after: 3)
-                == [SeqRange(after: 3, through: 4), SeqRange(after: 6, through: 7)])
-        #expect(state.readable(b, group(1), after: 7) == [])
-        #expect(state.readers(of: group(1), 5) == [a])
+                == [SeqRange(after: 3, through: 6), SeqRange(after: 8, through: 10)])
+        #expect(state.readable(b, group(1), after: 10) == [])
+        #expect(state.readers(of: group(1), 7) == [a])
         #expect(state.readers(of: group(1), 4) == [a, b])
-        #expect(state.readers(of: group(1), 8) == [])
+        #expect(state.readers(of: group(1), 11) == [])
     }
 
     @Test func comingBackBeforeAnythingWasSentGoesOn() {
@@ -298,7 +299,7 @@ import Testing
         machine.send(1, to: group(1), from: a)
         machine.change(group(1), .add, [b], by: a)
         machine.change(group(1), .remove, [b], by: a)
-        #expect(machine.state.readableRanges(b, group(1)) == [SeqRange(after: 1, through: 1)])
+        #expect(machine.state.readableRanges(b, group(1)) == [SeqRange(after: 1, through: 3)])
         #expect(machine.state.members(of: group(1)) == [a])
         machine.change(group(1), .add, [b], by: a)
         machine.send(2, to: group(1), from: a)

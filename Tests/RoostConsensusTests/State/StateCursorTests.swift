@@ -67,12 +67,12 @@ import Testing
         #expect(unread(2) == [[0, 0, 1], [1, 0, 5]])
         machine.change(group(1), .remove, [b], by: a)
         machine.send(60, to: group(1), from: a)
-        #expect(unread(1) == [[0, 0, 1]])
-        #expect(unread(2) == [[0, 0, 1], [1, 0, 5]])
+        // Their removal is the last thing that they get.
+        #expect(unread(1) == [[0, 0, 1], [1, 5, 6]])
+        #expect(unread(2) == [[0, 0, 1], [1, 0, 6]])
         machine.change(group(1), .add, [b], by: a)
-        #expect(unread(1) == [[0, 0, 1]])
         machine.send(61, to: group(1), from: a)
-        #expect(unread(1) == [[0, 0, 1], [1, 5, 7]])
+        #expect(unread(1) == [[0, 0, 1], [1, 5, 9]])
     }
 
     @Test func coalescingKeepsTheLastRowOfEachKey() {
@@ -86,12 +86,12 @@ import Testing
         machine.change(group(1), .add, [c], by: a)
         machine.change(group(1), .remove, [c], by: a)
         let changes = StateChange.coalesced(machine.output.changes)
-        #expect([machine.output.changes.count, changes.count] == [14, 9])
-        #expect(Array(changes.suffix(3).prefix(2)) == [.cursor(advance(b, 1, 2)), .cursor(advance(a, 1, 1))])
+        #expect([machine.output.changes.count, changes.count] == [20, 13])
+        #expect(Array(changes.suffix(8).prefix(2)) == [.cursor(advance(b, 1, 2)), .cursor(advance(a, 1, 1))])
         var rows = 0
         for case .conversation(let row) in changes {
             rows += 1
-            #expect(row.lastSeq == 2)
+            #expect(row.lastSeq == 4)
         }
         #expect(rows == 1)
     }

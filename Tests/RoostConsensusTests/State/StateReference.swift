@@ -6,7 +6,9 @@ import RoostProtocol
 /// for every question. Knows sends, the creation of groups and direct conversations, and changes of members.
 struct StateReference {
     struct Sent {
-        var command: SendCommand
+        var conversation: ConversationID
+        /// Nil for a change of members.
+        var command: SendCommand?
         var seq: UInt64
         var sentAt: Int64
         /// The members when it was sent.
@@ -28,7 +30,7 @@ struct StateReference {
     var sent: [Sent] = []
     var turns: [(index: UInt64, conversation: ConversationID, order: SendOrder)] = []
 
-    func messages(in conversation: ConversationID) -> [Sent] { sent.filter { $0.command.conversation == conversation } }
+    func messages(in conversation: ConversationID) -> [Sent] { sent.filter { $0.conversation == conversation } }
 
     /// Of each caller: below which nothing is applied, and what was answered; nil where that is not known here.
     var callers: [RaftPeer: (floor: UInt64, answers: [UInt64: CommandResult?])] = [:]
@@ -57,7 +59,7 @@ struct StateReference {
         return switch stamped.command {
         case .send(let command): send(command, index, stamped.stamp)
         case .createConversation(let command): create(command)
-        case .changeMembers(let command): change(command)
+        case .changeMembers(let command): change(command, stamped.stamp)
         default: other(stamped.command)
         }
     }
@@ -91,13 +93,13 @@ struct StateReference {
 
     private mutating func send(_ command: SendCommand, _ index: UInt64, _ stamp: Int64) -> CommandResult {
         let first = sent.first {
-            $0.command.conversation == command.conversation && $0.command.sender == command.sender
-                && $0.command.id == command.id && $0.seq > idFloors[command.conversation] ?? 0
+            $0.conversation == command.conversation && $0.command?.sender == command.sender
+                && $0.command?.id == command.id && $0.seq > idFloors[command.conversation] ?? 0
         }
         let next = isNext(command, index)
         if next { turns.append((index, command.conversation, command.order)) }
         if let first {
-            guard first.command.type == command.type && first.command.content == command.content else {
+            guard first.command?.type == command.type && first.command?.content == command.content else {
                 return .rejected(.idReused)
             }
             return .sent(conversation: command.conversation, seq: first.seq, sentAt: first.sentAt)
@@ -124,7 +126,10 @@ struct StateReference {
         if conversation.type == .channel && role == .member { return .rejected(.notAllowed) }
         let sentAt = max(stamp, (sent.last?.sentAt ?? 0) + 1)
         let seq = UInt64(messages(in: command.conversation).count + 1)
-        sent.append(Sent(command: command, seq: seq, sentAt: sentAt, readers: Set(conversation.roles.keys)))
+        sent.append(
+            Sent(
+                conversation: command.conversation, command: command, seq: seq, sentAt: sentAt,
+                readers: Set(conversation.roles.keys)))
         return .sent(conversation: command.conversation, seq: seq, sentAt: sentAt)
     }
 
@@ -156,7 +161,7 @@ struct StateReference {
         return nil
     }
 
-    private mutating func change(_ command: ChangeMembersCommand) -> CommandResult {
+    private mutating func change(_ command: ChangeMembersCommand, _ stamp: Int64) -> CommandResult {
         guard var conversation = conversations[command.conversation] else {
             return .rejected(.noConversation(command.conversation))
         }
@@ -168,6 +173,7 @@ struct StateReference {
         if conversation.type == .direct || conversation.type == .self { return .rejected(.notAllowed) }
         if users.isEmpty { return .rejected(.invalid) }
         let head = UInt64(messages(in: command.conversation).count)
+        let before = conversation.roles
         switch command.action {
         case .add:
             if role == .member { return .rejected(.notAllowed) }
@@ -188,7 +194,7 @@ struct StateReference {
             let ownerLeaves = removed.contains { conversation.roles[$0] == .owner }
             for user in removed {
                 conversation.roles[user] = nil
-                conversation.leftAfter[user] = (conversation.joinedAfter[user] ?? 0, head)
+                conversation.leftAfter[user] = (conversation.joinedAfter[user] ?? 0, head + 1)
             }
             if ownerLeaves { appointOwner(&conversation) }
         case .promote, .demote:
@@ -201,6 +207,12 @@ struct StateReference {
             for user in users where conversation.roles[user] != .owner {
                 conversation.roles[user] = command.action == .promote ? .admin : .member
             }
+        }
+        if conversation.roles != before {
+            sent.append(
+                Sent(
+                    conversation: command.conversation, seq: head + 1, sentAt: max(stamp, (sent.last?.sentAt ?? 0) + 1),
+                    readers: Set(before.keys).union(conversation.roles.keys)))
         }
         conversations[command.conversation] = conversation
         return .done

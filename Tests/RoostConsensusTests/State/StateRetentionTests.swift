@@ -56,8 +56,8 @@ import Testing
         machine.change(group(1), .add, [b], by: a)
         machine.send(16, to: group(1), from: a)
         machine.apply(raise(14))
-        #expect(machine.state.unread(user: b, device: device(1)) { _ in 0 }.map(\.lost) == [1...10])
-        #expect(machine.state.unread(user: b, device: device(1)) { _ in 10 }.map(\.lost) == [nil])
+        #expect(machine.state.unread(user: b, device: device(1)) { _ in 0 }.map(\.lost) == [1...11])
+        #expect(machine.state.unread(user: b, device: device(1)) { _ in 11 }.map(\.lost) == [nil])
     }
 
     @Test func anIDIsKnownUntilItsTimeIsOver() throws {

@@ -190,8 +190,8 @@ import Testing
         var machine = Machine()
         machine.create(group(1), .channel, by: a, with: [b, c])
         machine.change(group(1), .promote, [b], by: a)
-        #expect(machine.send(1, to: group(1), from: a)?.seq == 1)
-        #expect(machine.send(2, to: group(1), from: b)?.seq == 2)
+        #expect(machine.send(1, to: group(1), from: a)?.seq == 2)
+        #expect(machine.send(2, to: group(1), from: b)?.seq == 3)
         #expect(machine.send(3, to: group(1), from: c) == .rejected(.notAllowed))
     }
 

@@ -112,7 +112,8 @@ final class FakeNode: NodeService {
                 let snapshot = ConversationSnapshot(
                     id: command.id, type: command.type, name: command.name, createdAt: state.wall, lastSeq: 0,
                     memberCount: UInt32(members.count),
-                    members: members.sorted { $0.user < $1.user })
+                    members: members.sorted { $0.user < $1.user },
+                    reading: ReadingState(readSeq: 0, unread: 0, mentions: 0, lastMessage: nil))
                 state.conversations[command.id] = snapshot
                 return .conversation(snapshot)
             case .changeMembers: return .done
@@ -214,6 +215,7 @@ final class FakeNode: NodeService {
             return read.answer(
                 state.conversations[read.conversation].map { ConversationCursors(conversation: $0, cursors: []) })
         case .history(let read): return read.answer(state.messages)
+        case .leftovers(let read): return read.answer(nil)
         case .search(let read): return read.answer(SearchPage())
         case .sync(let read): return read.answer(SyncReply(messages: [], through: read.after, next: nil))
         case .message(let read):

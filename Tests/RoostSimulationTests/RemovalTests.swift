@@ -1,0 +1,90 @@
+import NIOCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+import RoostSimulation
+import RoostTesting
+import Testing
+
+/// Messages that one member deletes for themselves, and what a deleted account leaves behind.
+@Suite(.simulated) struct RemovalTests {
+    private func killLeader(of id: UUID128, in world: World) throws {
+        let partition = PartitionID(of: id, count: world.cluster.configuration.partitions)
+        let leader = world.cluster.nodeIDs.first { node in world.cluster.onNode(node) { $0.leads(partition) } ?? false }
+        world.cluster.kill(try #require(leader))
+    }
+
+    @Test(arguments: World.seeds(1)) func aHiddenMessageIsGoneForOneUser(seed: UInt64) throws {
+        let world = try World(seed: seed)
+        let group = try world.conversation(.group, "ada", "bob")
+        let (ada, away) = (try world.device("ada", "phone"), try world.device("bob", "phone"))
+        let bob = away.user
+        for number in 1...6 { ada.send(to: group, "apple \(number)") }
+        #expect(world.run(10_000) { away.received[group]?.count == 6 })
+        away.reconnects = false
+        away.disconnect()
+        func hide(_ seq: UInt64) -> CommandResult? {
+            let id = MessageID(.version4(using: &world.generator))
+            return world.propose(.send(SendCommand(.hide, of: seq, in: group, by: bob, id: id)))
+        }
+        for seq: UInt64 in [6, 2, 3] { _ = hide(seq) }
+        #expect(hide(6) == .done && hide(7) == .rejected(.unknownMessage))
+        try killLeader(of: group.uuid, in: world)
+        world.run(5_000)
+
+        func history(_ user: UserID, after: UInt64? = nil, skip: Int = 0) throws -> [UInt64] {
+            let read = HistoryRead(of: group, for: user, before: nil, after: after, skip: UInt32(skip), limit: 9)
+            return try world.read(read).get().map(\.seq)
+        }
+        let left: [UInt64] = [1, 4, 5]
+        for skip in 0...4 {
+            #expect(try history(bob, after: 0, skip: skip) == Array(left.dropFirst(skip)))
+            #expect(try history(bob, skip: skip) == Array(left.reversed().dropFirst(skip)))
+        }
+        var time: Int64 = 0
+        let synced = try world.sync(bob, of: world.cluster.partition(of: group), after: &time, limit: 2)
+        #expect(synced.map(\.seq) == left)
+        let reading = try world.read(ConversationRead(group, for: bob)).get()?.reading
+        #expect(reading?.unread == 3 && reading?.lastMessage?.seq == 5)
+        #expect(try world.device("bob", "new").received[group]?.map(\.seq) == left)
+        away.connect()
+        #expect(world.run(10_000) { away.isCaughtUp })
+        #expect(away.received[group]?.filter { $0.state?.isDeleted != true }.map(\.seq) == left)
+        #expect(try history(ada.user).count == 6)
+        #expect(ada.sessions.flatMap(\.messages).isEmpty)
+    }
+
+    @Test(arguments: World.seeds(1), AccountCleanup.allCases)
+    func aDeletedAccountIsCleanedUpThoughItsLeaderDies(seed: UInt64, cleanup: AccountCleanup) throws {
+        let world = try World(seed: seed)
+        let (owned, former) = (
+            try world.conversation(.group, "ada", "bob"), try world.conversation(.group, "bob", "ada")
+        )
+        let (ada, bob) = (try world.device("ada", "phone"), try world.device("bob", "phone"))
+        let removes = cleanup == .removeMessages
+        // More than are deleted in one turn.
+        let count = removes ? 140 : 1
+        for _ in 0..<count { ada.send(to: owned, "mine") }
+        ada.send(to: former, "mine")
+        ada.send(toUser: "bob", "mine")
+        bob.send(to: former, "stays")
+        #expect(world.run(30_000) { ada.outbox.isEmpty && bob.outbox.isEmpty })
+        try world.change(former, by: "ada", .remove, "ada")
+        ada.reconnects = false
+        func shown() -> Int { bob.received.values.joined().count { $0.state?.isDeleted != true } }
+        #expect(world.run(10_000) { shown() == count + 2 })
+
+        #expect(world.propose(.changeAccount(.init(ada.user, .deleted(cleanup)))) == .done)
+        if removes { #expect(world.run(10_000) { shown() < count } && shown() > 0, "it dies halfway") }
+        try killLeader(of: ada.user.uuid, in: world)
+        world.run(25_000)
+
+        let account = try world.read(AccountRead(ada.user)).get()
+        #expect(account?.disabled == true && account?.cleanup == nil)
+        #expect(shown() == (removes ? 0 : count + 2))
+        let members = try world.read(ConversationRead(owned, for: bob.user)).get()?.members
+        #expect(members?.map(\.user) == [bob.user] && members?.first?.role == .owner)
+        let history = try world.read(HistoryRead(of: former, for: bob.user, before: nil, after: 0, limit: 9)).get()
+        #expect(history.filter { $0.state?.isDeleted == true }.map(\.sender) == (removes ? [ada.user] : []))
+    }
+}
