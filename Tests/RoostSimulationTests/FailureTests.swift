@@ -211,6 +211,17 @@ import Testing
         #expect(took < 2_000, "seed \(seed): \(took) ms")
     }
 
+    @Test(arguments: [3, 5]) func operatorsSeeWhichPartitionsLostTheirMajority(nodes: Int) throws {
+        let world = try World(seed: 3, nodes: nodes, replication: 3, partitions: 16)
+        let node = try #require(world.cluster.onNode(world.node(1)) { $0 })
+        func leaderless() -> [PartitionID]? { world.cluster.await { await node.view().leaderless } }
+        #expect(leaderless() == [])
+        for number in nodes - 1...nodes { world.cluster.kill(world.node(number)) }
+        world.run(15_000)
+        let lost = (0..<UInt16(16)).map { PartitionID($0) }.filter { world.cluster.leader(of: $0) == nil }
+        #expect(!lost.isEmpty && leaderless() == lost)
+    }
+
     /// What has a majority goes on, also where a node starts that knows of partitions without one.
     @Test func aNodeStartsWhileSomePartitionsHaveNoMajority() throws {
         let world = try World(seed: 3, nodes: 5, replication: 3, partitions: 16)

@@ -30,9 +30,19 @@ extension Node {
         view.unfilledEverywhere = max(
             neighbours.values.reduce(unfilledReplicas) { $0 + $1.unfitness.unfilled },
             view.filling.reduce(0) { $0 + $1.replicas })
-        view.leaderless = receivers.indices.filter { receivers[$0].leader == nil }.map { PartitionID(UInt16($0)) }
+        view.leaderless = receivers.indices.map { PartitionID(UInt16($0)) }.filter { !hasWorkingLeader($0) }
         (view.unsettled, view.awaited) = unsettledView
         return view
+    }
+
+    /// The last known leader stays on record until another is elected, which never happens without a majority.
+    private func hasWorkingLeader(_ id: PartitionID) -> Bool {
+        func answers(_ node: NodeID) -> Bool { node == me || isReachable(node) }
+        let index = Int(id.value)
+        let replica = partitions[id]?.onCore { $0.view() }
+        guard let leader = replica == nil ? receivers[index].leader : replica?.leader else { return false }
+        let voters = replica?.replicas.filter(\.isVoter).map(\.node) ?? (index < layout.count ? layout[index] : [leader])
+        return answers(leader) && 2 * voters.count(where: answers) > voters.count
     }
 
     /// Where clients reach the nodes of the cluster.
