@@ -1,0 +1,147 @@
+import Foundation
+import NIOCore
+import RoostModel
+import RoostProtocol
+import Testing
+
+@testable import RoostClient
+
+/// The cases in `Clients/vectors`, which the clients for JavaScript and Python pass too.
+@Suite struct SharedVectorTests {
+    @Test(arguments: ["connecting", "sending", "receiving"])
+    func theSessionFollows(file: String) throws {
+        let url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
+            .appendingPathComponent("../../../Clients/vectors/\(file).json").standardized
+        // This client checks that ids are UUIDs.
+        let text = try String(contentsOf: url, encoding: .utf8)
+            .replacing(/"c(\d)"/) { "\"00000000-0000-4000-8000-00000000000\($0.1)\"" }
+        let cases = try JSONDecoder().decode([JSONValue].self, from: Data(text.utf8))
+        #expect(!cases.isEmpty)
+        for vector in cases {
+            var player = VectorPlayer()
+            if vector["online"] != nil { player.harness.open() }
+            for (index, step) in try #require(vector["steps"]?.arrayValue).enumerated() {
+                // This client hands out typed messages, each once: no repetitions, and no frames that it does not know.
+                let expected = (step["then"]?.arrayValue ?? []).filter {
+                    $0["update"] == nil && $0["deliver"]?["op"] != .string("something_new")
+                }
+                let done = try player.play(step)
+                #expect(
+                    done.elementsEqual(expected, by: Self.matches),
+                    "\(vector["name"]?.stringValue ?? ""), step \(index + 1): \(done)")
+            }
+        }
+    }
+
+    /// Frames are given by some of their fields, and delays by their bounds.
+    private static func matches(_ done: JSONValue, _ expected: JSONValue) -> Bool {
+        switch (done, expected) {
+        case (_, .object(let fields)): fields.allSatisfy { matches(done[$0.key] ?? .null, $0.value) }
+        case (.integer(let delay), .array(let bounds)):
+            ((bounds[0].intValue ?? 0)...(bounds[1].intValue ?? 0)).contains(Int(delay))
+        default: done == expected
+        }
+    }
+}
+
+/// Stands in for the socket, the clock and the consumer of a machine, and speaks the words of the vectors.
+private struct VectorPlayer {
+    var harness = MachineHarness(canLogIn: true)
+    private var done: [JSONValue] = []
+    private var stored: [String: Int] = [:]
+    private var handed: Message?
+    private var refusal: ByteBuffer?
+
+    /// What the vectors leave out of frames, because no rule depends on it.
+    private static let filler: [String: [String: JSONValue]] = [
+        "message": [
+            "id": .string("\(MachineHarness.id(1))"), "sender_id": .string("\(MachineHarness.id(2))"),
+            "origin_device_id": .string("phone"), "type": .string("text"), "content": .string("hi"),
+            "sent_at": .integer(1), "number": .integer(1),
+        ]
+    ]
+
+    mutating func play(_ step: JSONValue) throws -> [JSONValue] {
+        done = []
+        if step["start"] != nil { try feed(.start) }
+        if let frame = step["receive"] { try receive(frame) }
+        if let code = step["closed"] { try close(code.intValue.map { UInt16($0) }) }
+        if let token = step["token"] { try authorize(token.stringValue) }
+        if let frame = step["perform"] { try perform(frame) }
+        if let mark = step["stored"] { stored[mark["conversation_id"]?.stringValue ?? ""] = mark["seq"]?.intValue }
+        if let milliseconds = step["wait"]?.intValue { try wait(until: harness.now + UInt64(milliseconds)) }
+        consume()
+        return done
+    }
+
+    private mutating func receive(_ frame: JSONValue) throws {
+        guard case .object(let fields) = frame, let op = frame["op"]?.stringValue else { return }
+        let bytes = try Self.bytes(.object(fields.merging(Self.filler[op] ?? [:]) { given, _ in given }))
+        if op == "error", !harness.machine.isOpen { return refusal = bytes }
+        try feed(.connected)
+        try feed(.received(op == "welcome" ? MachineHarness.welcome : ServerFrame(parsing: bytes)))
+        if harness.actions.contains(.wakeConsumer) { did("deliver", frame) }
+    }
+
+    private mutating func close(_ code: UInt16?) throws {
+        let failure = DialError(refusal.take(), closeCode: code)
+        try feed(harness.machine.phase == .dialing ? .dialFailed(failure) : .closed(code: code, reason: ""))
+    }
+
+    private mutating func authorize(_ token: String?) throws {
+        guard let token else { return try feed(.loginFailed(RoostError(.unauthorized, "no token"))) }
+        try feed(harness.machine.isOpen ? .renewed(token: token) : .loggedIn)
+    }
+
+    private mutating func perform(_ frame: JSONValue) throws {
+        let id = try #require(UUID128(frame["id"]?.stringValue ?? ""))
+        let target = try #require(frame["conversation_id"]?.stringValue)
+        try feed(.send(OutgoingSend(id: MessageID(id), target: target, frame: Self.bytes(frame))))
+    }
+
+    private mutating func wait(until end: UInt64) throws {
+        try feed(.connected)
+        while let deadline = harness.machine.deadline, deadline <= end {
+            harness.now = max(harness.now, deadline)
+            try feed(.wake)
+        }
+        harness.now = end
+    }
+
+    /// The consumer asks for the next message once it has stored the one before.
+    private mutating func consume() {
+        repeat {
+            if let handed, handed.seq > stored["\(handed.conversation)"] ?? 0 { return }
+            var actions: [ConnectionMachine.Action] = []
+            handed = harness.machine.take(now: harness.now, into: &actions)
+            #expect(actions.isEmpty)
+        } while handed != nil
+    }
+
+    private mutating func feed(_ event: ConnectionMachine.Event) throws {
+        harness.feed(event)
+        for action in harness.actions {
+            switch action {
+            case .dial: did("dial")
+            case .login, .renew: did("authorize")
+            // When it stops for good, it also closes a socket that the node has closed already.
+            case .hangUp: if !harness.machine.isStopped { did("hangUp") }
+            case .write(let frame):
+                did("write", try JSONDecoder().decode(JSONValue.self, from: Data(frame.readableBytesView)))
+            case .answer(let id, .success): did("deliver", .object(["op": .string("accepted"), "id": .string("\(id)")]))
+            case .answer(let id, .failure(let error)):
+                let fields = ["op": "error", "id": "\(id)", "code": error.code.rawValue]
+                did("deliver", .object(fields.mapValues(JSONValue.string)))
+            case .notify(.disconnected(_, let delay)): did("retry", .integer(Int64(delay)))
+            case .finish(let error): did("end", .string(error?.code == .unauthorized ? "signedOut" : error?.code.rawValue ?? ""))
+            default: break
+            }
+        }
+    }
+
+    private mutating func did(_ word: String, _ value: JSONValue = .bool(true)) { done.append(.object([word: value])) }
+
+    private static func bytes(_ frame: JSONValue) throws -> ByteBuffer {
+        ByteBuffer(bytes: try JSONEncoder().encode(frame))
+    }
+}
