@@ -91,6 +91,12 @@ import Testing
         }
     }
 
+    @Test func scriptsLoseTheirDocCommentsAndKeepTheirLines() {
+        let script = Array("/**\n * Why.\n */\nf('/** text */',\n  /** @type {T} */ x)\n".utf8)
+        let file = script.withUnsafeBytes { WebFile(path: "a.js", bytes: $0) }
+        #expect(String(buffer: file.bytes) == "\n\n\nf('/** text */',\n x)\n")
+    }
+
     @Test func pagesAreCompressed() async throws {
         try await withPages { server, _ in
             let connection = try await server.connect()

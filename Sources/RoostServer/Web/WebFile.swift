@@ -18,16 +18,33 @@ struct WebFile: Sendable {
         "png": "image/png", "ico": "image/x-icon", "woff2": "font/woff2", "txt": "text/plain; charset=utf-8",
     ]
 
-    init(path: String, bytes: UnsafeRawBufferPointer) {
+    init(path: String, bytes source: UnsafeRawBufferPointer) {
+        let bytes = path.hasSuffix(".js") ? Self.withoutDocComments(source) : Array(source)
         let dot = path.lastIndex(of: ".") ?? path.startIndex
         type = Self.types[String(path[dot...].dropFirst())] ?? "application/octet-stream"
         tag = "W/\"\(Base64URL.encode(Array(SHA256.hash(data: bytes).prefix(12))))\""
         self.bytes = ByteBuffer(bytes: bytes)
         var gzipped = ByteBuffer()
         let size = gzipped.writeWithUnsafeMutableBytes(minimumWritableBytes: bytes.count) { room in
-            web_gzip(bytes.baseAddress, bytes.count, room.baseAddress, bytes.count)
+            web_gzip(bytes, bytes.count, room.baseAddress, bytes.count)
         }
         self.gzipped = size > 0 ? gzipped : nil
+    }
+
+    /// Documentation and types are a third of a compressed script, and of no use to a browser. Only comments that begin
+    /// a line are dropped, which needs no parser, and every line keeps its number.
+    private static func withoutDocComments(_ script: UnsafeRawBufferPointer) -> [UInt8] {
+        let newline = UInt8(ascii: "\n")
+        var isInComment = false
+        let lines = script.split(separator: newline, omittingEmptySubsequences: false).map { line -> [UInt8] in
+            guard isInComment || line.drop(while: { $0 == UInt8(ascii: " ") }).starts(with: "/**".utf8) else {
+                return Array(line)
+            }
+            let end = line.indices.dropFirst().first { line[$0] == UInt8(ascii: "/") && line[$0 - 1] == UInt8(ascii: "*") }
+            isInComment = end == nil
+            return end.map { Array(line[($0 + 1)...]) } ?? []
+        }
+        return Array(lines.joined(separator: [newline]))
     }
 }
 
