@@ -112,6 +112,11 @@ export class Roost implements Live<RoostState> {
   createGroup(options: { name: string; people: string[]; type?: 'group' | 'channel' }): Promise<Chat>
   /** In one's own messages, newest first. */
   search(text: string, options?: { conversationId?: string; limit?: number }): Promise<Message[]>
+  /**
+   * An address for `<img>`, `<video>`, a link or `fetch`. It needs no token and works for at least a minute, so ask for
+   * it when you need it. If it does not load, its node may be down: ask again with `fresh`.
+   */
+  fileURL(attachment: Attachment, options?: { fresh?: boolean }): Promise<string>
 
   // -- people
 
@@ -249,7 +254,7 @@ export class Chat implements Live<ChatState> {
   send(message: string | Draft): Promise<Message>
   /** Sends one again that has `failed`. */
   retry(message: Message): Promise<Message>
-  /** Takes one away that has `failed`. */
+  /** Takes one away that has `failed`, or whose files are still being uploaded. */
   discard(message: Message): void
   edit(message: Message, content: Json): Promise<Message>
   /** For all (one's own; owner and admins: any), or only for oneself. */
@@ -297,6 +302,11 @@ export interface Draft {
   /** Instead of `text`: any content, with a `type` for clients to agree upon. */
   type?: string
   content?: Json
+  /**
+   * Up to 10 files, such as the `files` of an `<input>`. They are kept on this device until they are uploaded, and then
+   * the message is sent. Messages without files do not wait for it.
+   */
+  files?: ArrayLike<Blob>
   replyTo?: Message
   /** Ids of members, or `all`. */
   mentions?: string[]
@@ -326,6 +336,8 @@ export interface Message {
   /** Of others: always `sent`. */
   readonly state: MessageState
   readonly error: RoostError | null
+  /** From 0 to 1 while its files are being uploaded, otherwise null. Only browsers report the steps between. */
+  readonly progress: number | null
   readonly sentAt: number
   /** `text`, or what clients agree upon. */
   readonly type: string
@@ -334,6 +346,7 @@ export interface Message {
   readonly text: string
   /** What it answers. `message` is null while that is not known on this device, and where it is gone. */
   readonly replyTo: { readonly seq: number; readonly message: Message | null } | null
+  readonly attachments: Attachment[]
   readonly mentions: string[]
   readonly mentionsMe: boolean
   readonly editedAt: number | null
@@ -344,6 +357,24 @@ export interface Message {
   /** When it disappears. */
   readonly expiresAt: number | null
   readonly meta: { readonly [key: string]: Json } | null
+}
+
+/** A file of a message. `roost.fileURL` gives its address. */
+export interface Attachment {
+  /** Missing until it is uploaded. */
+  readonly id?: string
+  readonly name: string
+  /** Such as `image/jpeg`, as the sender gave it. */
+  readonly type: string
+  /** In bytes. */
+  readonly size: number
+  /** Of a picture, in pixels: reserve its room before it has loaded. */
+  readonly width?: number
+  readonly height?: number
+  /** A tiny version of a picture as a `data:` address, to show until it has loaded. */
+  readonly preview?: string
+  /** The bytes of one's own file, until it is uploaded. */
+  readonly blob?: Blob
 }
 
 export interface Reaction {
@@ -408,7 +439,7 @@ export interface Device {
 export class RoostError extends Error {
   /**
    * The server's code (docs/client-protocol.md), such as `not_member`, or one of the client's own: `unreachable`,
-   * `unauthorized`, `closed`, `full` (too much waits to be sent).
+   * `unauthorized`, `closed`, `full` (too much waits to be sent), `discarded`, `unreadable` (a file to send is gone).
    */
   readonly code: string
   /** Of an answer by HTTP. */
@@ -419,7 +450,10 @@ export class RoostError extends Error {
 
 // ----------------------------------------------------------------------------------------------------------- stores
 
-/** Where messages are kept on this device. Records are plain JSON values under a key, in tables. */
+/**
+ * Where messages are kept on this device. Records are plain JSON values under a key, in tables. Only a message whose
+ * files wait for their upload contains `Blob`s: in a store that drops them, it fails as `unreadable` after a restart.
+ */
 export interface Store {
   /** Tabs of a browser that have the same store are one client: they share its connection. */
   readonly name?: string

@@ -1,4 +1,3 @@
-import { RoostError } from './errors.js'
 import { newId } from './ids.js'
 
 /**
@@ -115,12 +114,7 @@ export class Account {
     const known = await this.buffer.get('account', 'user')
     if (known?.sub === sub) return known
     if (known) await this.buffer.clear()
-    const user = await http.get('/me').catch((/** @type {RoostError} */ error) => {
-      // A node that does not know this call yet: its own tokens name the user.
-      if (error.status === 404) return { user_id: sub }
-      throw error
-    })
-    return this.keepUser({ ...user, sub })
+    return this.keepUser({ ...(await http.get('/me')), sub })
   }
 
   /** @param {UserRecord} change @returns {Promise<UserRecord>} */

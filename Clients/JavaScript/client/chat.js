@@ -109,10 +109,13 @@ export class Chat extends Live {
   /** @param {string | import('../client').Draft} message */
   send(message) {
     const draft = typeof message === 'string' ? { text: message } : message
-    const { text = '', content = text, type = 'text', replyTo, mentions, silent, meta } = draft
+    const { text = '', content = text, type = 'text', replyTo, mentions, silent, meta, files = [] } = draft
     this.#typing.sent()
     const { ttl = this.conversation.ttl ?? undefined } = draft
-    return this.#perform('send', { type, content, reply_to: replyTo?.seq ?? undefined, mentions, silent, ttl, meta })
+    const fields = { type, content, reply_to: replyTo?.seq ?? undefined, mentions, silent, ttl, meta }
+    if (files.length === 0) return this.#perform('send', fields)
+    return this.#done(this.#core.files.describe(Array.from(files)).then(attachments =>
+      this.#core.operations.perform('send', this.id, { ...fields, attachments })))
   }
 
   /** @param {Message} message */

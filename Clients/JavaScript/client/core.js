@@ -1,5 +1,6 @@
 import { Account } from './account.js'
 import { RoostError } from './errors.js'
+import { Files } from './files.js'
 import { Http, queryOf } from './http.js'
 import { Leader } from './leader.js'
 import { Nodes } from './nodes.js'
@@ -53,6 +54,7 @@ export class Core {
     this.people = new People(ids => this.#findPeople(ids), () => owner.changed())
     this.views = new Views(this.state, this.people)
     this.operations = new Operations(this)
+    this.files = new Files(this)
     this.tabs = new Tabs(options.store.name, environment)
   }
 
@@ -126,6 +128,8 @@ export class Core {
       if (frame.op === 'welcome') this.nodes.learn(frame.nodes ?? [])
       if (frame.op === 'me') this.people.learn(frame.user)
       if (frame.op === 'conversation') for (const member of frame.conversation.members ?? []) this.people.learn(member)
+      // Addresses of files name a node, which may be the one that was lost.
+      if (frame.op === 'status') this.files.forget()
       if (frame.op === 'status') this.http.isOffline = frame.status === 'offline'
       if (frame.op === 'status') this.owner.statusChanged(frame.status, frame.retryAt)
       const conversation = this.state.receive(frame)
@@ -191,7 +195,14 @@ export class Core {
   async refresh() {
     this.people.retry()
     await this.account.renewDaily(this.http)
-    await Promise.all([this.loadConversations(), this.loadBlocked()])
+    await Promise.all([this.loadConversations(), this.loadBlocked(), this.#loadProfile()])
+  }
+
+  /** A login does not tell it, and another device may have changed it. */
+  async #loadProfile() {
+    const known = this.state.user
+    const user = await this.http.get('/me')
+    if (this.state.user === known) this.tell([{ op: 'me', user: await this.account.keepUser(user) }])
   }
 
   async loadBlocked() {

@@ -15,6 +15,7 @@ export function environment() {
     clearTimer: (/** @type {ReturnType<typeof setTimeout> | undefined} */ timer) => clearTimeout(timer),
     pause: (/** @type {number} */ delay) => new Promise(resolve => setTimeout(resolve, delay)),
     fetch: globalThis.fetch.bind(globalThis),
+    upload: globalThis.XMLHttpRequest ? uploadWithProgress : globalThis.fetch.bind(globalThis),
     /** @returns {Promise<typeof WebSocket>} */
     webSocket: async () => globalThis.WebSocket ?? (await import('./node-websocket.js')).NodeWebSocket,
     /** For tabs that share a connection. Missing in Node, and on pages without TLS other than of localhost. */
@@ -35,4 +36,31 @@ export function environment() {
       }
     },
   }
+}
+
+/**
+ * Like `fetch`, which does not tell how much it has sent. Gives up after a minute without progress.
+ * @param {string} url @param {import('./wire').UploadTarget & import('./wire').UploadBody} upload
+ * @returns {Promise<Response>}
+ */
+function uploadWithProgress(url, { method, headers, body, signal, onProgress }) {
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest()
+    const abort = () => request.abort()
+    let stalled = setTimeout(abort, 60_000)
+    request.open(method, url)
+    for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value)
+    request.upload.onprogress = ({ loaded }) => {
+      clearTimeout(stalled)
+      stalled = setTimeout(abort, 60_000)
+      onProgress(loaded)
+    }
+    request.onloadend = () => {
+      clearTimeout(stalled)
+      if (request.status) resolve(new Response(request.response || null, { status: request.status }))
+      else reject(new Error('the upload was interrupted'))
+    }
+    signal.onabort = abort
+    request.send(body)
+  })
 }

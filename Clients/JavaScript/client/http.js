@@ -6,12 +6,14 @@ import { RoostError } from './errors.js'
  * @property {string | null} [token] instead of that of who is signed in
  */
 
+const DISK_FULL = 507
+
 /**
  * The end of an address.
  * @param {Record<string, string | number | undefined | null>} fields
  */
 export function queryOf(fields) {
-  const given = Object.entries(fields).filter(([, value]) => value != null).map(([name, value]) => [name, String(value)])
+  const given = Object.entries(fields).filter(([, value]) => value != null).map(([key, value]) => [key, String(value)])
   return given.length ? `?${new URLSearchParams(given)}` : ''
 }
 
@@ -74,6 +76,22 @@ export class Http {
   }
 
   /**
+   * Any node takes the bytes of a file, whichever one has signed the address.
+   * @param {import('./wire').UploadTarget} target @param {import('./wire').UploadBody} body
+   */
+  async upload(target, body) {
+    const { pathname, search } = new URL(target.url)
+    let error
+    for (const node of this.nodes.all) {
+      if (body.signal.aborted) return
+      const response = this.environment.upload(node + pathname + search, { ...target, ...body })
+      error = await this.#read(node, response).then(() => null, error => error)
+      if (!error?.retryable) break
+    }
+    if (error) throw error
+  }
+
+  /**
    * @param {string} node @param {string} method @param {string} path @param {object | undefined} body
    * @param {string | null} token
    */
@@ -82,10 +100,15 @@ export class Http {
     const headers = token ? { authorization: `Bearer ${token}` } : {}
     if (body) headers['content-type'] = 'application/json'
     const options = { method, headers, body: body && JSON.stringify(body) }
+    const signal = /** @type {any} */ (AbortSignal).timeout(10_000)
+    return this.#read(node, this.environment.fetch(`${node}/api${path}`, { ...options, signal }))
+  }
+
+  /** @param {string} node @param {Promise<Response>} answer */
+  async #read(node, answer) {
     let response
     try {
-      const signal = /** @type {any} */ (AbortSignal).timeout(10_000)
-      response = await this.environment.fetch(`${node}/api${path}`, { ...options, signal })
+      response = await answer
       if (response.ok) return await response.json()
     } catch (error) {
       throw new RoostError('unreachable', `${node} can not be reached: ${error}`, { retryable: true })
@@ -93,6 +116,6 @@ export class Http {
     const { status } = response
     const { code = `http_${status}`, detail = response.statusText } = await response.json().catch(() => ({}))
     const retryAfter = Number(response.headers.get('retry-after') ?? 0) * 1_000
-    throw new RoostError(code, detail, { status, retryable: status >= 500, retryAfter })
+    throw new RoostError(code, detail, { status, retryable: status >= 500 && status !== DISK_FULL, retryAfter })
   }
 }

@@ -5,6 +5,7 @@ import { whomToWatch } from './presence.js'
 import { Records } from './records.js'
 import { Session } from './session.js'
 import { timing } from './timing.js'
+import { Uploads } from './uploads.js'
 
 /**
  * @typedef {import('./wire').Frame} Frame
@@ -25,6 +26,7 @@ export class Leader {
   /** @type {Records} */
   #records
   #connection
+  #uploads
   /**
    * What the cluster counts, in its order. It is shown first,
    * @type {Lane<Frame>}
@@ -62,6 +64,7 @@ export class Leader {
   constructor(core) {
     this.#core = core
     this.#records = new Records(core.buffer, core.state)
+    this.#uploads = new Uploads(core)
     this.#connection = new Connection(new Session(core.nodes, timing, core.environment.random), core, {
       onFrame: frame => (COUNTED.includes(frame.op) ? this.#arrivals : this.#news).push(frame),
       onStatus: (status, retryIn) => this.#statusChanged(status, retryIn === null ? null : Date.now() + retryIn),
@@ -79,12 +82,13 @@ export class Leader {
       if (!pending.has(id)) this.#core.tell([{ op: 'pending', ...left }])
     }
     for (const { operation, error } of pending.values()) {
-      if (!error) this.#connection.feed({ type: 'perform', operation })
+      if (!error) this.#send(operation)
     }
     this.#connection.feed({ type: 'start' })
   }
 
   stop() {
+    this.#uploads.cancel()
     this.#connection.feed({ type: 'stop' })
   }
 
@@ -116,11 +120,21 @@ export class Leader {
   async perform(operation) {
     this.#core.buffer.put('outbox', operation.id, { operation })
     await this.#core.buffer.flush()
-    this.#connection.feed({ type: 'perform', operation })
+    this.#send(operation)
+  }
+
+  /** @param {Operation} operation */
+  #send(operation) {
+    if (!operation.attachments?.some(file => !file.file_id)) this.#connection.feed({ type: 'perform', operation })
+    else if (!this.#isRetired) this.#uploads.add(operation, uploaded => {
+      this.#core.tell([{ op: 'pending', operation: uploaded }])
+      this.perform(uploaded)
+    })
   }
 
   /** @param {string} id */
   async forget(id) {
+    this.#uploads.cancel([id])
     this.#connection.feed({ type: 'forget', id })
     this.#core.buffer.put('outbox', id, null)
     await this.#core.buffer.flush()

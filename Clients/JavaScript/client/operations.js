@@ -50,6 +50,8 @@ export class Operations {
   forget(id) {
     this.#core.tell([{ op: 'forgotten', id }])
     this.#core.tabs.ask('forget', id)
+    this.#waiting.get(id)?.reject(new RoostError('discarded', 'the message was discarded'))
+    this.#waiting.delete(id)
   }
 
   /** What the former leader of the tabs was asked for may not have reached it, and twice does no harm. */

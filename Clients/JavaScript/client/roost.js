@@ -155,6 +155,11 @@ export class Roost extends Live {
     return found.map(message => views.message(message))
   }
 
+  /** @param {import('../client').Attachment} attachment */
+  fileURL(attachment, { fresh = false } = {}) {
+    return this.#core.files.url(attachment, fresh)
+  }
+
   // ------------------------------------------------------------------------------------------------------ people
 
   /** @param {string} name */

@@ -7,7 +7,9 @@ import { Timeline } from './timeline.js'
  * @typedef {import('./wire').Change} Change
  * @typedef {import('./wire').MessageRecord} MessageRecord
  * @typedef {import('./wire').ConversationRecord} ConversationRecord
- * @typedef {{ operation: import('./wire').Operation, error?: { code: string, detail: string } }} Pending
+ * @typedef {{
+ *   operation: import('./wire').Operation, error?: { code: string, detail: string }, progress?: number
+ * }} Pending
  */
 
 /**
@@ -73,6 +75,7 @@ export class State {
       case 'message': return this.#message(/** @type {any} */ (frame))
       case 'changed': return this.#change(/** @type {any} */ (frame))
       case 'pending': return this.#pending(/** @type {any} */ (frame))
+      case 'uploading': return this.#uploading(frame)
       case 'answered': return this.#answered(frame)
       case 'forgotten': this.pending.delete(frame.id); return
       case 'conversation': return this.#conversation(frame)
@@ -147,6 +150,13 @@ export class State {
   #pending({ operation, error }) {
     this.pending.set(operation.id, { operation, error })
     return operation.conversation_id
+  }
+
+  /** @param {Frame} frame */
+  #uploading({ id, progress }) {
+    const pending = this.pending.get(id)
+    if (pending) pending.progress = progress
+    return pending?.operation.conversation_id
   }
 
   /** @param {Frame} frame */

@@ -25,6 +25,8 @@ export class Timeline {
    * @type {MessageRecord[]}
    */
   #beyond = []
+  /** What the user has scrolled back to does not count: a new message must not take away what they are reading. */
+  #limit = MAX_MESSAGES
 
   get first() {
     return this.messages.at(0)
@@ -62,7 +64,7 @@ export class Timeline {
     }
     if (place === 0 && this.messages.length > 0 && this.hasOlder) return
     this.messages.splice(place, 0, message)
-    if (this.messages.length <= MAX_MESSAGES) return
+    if (this.messages.length <= this.#limit) return
     this.messages.splice(0, MAX_MESSAGES / 2)
     this.hasOlder = true
   }
@@ -81,6 +83,7 @@ export class Timeline {
     const first = this.first?.seq ?? Infinity
     this.messages.unshift(...page.filter(({ seq }) => seq < first))
     this.hasOlder = hasOlder
+    this.#limit = Math.max(MAX_MESSAGES, this.messages.length + MAX_MESSAGES / 2)
   }
 
   /** @param {MessageRecord[]} page oldest first @param {boolean} hasNewer */

@@ -93,15 +93,16 @@ export class Views {
   #pendingMessages(conversation) {
     return [...this.state.pending.values()]
       .filter(({ operation }) => operation.op === 'send' && operation.conversation_id === conversation)
-      .map(({ operation, error }) => {
+      .map(({ operation, error, progress = 0 }) => {
         const sender = this.people.get(this.state.me)
         const replyTo = this.#quoted(conversation, operation.reply_to)
-        return this.#messages.get(operation, [sender, error, replyTo], () => {
+        return this.#messages.get(operation, [sender, error, replyTo, progress], () => {
           const record = asMessage(operation, this.state.me, { seq: 0, sent_at: timeOf(operation.id) / 1_000 })
           return this.#make(record, sender, {
             state: error ? 'failed' : 'sending',
             error: error ? new RoostError(error.code, error.detail) : null,
             replyTo: this.#quote(replyTo),
+            progress: !error && operation.attachments?.some(file => !file.file_id) ? progress : null,
           })
         })
       })
@@ -129,10 +130,10 @@ export class Views {
 
   /**
    * @param {MessageRecord} record @param {import('../client').User} sender
-   * @param {{ state: import('../client').MessageState, error?: RoostError | null, replyTo?: Message | undefined }} more
+   * @param {Pick<Message, 'state'> & Partial<Pick<Message, 'error' | 'progress'>> & { replyTo?: Message }} more
    * @returns {Message}
    */
-  #make(record, sender, { state, error = null, replyTo = undefined }) {
+  #make(record, sender, { state, error = null, progress = null, replyTo = undefined }) {
     return {
       id: record.id,
       conversationId: record.conversation_id,
@@ -141,11 +142,13 @@ export class Views {
       mine: sender.id === this.state.me,
       state,
       error,
+      progress,
       sentAt: milliseconds(record.sent_at) ?? 0,
       type: record.type,
       content: record.content,
       text: typeof record.content === 'string' ? record.content : '',
       replyTo: record.reply_to ? { seq: record.reply_to, message: replyTo ?? null } : null,
+      attachments: record.attachments?.map(attachment) ?? [],
       mentions: record.mentions ?? [],
       mentionsMe: isMentioned(record, this.state.me),
       editedAt: milliseconds(record.edited_at),
@@ -223,6 +226,11 @@ export class Views {
     }))
   }
 }
+
+/** @param {import('./wire').AttachmentRecord} record @returns {import('../client').Attachment} */
+const attachment = ({ file_id: id, preview, ...rest }) =>
+  // The sender chooses the preview: an address of theirs would tell them who looks at it.
+  ({ ...rest, id, preview: /^data:image\/\w+;base64,[\w+/=]+$/.test(preview ?? '') ? preview : undefined })
 
 /**
  * It has not disappeared by itself, and the user has not deleted it for themselves.

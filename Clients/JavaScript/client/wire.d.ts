@@ -14,6 +14,7 @@ export interface MessageRecord {
   sent_at: number
   reply_to?: number
   mentions?: string[]
+  attachments?: AttachmentRecord[]
   edited_at?: number
   expires_at?: number
   deleted?: boolean
@@ -27,6 +28,31 @@ export interface MessageRecord {
   meta?: Record<string, Json>
   /** Ours: of each kind of change the `seq` of the newest that is in here. */
   changes?: Record<string, number>
+}
+
+export interface AttachmentRecord {
+  /** Missing until it is uploaded. */
+  file_id?: string
+  name: string
+  type: string
+  size: number
+  width?: number
+  height?: number
+  preview?: string
+  /** Ours: the bytes, until they are uploaded. */
+  blob?: Blob
+}
+
+export interface UploadTarget {
+  method: string
+  url: string
+  headers: Record<string, string>
+}
+
+export interface UploadBody {
+  body: Blob
+  signal: AbortSignal
+  onProgress(sentBytes: number): void
 }
 
 export interface UserRecord {
@@ -91,6 +117,7 @@ export interface Operation {
   op: 'send' | 'edit' | 'delete' | 'react' | 'pin'
   id: string
   conversation_id: string
+  attachments?: AttachmentRecord[]
   [field: string]: any
 }
 

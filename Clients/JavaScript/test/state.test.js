@@ -97,6 +97,13 @@ suite('what is known', () => {
 })
 
 suite('a timeline', () => {
+  test('keeps what the user has scrolled back to when a message arrives', () => {
+    const timeline = new Timeline()
+    timeline.prepend(Array.from({ length: 10_000 }, (_, index) => message(index + 1)), false)
+    timeline.add(message(10_001))
+    assert.equal(timeline.first.seq, 1)
+  })
+
   test('has no holes, whatever the order', () => {
     const timeline = new Timeline()
     timeline.prepend([message(10), message(12)], true)

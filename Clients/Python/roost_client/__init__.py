@@ -13,10 +13,11 @@ from .events import (
     Typing,
 )
 from .message_changes import changed
-from .records import Conversation, Device, LastOnline, Me, Member, Message, Reaction, Receipt, Settings, User
+from .records import Attachment, Conversation, Device, LastOnline, Me, Member, Message, Reaction, Receipt, Settings, User
 from .roost import Roost, connect
 
 __all__ = [
+    "Attachment",
     "Change",
     "Closed",
     "Conversation",

@@ -1,6 +1,7 @@
 """Calls of the HTTP API, at any node."""
 
 import asyncio
+import io
 from typing import Any
 
 import aiohttp
@@ -10,6 +11,7 @@ from .frames import Frame
 from .nodes import Nodes
 
 TIMEOUT = aiohttp.ClientTimeout(total=10)
+TRANSFER_TIMEOUT = aiohttp.ClientTimeout(total=600, sock_connect=10, sock_read=60)
 MOST_PATIENCE = 2.0
 
 
@@ -34,7 +36,17 @@ class Http:
         headers = {"Authorization": f"Bearer {token}"} if token else {}
         options = {"params": query, "json": body, "headers": headers, "timeout": TIMEOUT}
         if not repeatable:
-            return await self._ask(self._nodes.current, method, path, options)
+            return await self._ask(self._nodes.current, method, f"/api{path}", options)
+        return await self._ask_twice(method, f"/api{path}", options)
+
+    async def transfer(
+        self, method: str, path: str, data: bytes | None = None, headers: dict[str, str] | None = None
+    ) -> bytes:
+        """Sends or fetches the bytes of a file. `path` is that of a signed address."""
+        options = {"data": data, "headers": headers, "timeout": TRANSFER_TIMEOUT}
+        return bytes(await self._ask_twice(method, path, options))
+
+    async def _ask_twice(self, method: str, path: str, options: dict[str, Any]) -> Any:
         try:
             return await self._ask_each(method, path, options)
         except RoostError as error:
@@ -55,10 +67,13 @@ class Http:
         return await self._ask(last, method, path, options)
 
     async def _ask(self, node: str, method: str, path: str, options: dict[str, Any]) -> Any:
+        if data := options.get("data"):
+            # Written in pieces, so that a large file does not hold up the event loop.
+            options = options | {"data": io.BytesIO(data)}
         try:
-            async with self._client.request(method, f"{node}/api{path}", **options) as answer:
+            async with self._client.request(method, node + path, **options) as answer:
                 if answer.ok:
-                    return await answer.json()
+                    return await (answer.json() if path.startswith("/api/") else answer.read())
                 raise await _refusal(answer)
         except (aiohttp.ClientError, TimeoutError, ValueError) as error:
             raise Unreachable(f"{node}: {error or type(error).__name__}") from error

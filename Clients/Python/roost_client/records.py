@@ -49,6 +49,20 @@ class Member(User):
 
 
 @dataclass(frozen=True, kw_only=True)
+class Attachment(Record):
+    """A file of a message. `files.download` gives its bytes."""
+
+    file_id: str
+    name: str
+    """As the sender gave it: do not use it as a path."""
+    type: str
+    size: int
+    width: int | None = None
+    height: int | None = None
+    preview: str | None = field(default=None, repr=False)
+
+
+@dataclass(frozen=True, kw_only=True)
 class Message(Record):
     """A message as it was when it was sent or read. `changed` applies what happened to it since."""
 
@@ -63,6 +77,7 @@ class Message(Record):
     number: int | None = None
     reply_to: int | None = None
     mentions: list[str] = field(default_factory=list)
+    attachments: list[Attachment] = field(default_factory=list)
     silent: bool = False
     meta: dict[str, Any] | None = None
     edited_at: float | None = None
@@ -78,6 +93,10 @@ class Message(Record):
     """Own reactions that the server's last counts include, if these are not `my_reactions`."""
     changed_at: dict[str, int] = field(default_factory=dict, repr=False)
     """The `seq` of the newest change of each kind that is in here."""
+
+    @classmethod
+    def of(cls, frame: Frame) -> Self:
+        return super().of(frame | {"attachments": [Attachment.of(each) for each in frame.get("attachments", [])]})
 
     @property
     def text(self) -> str:

@@ -5,6 +5,7 @@ import logging
 import random
 from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import asynccontextmanager, closing
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any, TypedDict, Unpack
 
@@ -18,6 +19,7 @@ from .conversations import Conversations
 from .deliveries import Deliveries, Delivery
 from .errors import Closed, Replaced, RoostError, SignedOut
 from .events import Change, Event, StatusChanged, signal_of
+from .files import Files
 from .frames import Frame, Json
 from .history import History
 from .http_calls import Http
@@ -26,7 +28,7 @@ from .message_changes import changed
 from .nodes import Nodes
 from .operations import Operations
 from .people import People
-from .records import Message
+from .records import Attachment, Message
 from .session import Session
 from .sign_in import Function, GetToken, Password, SignIn
 from .store import Store
@@ -43,6 +45,8 @@ class Extras(TypedDict, total=False):
     reply_to: int
     """The `seq` of the message that this one quotes."""
     mentions: list[str]
+    attachments: list[Attachment]
+    """From `files.upload`, or from another message to forward them."""
     silent: bool
     ttl: int
     meta: dict[str, Any]
@@ -92,6 +96,7 @@ class Roost:
         self.api = Api(http, sign_in)
         self.account = Account(self.api, sign_in)
         self.conversations = Conversations(self.api)
+        self.files = Files(self.api, http)
         self.history = History(self.api)
         self.people = People(self.api)
         self.status: Status = "idle"
@@ -175,6 +180,8 @@ class Roost:
 
     async def _send(self, id: str, conversation_id: str, content: Json, extras: Extras) -> Message:
         fields: dict[str, Any] = {"type": "text", "content": content, **extras}
+        if "attachments" in extras:
+            fields["attachments"] = [asdict(each) for each in extras["attachments"]]
         accepted = await self._operations.perform("send", id, conversation_id, fields)
         return Message.of({**fields, **accepted, "sender_id": self.user_id})
 

@@ -36,7 +36,7 @@ export class Cluster {
     // Passwords are cheap: many sign up at once.
     const settings = { cluster: 'test', replication: Math.min(3, count), security: { scrypt_log_n: 10 }, ...config }
     writeFileSync(file, JSON.stringify({ ...settings, nodes }))
-    const options = ['--config', file, ...(process.env.EMB ? [] : ['--web-dir', repository]), '--log-level', 'warning']
+    const options = ['--config', file, '--web-dir', repository, '--log-level', 'warning']
     this.process = spawn(binary, ['up', ...options], { cwd: this.directory })
     this.ended = new Promise(resolve => this.process.on('exit', resolve))
     this.ready = new Promise((resolve, reject) => {

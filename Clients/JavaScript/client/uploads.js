@@ -1,0 +1,88 @@
+import { Backoff } from './backoff.js'
+import { RoostError } from './errors.js'
+
+/** @typedef {import('./wire').Operation} Operation */
+
+/** Uploads the files of messages, one after the other, and tries again for as long as no node can take them. */
+export class Uploads {
+  #core
+  /** @type {Map<string, AbortController>} by the id of the message */
+  #waiting = new Map()
+  #queue = Promise.resolve()
+
+  /** @param {import('./core.js').Core} core */
+  constructor(core) {
+    this.#core = core
+  }
+
+  /** @param {Operation} operation @param {(uploaded: Operation) => void} send */
+  add(operation, send) {
+    if (this.#waiting.has(operation.id)) return
+    const controller = new AbortController()
+    const { signal } = controller
+    this.#waiting.set(operation.id, controller)
+    this.#queue = this.#queue.then(async () => {
+      const result = await this.#uploadAll(operation, signal).catch(error => error)
+      if (signal.aborted) return
+      this.#waiting.delete(operation.id)
+      if (!this.#core.state.pending.has(operation.id)) return // discarded while it was being stored
+      if (Array.isArray(result)) send({ ...operation, attachments: result })
+      else this.#core.learn([{ op: 'answered', operation, error: { code: result.code, detail: result.message } }])
+    })
+  }
+
+  /** Of these messages, or of all. */
+  cancel(ids = [...this.#waiting.keys()]) {
+    for (const id of ids) {
+      this.#waiting.get(id)?.abort()
+      this.#waiting.delete(id)
+    }
+  }
+
+  /** @param {Operation} operation @param {AbortSignal} signal */
+  async #uploadAll({ id, attachments = [] }, signal) {
+    const total = attachments.reduce((sum, { size }) => sum + size, 0)
+    const uploaded = []
+    let done = 0
+    for (const { blob, ...file } of attachments) {
+      const file_id = await this.#upload(file, /** @type {Blob} */ (blob), signal, sent =>
+        this.#core.tell([{ op: 'uploading', id, progress: (done + sent) / total }]))
+      uploaded.push({ ...file, file_id })
+      done += file.size
+    }
+    return uploaded
+  }
+
+  /** @param {object} file @param {Blob} body @param {AbortSignal} signal @param {(sent: number) => void} onProgress */
+  async #upload(file, body, signal, onProgress) {
+    const { http, environment } = this.#core
+    const backoff = new Backoff(environment.random, { most: 3_000 })
+    // Reused for all attempts, because each new one counts against the user's bytes per day.
+    let ticket
+    while (!signal.aborted) {
+      await checkReadable(body)
+      const isReused = Boolean(ticket)
+      try {
+        ticket ??= await http.post('/files', file)
+        await http.upload(ticket.upload, { body, signal, onProgress })
+        return ticket.file_id
+      } catch (/** @type {any} */ error) {
+        if (error.retryable) await environment.pause(backoff.next(error.retryAfter))
+        else if (isReused && error.status < 500) ticket = null // it has expired meanwhile
+        else throw error
+      }
+    }
+  }
+}
+
+/**
+ * Browsers report a file that was deleted from the disk as a network error, which would be retried for ever.
+ * @param {Blob} blob
+ */
+async function checkReadable(blob) {
+  try {
+    await blob.slice(0, 1).arrayBuffer()
+  } catch {
+    throw new RoostError('unreadable', 'The file can no longer be read.')
+  }
+}

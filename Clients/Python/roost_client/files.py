@@ -1,0 +1,55 @@
+"""The files that messages carry."""
+
+import asyncio
+import mimetypes
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from .api import Api
+from .frames import Frame
+from .http_calls import Http
+from .records import Attachment
+
+
+class Files:
+    """A transfer that a failing node interrupts starts again at another node. Files are held in memory."""
+
+    def __init__(self, api: Api, http: Http) -> None:
+        self._api = api
+        self._http = http
+
+    async def upload(
+        self,
+        file: str | Path | bytes,
+        *,
+        name: str | None = None,
+        type: str | None = None,
+        width: int | None = None,
+        height: int | None = None,
+    ) -> Attachment:
+        """Uploads bytes, or the file at a path. Pass the result in the `attachments` of a message within 24 hours.
+
+        By default `type` follows from the name. With `width` and `height`, apps can reserve the room for a picture.
+        """
+        data = file if isinstance(file, bytes) else await asyncio.to_thread(Path(file).read_bytes)
+        name = name or ("file" if isinstance(file, bytes) else Path(file).name)
+        type = type or mimetypes.guess_type(name)[0] or "application/octet-stream"
+        description: Frame = {"name": name, "type": type, "size": len(data)}
+        if width and height:
+            description |= {"width": width, "height": height}
+        ticket = await self._api.post("/files", **description)
+        target = ticket["upload"]
+        await self._http.transfer(target["method"], _at_any_node(target["url"]), data, target["headers"])
+        return Attachment(file_id=ticket["file_id"], **description)
+
+    async def url(self, attachment: Attachment) -> str:
+        """An address that works without a token for five minutes."""
+        return str((await self._api.get(f"/files/{attachment.file_id}", redirect="false"))["url"])
+
+    async def download(self, attachment: Attachment) -> bytes:
+        return await self._http.transfer("GET", _at_any_node(await self.url(attachment)))
+
+
+def _at_any_node(url: str) -> str:
+    parts = urlsplit(url)
+    return f"{parts.path}?{parts.query}"
