@@ -8,6 +8,7 @@ const SENTENCES = {
   not_member: 'You are not a member of this chat any more.',
   not_allowed: 'You may not do that here.',
   unknown_message: 'That message is not there any more.',
+  unknown_file: 'That file is not there any more.',
   unknown_user: 'There is nobody by that name.',
   too_large: 'That is too long for one message.',
   full: 'Too much is waiting to be sent. Try again when you are connected.',
@@ -15,9 +16,10 @@ const SENTENCES = {
 
 /** What a status or code means depends on what was asked for. */
 const REFUSALS = {
-  login: { 401: 'That username and password do not belong together.' },
+  login: { 401: 'Wrong username or password.' },
   register: { 409: 'That username is taken.' },
   password: { 401: 'That password is not right.', 403: 'That password is not right.' },
+  upload: { too_large: 'That file is too large.', rate_limited: 'You have sent too many files for now.' },
   send: { not_allowed: 'They do not take messages from you.' },
 }
 

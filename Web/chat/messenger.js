@@ -5,7 +5,7 @@ import './sidebar/conversation-list.js'
 import './sidebar/search-results.js'
 import './attention.js'
 import './shortcuts.js'
-import { show } from './dialogs/show.js'
+import { preload, show } from './dialogs/show.js'
 import { keepPage } from './offline.js'
 import { roost } from './roost.js'
 
@@ -16,4 +16,5 @@ roost.subscribe(state => state.me && me.show(state.me))
 
 document.getElementById('open-settings').addEventListener('click', () => show('settings'))
 document.getElementById('new-group').addEventListener('click', () => show('new-group'))
+document.querySelector('chat-view').addEventListener('input', preload, { once: true })
 keepPage().catch(() => {})

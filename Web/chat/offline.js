@@ -8,7 +8,7 @@ export async function keepPage() {
   if (navigator.serviceWorker.controller) return
   // The first time the worker comes too late to have seen any of it.
   const loaded = performance.getEntriesByType('resource').map(({ name }) => new URL(name))
-  const files = loaded.filter(({ origin, pathname }) => origin === location.origin && !pathname.startsWith('/api/'))
+  const files = loaded.filter(({ origin, pathname }) => origin === location.origin && !/^\/(api|files)\//.test(pathname))
   const cache = await caches.open('roost')
   await cache.addAll([location.pathname, ...new Set(files.map(({ href }) => href))])
 }

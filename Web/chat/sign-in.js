@@ -24,7 +24,10 @@ export class SignIn extends HTMLElement {
     this.#parts.other.addEventListener('click', () => this.#take(this.#way === 'login' ? 'register' : 'login'))
   }
 
-  show() {
+  async show() {
+    const { passwords = true, registration } = await fetch('/api/auth').then(answer => answer.json()).catch(() => ({}))
+    this.#parts.other.parentElement.hidden = !passwords || registration === 'closed'
+    if (!passwords) write(this.#parts.error, 'This server takes no passwords. Sign in from the app that uses it.')
     this.hidden = false
     this.querySelector('input').focus()
   }

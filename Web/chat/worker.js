@@ -7,7 +7,7 @@ addEventListener('activate', event => event.waitUntil(clients.claim()))
 addEventListener('fetch', event => {
   const { method, url } = event.request
   const { origin, pathname } = new URL(url)
-  if (method !== 'GET' || origin !== location.origin || pathname.startsWith('/api/')) return
+  if (method !== 'GET' || origin !== location.origin || /^\/(api|files)\//.test(pathname)) return
   event.respondWith(newest(event.request))
 })
 

@@ -1,4 +1,5 @@
-import { copy, element, icon, parts, write } from '../dom.js'
+import '../files/message-file.js'
+import { arrange, copy, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
@@ -57,6 +58,7 @@ export class ChatMessage extends HTMLElement {
     // A reaction must not close what somebody has unfolded, nor end their selection.
     if (['text', 'type', 'deleted'].some(key => message[key] !== former?.[key])) this.#drawText(message, names)
     this.#drawQuote(message)
+    this.#drawFiles(message)
     write(this.#parts.remark, remark(message))
     write(this.#parts.time, clock(message.sentAt))
     this.#parts.time.title = exact(message.sentAt)
@@ -68,7 +70,7 @@ export class ChatMessage extends HTMLElement {
     const { text } = this.#parts
     const readable = message.type === 'text' && !message.deleted
     this.classList.toggle('note', !readable)
-    this.classList.toggle('emoji', readable && !message.replyTo && isEmoji(message.text))
+    this.classList.toggle('emoji', readable && !message.replyTo && !message.attachments[0] && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
     const long = message.text.length > LONG
     text.replaceChildren(...richText(long ? `${message.text.slice(0, LONG)}…` : message.text, names(message)))
@@ -82,6 +84,15 @@ export class ChatMessage extends HTMLElement {
     if (!replyTo) return
     write(this.#parts.quoteName, replyTo.message?.sender.name ?? 'Earlier message')
     write(this.#parts.quoteText, replyTo.message ? summary(replyTo.message) : 'Show it')
+  }
+
+  #drawFiles({ attachments, progress }) {
+    this.#parts.files.parentElement.hidden = !attachments.length
+    // By their place: a file gets its id with the upload, and must not flicker then.
+    const places = attachments.map((file, id) => ({ id, file }))
+    arrange(this.#parts.files, places, () => element('message-file'), (shown, { file }) => shown.show(file))
+    this.#parts.progress.hidden = progress === null
+    this.#parts.progress.value = progress
   }
 
   #drawState({ mine, deleted, state }) {
@@ -99,8 +110,8 @@ export class ChatMessage extends HTMLElement {
   }
 }
 
-function remark({ state, error, deleted, pinned, editedAt }) {
-  if (state === 'failed') return explain(error, 'send')
+function remark({ state, error, deleted, pinned, editedAt, attachments }) {
+  if (state === 'failed') return explain(error, attachments.some(file => !file.id) ? 'upload' : 'send')
   return [pinned && 'Pinned', editedAt && !deleted && 'Edited'].filter(Boolean).join(' · ')
 }
 

@@ -1,3 +1,4 @@
+import '../files/file-tray.js'
 import { show } from '../dialogs/show.js'
 import { parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
@@ -17,7 +18,7 @@ export class MessageComposer extends HTMLElement {
   #chat
 
   connectedCallback() {
-    const { input, cancel, emoji } = this.#parts
+    const { input, cancel, emoji, attach, tray } = this.#parts
     this.querySelector('form').addEventListener('submit', event => {
       event.preventDefault()
       this.#send()
@@ -26,11 +27,17 @@ export class MessageComposer extends HTMLElement {
     input.addEventListener('keydown', event => this.#key(event))
     cancel.addEventListener('click', () => this.#startAnew())
     emoji.addEventListener('click', event => this.#pickEmoji(event))
+    attach.addEventListener('click', event => tray.offer(placeOf(event)))
+    tray.addEventListener('change', () => {
+      this.#grow()
+      this.focus()
+    })
   }
 
   show(chat) {
     this.#chat = chat
     this.#about.end()
+    this.#parts.tray.clear()
     this.#mentions.reset(() => chat.conversation.type === 'direct' ? [] : chat.members)
     this.#fill(draftOf(chat.id))
     this.draw()
@@ -75,7 +82,12 @@ export class MessageComposer extends HTMLElement {
   /** The field is as high as its text: the stylesheet lays a copy of the text below it. */
   #grow() {
     this.#parts.grow.dataset.text = this.#parts.input.value
-    this.#parts.send.disabled = !this.#parts.input.value.trim()
+    this.#parts.send.disabled = !this.#parts.input.value.trim() && !this.#files.length
+  }
+
+  /** An edit changes only the text. */
+  get #files() {
+    return this.#about.editing ? [] : this.#parts.tray.files
   }
 
   #typed() {
@@ -102,13 +114,15 @@ export class MessageComposer extends HTMLElement {
 
   #send() {
     const text = this.#parts.input.value.trim()
-    if (!text) return
+    const files = this.#files
+    if (!text && !files.length) return
     const { editing, replyTo } = this.#about
     if (editing) {
       if (text !== editing.text) attempt(this.#chat.edit(editing, text))
     } else {
       // A refusal stands at the message itself.
-      this.#chat.send({ text, replyTo: replyTo ?? undefined, mentions: this.#mentions.in(text) }).catch(() => {})
+      this.#chat.send({ text, files, replyTo: replyTo ?? undefined, mentions: this.#mentions.in(text) })
+      this.#parts.tray.clear()
       keepDraft(this.#chat.id, '')
       this.dispatchEvent(new Event('sent'))
     }

@@ -15,6 +15,7 @@ export function messageMenu(chat, message, place, { reply, edit }) {
       ['Discard', () => chat.discard(message)],
     ], place)
   }
+  if (message.progress !== null) return openMenu('Message', [['Cancel upload', () => chat.discard(message)]], place)
   const { role, type } = chat.conversation
   const leads = type !== 'direct' && (role === 'owner' || role === 'admin')
   const there = message.seq !== null && !message.deleted

@@ -15,7 +15,7 @@ function row({ id, current, online, createdAt, lastSeen: seen }) {
   const state = current || online ? 'online' : seen ? lastSeen(seen) : 'never used'
   const item = element('li', { className: 'person' }, element('span', {},
     element('strong', { className: 'clip' }, nameOf(id, current)),
-    element('small', { className: 'clip' }, `${state} · since ${day(createdAt)}`)))
+    element('small', { className: 'clip' }, `${state} · added: ${day(createdAt)}`)))
   if (!current) item.append(element('button', { type: 'button', onclick: () => remove(id, item) }, 'Sign out'))
   return item
 }

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { Cluster, skip as noCluster } from '../../../Clients/JavaScript/test/support/cluster.js'
+import { barriers, skip as noAxe } from './support/axe.js'
 import { Browser, Key, skip as noBrowser } from './support/browser.js'
 
 /** ROOST_PAGE names a page that is served already; else a cluster is started. */
 const given = process.env.ROOST_PAGE
 const skip = noBrowser || (!given && noCluster)
 
-describe('two people', { skip, timeout: 120_000 }, () => {
+describe('two people', { skip, timeout: 600_000 }, () => {
   const names = ['alice', 'bob'].map(name => `${name}${process.pid}`)
   let cluster, alice, bob
 
@@ -20,6 +21,11 @@ describe('two people', { skip, timeout: 120_000 }, () => {
   after(async () => {
     await Promise.all([alice?.close(), bob?.close()])
     await cluster?.stop()
+  })
+
+  test('load less than 100 kB', async () => {
+    const bytes = await alice.loadedBytes()
+    assert.ok(bytes > 10_000 && bytes < 100_000, `${bytes} bytes`)
   })
 
   test('find each other, write, and see that it is read', async () => {
@@ -56,8 +62,18 @@ describe('two people', { skip, timeout: 120_000 }, () => {
     assert.equal(await bob.run(() => document.querySelectorAll('chat-message :is(img, a)').length), 0)
   })
 
+  test('each message has the direction of its text', async () => {
+    await say(alice, 'مرحبا Bob!')
+    const direction = async text => bob.run(body => getComputedStyle(body).direction, await bob.see('.body', text))
+    assert.deepEqual([await direction('مرحبا'), await direction('hi alice')], ['rtl', 'ltr'])
+  })
+
+  test('axe finds no barrier', { skip: noAxe }, async () => assert.deepEqual(await barriers(bob), []))
+
   test('reading goes on where it was while others write', async () => {
-    for (let line = 1; line <= 60; line++) await say(alice, `line ${line}`)
+    await alice.run(() => {
+      for (let line = 1; line <= 60; line++) document.querySelector('message-list').chat.send(`line ${line}`)
+    })
     await bob.see('chat-message', 'line 60')
     const place = () => document.querySelector('message-list .view').scrollTop
     await bob.run(() => { document.querySelector('message-list .view').scrollTop -= 600 })

@@ -2,8 +2,16 @@
 export function summary(message) {
   if (message.deleted) return 'Message deleted'
   if (message.type !== 'text') return 'Something this page cannot show'
-  return message.text.slice(0, 200).replace(/```|\s+/g, ' ').trim()
+  const text = message.text.slice(0, 200).replace(/```|\s+/g, ' ').trim()
+  const { attachments: files } = message
+  if (!files.length) return text
+  if (files.every(isPicture)) return `📷 ${text || (files.length > 1 ? `${files.length} photos` : 'Photo')}`
+  return `📎 ${text || (files.length > 1 ? `${files.length} files` : files[0].name)}`
 }
+
+export const isPicture = ({ type }) => /^image\/(png|jpeg|gif|webp|avif)$/.test(type)
+
+export const fileSize = bytes => bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`
 
 /** What was said last in a conversation, or found there, and by whom where that is not plain. */
 export function lastWords({ type, lastMessage }) {

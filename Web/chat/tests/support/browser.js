@@ -6,7 +6,10 @@ const driver = process.env.CHROMEDRIVER ?? 'chromedriver'
 export const skip = spawnSync(driver, ['--version']).error ? `no ${driver}: install chromium-driver` : false
 
 const ELEMENT = 'element-6066-11e4-a52e-4f735466cecf'
-const OPTIONS = ['--headless=new', '--no-sandbox', '--window-size=1200,800']
+const OPTIONS = [
+  '--headless=new', '--no-sandbox', '--disable-gpu', '--remote-debugging-pipe', '--window-size=1200,800',
+  '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream',
+]
 
 /** A browser of its own, driven by WebDriver (https://www.w3.org/TR/webdriver2/). */
 export class Browser {
@@ -16,7 +19,7 @@ export class Browser {
   static async open(address) {
     const browser = new Browser()
     await browser.#start()
-    await browser.#call('POST', '/url', { url: address })
+    await browser.visit(address)
     return browser
   }
 
@@ -31,10 +34,10 @@ export class Browser {
       })
     })
     this.#session = `http://127.0.0.1:${port}/session`
-    const alwaysMatch = { 'goog:chromeOptions': { args: OPTIONS } }
+    const alwaysMatch = { 'goog:chromeOptions': { args: OPTIONS }, 'goog:loggingPrefs': { browser: 'ALL' } }
     const { sessionId } = await this.#call('POST', '', { capabilities: { alwaysMatch } })
     this.#session += `/${sessionId}`
-    await this.#call('POST', '/timeouts', { script: 20_000 })
+    await this.#call('POST', '/timeouts', { script: 90_000 })
   }
 
   async close() {
@@ -49,6 +52,33 @@ export class Browser {
     return value
   }
 
+  visit(url) {
+    return this.#call('POST', '/url', { url })
+  }
+
+  /** What the page has written to its console since the last time. */
+  complaints() {
+    return this.#call('POST', '/se/log', { type: 'browser' })
+  }
+
+  /** Of the page's own files, as they travelled. */
+  loadedBytes() {
+    return this.run(() => performance.getEntries()
+      .filter(({ initiatorType }) => initiatorType && initiatorType !== 'fetch')
+      .reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0))
+  }
+
+  /** Calls a function in the page until it returns something true. */
+  until(work, ...args) {
+    return this.run(`async (...args) => {
+      for (;;) {
+        const found = (${work})(...args)
+        if (found) return found
+        await new Promise(resolve => setTimeout(resolve, 20))
+      }
+    }`, ...args)
+  }
+
   /** Calls a function in the page. */
   run(work, ...args) {
     return this.#call('POST', '/execute/sync', { script: `return (${work})(...arguments)`, args })
@@ -56,17 +86,10 @@ export class Browser {
 
   /** The first visible element with a text, as soon as there is one. */
   async see(selector, text = '') {
-    const script = `
-      const [selector, text, done] = arguments
-      const look = () => {
-        const fits = element => element.checkVisibility() && element.innerText.includes(text)
-        const found = [...document.querySelectorAll(selector)].find(fits)
-        if (found) done(found)
-        else setTimeout(look, 20)
-      }
-      look()`
+    const find = (selector, text) => [...document.querySelectorAll(selector)]
+      .find(element => element.checkVisibility() && element.innerText.includes(text))
     try {
-      return await this.#call('POST', '/execute/async', { script, args: [selector, text] })
+      return await this.until(find, selector, text)
     } catch (error) {
       throw new Error(`there is no ${selector} with "${text}": ${error.message}`)
     }

@@ -1,0 +1,21 @@
+import { element } from '../dom.js'
+import { note } from '../notes.js'
+import { openDialog } from './dialog.js'
+
+/** Takes a photo with the computer's camera. */
+export async function show(taken) {
+  const stream = await navigator.mediaDevices?.getUserMedia({ video: { width: 1920, height: 1080 } }).catch(() => {})
+  if (!stream) return note('There is no camera, or this page may not use it.')
+  const video = element('video', { srcObject: stream, autoplay: true, muted: true, playsInline: true })
+  const button = element('button', { type: 'button', className: 'primary', disabled: true }, 'Take photo')
+  const dialog = openDialog('Camera', video, button)
+  dialog.className = 'viewer'
+  dialog.addEventListener('close', () => stream.getTracks().forEach(track => track.stop()))
+  video.addEventListener('playing', () => { button.disabled = false })
+  button.addEventListener('click', () => {
+    const canvas = element('canvas', { width: video.videoWidth, height: video.videoHeight })
+    canvas.getContext('2d').drawImage(video, 0, 0)
+    canvas.toBlob(photo => taken(new File([photo], 'Photo.jpg', { type: photo.type })), 'image/jpeg')
+    dialog.close()
+  })
+}
