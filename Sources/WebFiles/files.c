@@ -70,6 +70,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/files.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/files.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/history.js"
         };
         return (struct web_file){"Clients/JavaScript/client/history.js", bytes, sizeof bytes};
@@ -226,6 +232,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/uploads.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/uploads.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/views.js"
         };
         return (struct web_file){"Clients/JavaScript/client/views.js", bytes, sizeof bytes};
@@ -346,6 +358,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/camera.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/camera.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/details.js"
         };
         return (struct web_file){"Web/chat/dialogs/details.js", bytes, sizeof bytes};
@@ -361,6 +379,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/dialogs/emoji-picker.js"
         };
         return (struct web_file){"Web/chat/dialogs/emoji-picker.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/file.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/file.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -409,6 +433,18 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/errors.js"
         };
         return (struct web_file){"Web/chat/errors.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/files/file-tray.js"
+        };
+        return (struct web_file){"Web/chat/files/file-tray.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/files/message-file.js"
+        };
+        return (struct web_file){"Web/chat/files/message-file.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -559,6 +595,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/dialogs.css"
         };
         return (struct web_file){"Web/chat/styles/dialogs.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/files.css"
+        };
+        return (struct web_file){"Web/chat/styles/files.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -736,6 +778,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/log.js"
+        };
+        return (struct web_file){"Web/dashboard/model/log.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/model/look.js"
         };
         return (struct web_file){"Web/dashboard/model/look.js", bytes, sizeof bytes};
@@ -778,6 +826,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/pages/hooks.js"
+        };
+        return (struct web_file){"Web/dashboard/pages/hooks.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/pages/keys.js"
         };
         return (struct web_file){"Web/dashboard/pages/keys.js", bytes, sizeof bytes};
@@ -799,6 +853,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/pages/overview.js"
         };
         return (struct web_file){"Web/dashboard/pages/overview.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/pages/reports.js"
+        };
+        return (struct web_file){"Web/dashboard/pages/reports.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

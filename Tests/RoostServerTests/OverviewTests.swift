@@ -63,8 +63,20 @@ import Testing
                 return server.node.state.withLockedValue { $0.statusesAsked }
             }
             #expect(try await look(after: 0) == 1)
-            #expect(try await look(after: 499) == 1)
+            #expect(try await look(after: 249) == 1)
             #expect(try await look(after: 1) == 2)
+        }
+    }
+
+    @Test func theLatestLinesOfTheLogAreKept() async throws {
+        try await TestServer.run { server in
+            let connection = try await server.connectAdmin()
+            // Each of these is audited.
+            for number in 0...RecentLog.maxLines { _ = try await connection.call("DELETE", "/admin/reports/x/\(number)") }
+            let answer = try await connection.call("GET", "/admin/log").text
+            let lines = try JSONSerialization.jsonObject(with: Data(answer.utf8)) as? [[String: Any]] ?? []
+            let paths = lines.compactMap { ($0["fields"] as? [String: String])?["path"] }
+            #expect(paths == (1...RecentLog.maxLines).map { "/admin/reports/x/\($0)" })
         }
     }
 

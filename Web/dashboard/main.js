@@ -5,10 +5,12 @@ import { Watch } from './model/watch.js'
 import { draw } from './draw/draw.js'
 import { conversation } from './pages/conversation.js'
 import { find } from './pages/find.js'
+import { hooks } from './pages/hooks.js'
 import { keys } from './pages/keys.js'
 import { message } from './pages/message.js'
 import { node } from './pages/node.js'
 import { overview } from './pages/overview.js'
+import { reports } from './pages/reports.js'
 import { user } from './pages/user.js'
 import { Visit } from './pages/visit.js'
 import { confirm } from './parts/confirm.js'
@@ -19,7 +21,9 @@ import { signIn } from './parts/sign-in.js'
 import { summary, verdict } from './parts/verdict.js'
 
 /** By the first part of the address after `#/`; the second is the name that the page is about. */
-const pages = { '': overview, nodes: node, find, users: user, conversations: conversation, messages: message, keys }
+const pages = {
+  '': overview, nodes: node, find, users: user, conversations: conversation, messages: message, reports, hooks, keys,
+}
 
 const place = /** @type {HTMLElement} */ (document.querySelector('main'))
 const admin = new Admin()

@@ -13,7 +13,7 @@ package struct AdminAPI: HTTPService {
     ///   - pages: what keeps web pages from the same.
     package init(
         node: any NodeService, passwords: PasswordHasher, tokens: AdminTokens, pages: PageGuard, loop: LoopMonitor,
-        certificates: NodeCertificates? = nil, web: WebSource = .program, logger: Logger
+        certificates: NodeCertificates? = nil, web: WebSource = .program, log: RecentLog, logger: Logger
     ) {
         let table = RouteTable()
         HealthRoutes(node: node).add(to: table)
@@ -22,6 +22,7 @@ package struct AdminAPI: HTTPService {
         ClusterRoutes(node: node, certificates: certificates).add(to: table)
         let status = NodeStatus(node: node, loop: loop, certificates: certificates)
         OverviewRoutes(node: node, own: status).add(to: table)
+        log.add(to: table)
         AdminUserRoutes(node: node, passwords: passwords).add(to: table)
         AdminKeyRoutes(node: node).add(to: table)
         AdminAPIKeyRoutes(node: node).add(to: table)

@@ -5,8 +5,10 @@ internal import RoostProtocol
 
 /// `/admin/overview`: what all nodes say of themselves. A page can ask only the node it is from, which asks the others.
 struct OverviewRoutes {
-    /// For each node's answer; and so long the last overview is good enough for everybody.
+    /// For each node's answer.
     private static let milliseconds = 500
+    /// So long an overview serves everybody. Well below the 500 ms between a dashboard's calls, so that each gets news.
+    private static let lifetimeNanoseconds: UInt64 = 250_000_000
 
     let node: any NodeService
     let own: NodeStatus
@@ -19,8 +21,7 @@ struct OverviewRoutes {
 
     func add(to table: RouteTable) {
         table.get("/admin/overview") { _, _ in
-            let lifetime = UInt64(Self.milliseconds) * 1_000_000
-            return .json(try await last.get(now: node.now, lifetime: lifetime, gather: gather))
+            .json(try await last.get(now: node.now, lifetime: Self.lifetimeNanoseconds, gather: gather))
         }
     }
 

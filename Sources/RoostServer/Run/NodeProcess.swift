@@ -109,6 +109,8 @@ final class NodeProcess: Sendable {
         certificates: NodeCertificates, web: WebSource, logger: Logger, left: @escaping @Sendable () -> Void,
         failed: @escaping @Sendable (String) -> Void
     ) async throws(NodeRunError) -> NodeProcess {
+        let recentLog = RecentLog()
+        let logger = recentLog.attached(to: logger)
         logger.info(
             "starting \(own.id) of cluster \(config.cluster)",
             metadata: [
@@ -159,7 +161,7 @@ final class NodeProcess: Sendable {
             AdminAPI(
                 node: node, passwords: passwords, tokens: AdminTokens(security, isOpen: isOpen),
                 pages: PageGuard(config, isOpen: isOpen), loop: monitor, certificates: certificates, web: web,
-                logger: logger))
+                log: recentLog, logger: logger))
         var connections = ConnectionLimits(config.limits)
         if connections.total > ProcessSetup.descriptorsForClients {
             connections.total = ProcessSetup.descriptorsForClients

@@ -46,12 +46,13 @@ struct TestServer {
             service: ClientAPI(
                 node: node, tokens: tokens, passwords: passwords, core: core, web: web, outbound: outbound,
                 logger: logger))
+        let log = RecentLog()
         let admin = try await HTTPListener.start(
             group: loop, host: "127.0.0.1", port: 0, limits: limits, connections: ConnectionLimits(total: 16),
             service: AdminAPI(
                 node: node, passwords: passwords, tokens: AdminTokens(adminTokens, isOpen: adminTokens.isEmpty),
                 pages: PageGuard(node.configuration, isOpen: adminTokens.isEmpty), loop: LoopMonitor(),
-                web: web, logger: logger))
+                web: web, log: log, logger: log.attached(to: logger)))
         let server = TestServer(
             node: node, group: group, core: core, tokens: tokens, passwords: passwords, client: client, admin: admin)
         do {

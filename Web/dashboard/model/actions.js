@@ -86,3 +86,41 @@ export const removeKey = (id) => ({
   what: 'Everybody whose login was signed by it is logged out at once. Do this when the key got into other hands.',
   carryOut: (admin) => admin.delete(`/admin/keys/${id}`),
 })
+
+/** @param {string} conversation @param {number} seq @returns {Change} */
+export const closeReports = (conversation, seq) => ({
+  title: 'Close the reports of this message?',
+  button: 'Close reports',
+  done: 'The reports are closed.',
+  what: 'They leave this list. The message stays, and nobody is told.',
+  carryOut: (admin) => admin.delete(`/admin/reports/${conversation}/${seq}`),
+})
+
+/** @param {string} id @param {string} name @returns {Change} */
+export const revokeAPIKey = (id, name) => ({
+  title: `Revoke the API key ${name}?`,
+  button: 'Revoke',
+  typed: name,
+  isGrave: true,
+  done: 'The key is revoked.',
+  what: 'Every node refuses it within a second. Tokens that were made with it stay valid.',
+  carryOut: (admin) => admin.delete(`/admin/apikeys/${id}`),
+})
+
+/** @param {string} name @returns {Change} */
+export const pauseHook = (name) => ({
+  title: `Pause the webhook ${name}?`,
+  button: 'Pause',
+  done: `${name} is paused.`,
+  what: 'Its events wait until you resume it.',
+  carryOut: (admin) => admin.post(`/admin/hooks/${name}/pause`),
+})
+
+/** @param {string} name @returns {Change} */
+export const resumeHook = (name) => ({
+  title: `Resume the webhook ${name}?`,
+  button: 'Resume',
+  done: `${name} is resumed.`,
+  what: 'It continues where it stopped.',
+  carryOut: (admin) => admin.post(`/admin/hooks/${name}/resume`),
+})

@@ -1,5 +1,6 @@
 import { changes } from './changes.js'
 import { History } from './history.js'
+import { logged } from './log.js'
 import { lookAt } from './look.js'
 import { readOverview } from './overview.js'
 
@@ -64,9 +65,19 @@ export class Watch {
       this.#tell([{ at: look.at, key: `${look.at}`, text: `${look.asked} answers again`, isGood: true }])
     // What a node knows while it starts is no news of the cluster.
     if (this.look && look.cluster.status === 'serving') this.#tell(changes(this.look, look))
+    if (!this.look) this.#recall(look.at)
     this.history.add(look)
     this.look = look
     this.trouble = null
+  }
+
+  /**
+   * What happened before the first look is in the node's log.
+   * @param {number} until
+   */
+  async #recall(until) {
+    const lines = await this.admin.getIfThere('/admin/log')
+    this.changes = [...this.changes, ...logged(lines ?? [], until)]
   }
 
   /** @param {import('./admin.js').Refusal} error */

@@ -5,7 +5,7 @@ const { section, h2, ol, li, p, details, summary } = html
 const shown = 8
 
 /**
- * What has changed since the page was opened.
+ * What has changed since the page was opened, and what the node has logged before.
  * @param {import('../model/watch.js').Watch} watch
  */
 export function happened({ changes }) {
@@ -15,7 +15,7 @@ export function happened({ changes }) {
   return section(
     { class: 'happened' },
     h2('What happened'),
-    lines.length ? ol(lines.slice(0, shown)) : p({ class: 'hint' }, 'Nothing since this page was opened.'),
+    lines.length ? ol(lines.slice(0, shown)) : p({ class: 'hint' }, 'Nothing since this node started.'),
     lines.length > shown && details(summary('Earlier'), ol(lines.slice(shown))),
   )
 }

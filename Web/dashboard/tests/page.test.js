@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { after, before, test } from 'node:test'
-import { Browser, isThere } from './browser.js'
+import { barriers, skip as noAxe } from '../../chat/tests/support/axe.js'
+import { Browser, Key, skip } from '../../chat/tests/support/browser.js'
 import { overview, says } from './samples.js'
 
 const types = { html: 'text/html', js: 'text/javascript', css: 'text/css', svg: 'image/svg+xml' }
@@ -11,6 +12,8 @@ const policy = "default-src 'self'; object-src 'none'; base-uri 'none'; form-act
 /** Nodes that are dead, and what was posted. */
 let dead = []
 const posted = []
+const message = { id: 'm', sender_id: 'mallory', content: '<b>buy now</b>' }
+const reports = [{ conversation_id: 'c', seq: 7, reporter_id: 'ann', reason: 'spam', reported_at: 1, message }]
 
 /** An admin port with the pages. */
 const server = createServer(async (request, response) => {
@@ -24,6 +27,12 @@ const server = createServer(async (request, response) => {
     const running = ['node-1', 'node-2', 'node-3'].filter((id) => !dead.includes(id))
     return response.end(JSON.stringify(overview(Date.now() / 1000, ...running.map((id) => says(id, { dead })))))
   }
+  if (request.url === '/admin/log') {
+    return response.end(JSON.stringify([{ at: 1, level: 'warning', message: 'node-3: link lost', fields: {} }]))
+  }
+  if (request.url.startsWith('/admin/users/')) return response.end(JSON.stringify({ username: request.url.slice(13) }))
+  if (request.url === '/admin/reports') return response.end(JSON.stringify({ count: reports.length, reports }))
+  if (request.url === '/admin/reports/c/7') return response.end(JSON.stringify(reports.pop()))
   const path = request.url === '/' ? '/index.html' : request.url
   response.setHeader('content-type', types[path.split('.').at(-1)])
   response.setHeader('content-security-policy', policy)
@@ -32,10 +41,10 @@ const server = createServer(async (request, response) => {
 
 /** @type {Browser} */
 let browser
-const options = { skip: !isThere && 'chromedriver is not installed' }
+const options = { skip }
 
 before(async () => {
-  if (!isThere) return
+  if (skip) return
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))
   browser = await Browser.open(`http://127.0.0.1:${server.address().port}/`)
 })
@@ -45,39 +54,45 @@ after(async () => {
   server.close()
 })
 
-const heading = "document.querySelector('main h1')?.textContent"
-
 test('a killed node is told, and that it is back', options, async () => {
-  await browser.until(`${heading} === 'All is well'`)
+  await browser.see('main h1', 'All is well')
   dead = ['node-2']
-  await browser.until(`${heading} === 'node-2 is down'`)
-  assert.match(await browser.until("document.querySelector('.happened ol')?.textContent"), /node-2 is down/)
+  await browser.see('main h1', 'node-2 is down')
+  await browser.see('.happened li', 'node-2 is down')
   dead = []
-  await browser.until(`${heading} === 'All is well'`)
+  await browser.see('main h1', 'All is well')
 })
 
+test('what happened before the page was opened is shown', options, () =>
+  browser.until(() => document.querySelector('.happened').textContent.includes('node-3: link lost')))
+
+test('axe finds no barrier', { skip: skip || noAxe }, async () => assert.deepEqual(await barriers(browser), []))
+
 test('a node is removed only after its name was typed', options, async () => {
-  await browser.until("location.hash = '#/nodes/node-3'")
-  await browser.until("document.querySelector('h1.title')")
-  await browser.until("document.querySelector('main button.grave').click() ?? document.querySelector('dialog input')")
-  const type = (name) => browser.until(`document.querySelector('dialog input').value = '${name}'`)
-  const submit = () => browser.until("document.querySelector('dialog form').requestSubmit() ?? true")
-  await type('node-2')
-  await submit()
+  await browser.click('.rows a', 'node-3')
+  await browser.click('main button.grave')
+  await browser.type('dialog input', 'node-' + Key.Enter)
   assert.deepEqual(posted, [])
-  await type('node-3')
-  await submit()
-  await browser.until("!document.querySelector('dialog')")
+  await browser.type('dialog input', '3' + Key.Enter)
+  await browser.until(() => !document.querySelector('dialog'))
   assert.deepEqual(posted, [['/admin/remove', 'application/json', { node_id: 'node-3', force: 'true' }]])
 })
 
+test('a report is shown with its message, and can be closed', options, async () => {
+  await browser.click('nav a', 'Reports')
+  await browser.see('.reports th', '<b>buy now</b>')
+  await browser.see('.reports td', 'mallory')
+  await browser.click('.reports button')
+  await browser.click('dialog button', 'Close reports')
+  await browser.see('h1', 'No open reports')
+})
+
 test('what has the focus keeps it while the page is drawn anew', options, async () => {
-  await browser.until("location.hash = '#/'")
-  await browser.until("document.querySelector('.rows a')")
-  await browser.until("(document.querySelector('.rows a').focus(), document.activeElement.closest('.rows'))")
+  await browser.click('nav a', 'Overview')
+  await browser.run((link) => link.focus(), await browser.see('.rows a'))
   dead = ['node-3']
-  await browser.until(`${heading} === 'node-3 is down'`)
-  assert.equal(await browser.until('document.activeElement.textContent'), 'node-1')
+  await browser.see('main h1', 'node-3 is down')
+  assert.equal(await browser.run(() => document.activeElement.textContent), 'node-1')
 })
 
 test('the page breaks none of its own rules', options, async () => assert.deepEqual(await browser.complaints(), []))
