@@ -128,12 +128,14 @@ private struct VectorPlayer {
             case .hangUp: if !harness.machine.isStopped { did("hangUp") }
             case .write(let frame):
                 did("write", try JSONDecoder().decode(JSONValue.self, from: Data(frame.readableBytesView)))
-            case .answer(let id, .success): did("deliver", .object(["op": .string("accepted"), "id": .string("\(id)")]))
+            case .answer(let id, .success):
+                did("deliver", .object(["op": .string("accepted"), "id": .string("\(id)")]))
             case .answer(let id, .failure(let error)):
                 let fields = ["op": "error", "id": "\(id)", "code": error.code.rawValue]
                 did("deliver", .object(fields.mapValues(JSONValue.string)))
             case .notify(.disconnected(_, let delay)): did("retry", .integer(Int64(delay)))
-            case .finish(let error): did("end", .string(error?.code == .unauthorized ? "signedOut" : error?.code.rawValue ?? ""))
+            case .finish(let error):
+                did("end", .string(error?.code == .unauthorized ? "signedOut" : error?.code.rawValue ?? ""))
             default: break
             }
         }

@@ -72,7 +72,9 @@ import Testing
         try await TestServer.run { server in
             let connection = try await server.connectAdmin()
             // Each of these is audited.
-            for number in 0...RecentLog.maxLines { _ = try await connection.call("DELETE", "/admin/reports/x/\(number)") }
+            for number in 0...RecentLog.maxLines {
+                _ = try await connection.call("DELETE", "/admin/reports/x/\(number)")
+            }
             let answer = try await connection.call("GET", "/admin/log").text
             let lines = try JSONSerialization.jsonObject(with: Data(answer.utf8)) as? [[String: Any]] ?? []
             let paths = lines.compactMap { ($0["fields"] as? [String: String])?["path"] }

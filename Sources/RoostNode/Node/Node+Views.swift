@@ -41,7 +41,8 @@ extension Node {
         let index = Int(id.value)
         let replica = partitions[id]?.onCore { $0.view() }
         guard let leader = replica == nil ? receivers[index].leader : replica?.leader else { return false }
-        let voters = replica?.replicas.filter(\.isVoter).map(\.node) ?? (index < layout.count ? layout[index] : [leader])
+        let voters =
+            replica?.replicas.filter(\.isVoter).map(\.node) ?? (index < layout.count ? layout[index] : [leader])
         return answers(leader) && 2 * voters.count(where: answers) > voters.count
     }
 

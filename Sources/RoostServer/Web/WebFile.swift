@@ -40,7 +40,9 @@ struct WebFile: Sendable {
             guard isInComment || line.drop(while: { $0 == UInt8(ascii: " ") }).starts(with: "/**".utf8) else {
                 return Array(line)
             }
-            let end = line.indices.dropFirst().first { line[$0] == UInt8(ascii: "/") && line[$0 - 1] == UInt8(ascii: "*") }
+            let end = line.indices.dropFirst().first {
+                line[$0] == UInt8(ascii: "/") && line[$0 - 1] == UInt8(ascii: "*")
+            }
             isInComment = end == nil
             return end.map { Array(line[($0 + 1)...]) } ?? []
         }
