@@ -1028,5 +1028,23 @@ struct web_file web_file(size_t number) {
         };
         return (struct web_file){"Web/dashboard/styles/verdict.css", bytes, sizeof bytes};
     }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/reference/admin/openapi.json"
+        };
+        return (struct web_file){"Web/reference/admin/openapi.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/reference/asyncapi.json"
+        };
+        return (struct web_file){"Web/reference/asyncapi.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/reference/openapi.json"
+        };
+        return (struct web_file){"Web/reference/openapi.json", bytes, sizeof bytes};
+    }
     return (struct web_file){0};
 }

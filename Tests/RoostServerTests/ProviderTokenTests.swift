@@ -95,6 +95,25 @@ import Testing
             ])
     }
 
+    /// Made by PyJWT. Neither the token nor the key has an id.
+    @Test func rsa() async throws {
+        let modulus = """
+            xDVVjPNT8Lkf-JHQNbWhhSPNU270bXxTPBTyR_GtqcOwRXMQOnZu44dIbe_dspXZBQhqmn3CVe5NJF7kfdkA0-p3PGvyIs6-gVWr\
+            cOFBz36z2fJ0Mour3A2mVaaQ28vEj0T8Ix2DhhFft8qdbLix4B031QSKZHwjgVrlxpz7n-2VSnmNLMAMHTWJAX15sJzAJuRDxqxr\
+            f88ZXDVbGV8vvz9AZMSY7W61EgB7GFdQjgHD6XzTyXGptE6FuY6EXrpE2gzr7YTqYDbGNDLFfzN2yMUSoT6MvX2qhB1MD34rnQ2b\
+            moUuu3BNoNeQM0CLa7twPXqe5nfISrjki5_DC_CaEQ
+            """
+        let token = """
+            eyJhbGciOiJSUzI1NiIsInR5cCI6IkpXVCJ9.eyJpc3MiOiJodHRwczovL2lkLnNob3AuZXhhbXBsZS8iLCJhdWQiOiJyb29zdCI\
+            sInN1YiI6IjQyIiwiZXhwIjoxNzAwMDAzNjAwfQ.k1Kf-EsDc_LOajhDxKKCcLhPANvLzcZ8zlDYHkiu4xnZwyy7j9H5mpVORqTT\
+            VdkZUUBHfSsataLG8MWHL-hEUzAGoAAzj8-_Oed7oXi6Ej_9u1KKOPRQXQzPn-v4qj3TNFoYB7tOMIIBrIUI1IvbvEMKiBds9yUK\
+            b1YG-QTlP8lNTMl3ix5TemLzPFN_VkbQ-gehIGa-MDwpKa0EmHQ4o62oLQ9ZqV3QO68l0TLZmK904Lsz06nvQPKM-xFS-G8yaplF\
+            _bxGORAbn6zZNJezsp17__7Yo3oK1c9Z64oC1hDa18dCYL9PoE9G1tRZUhzrNITaLDWMxtcNY1LJXP9Z8A
+            """
+        shop.publish([TestProvider.jwk(shop.key, id: "one"), #"{"kty":"RSA","e":"AQAB","n":"\#(modulus)"}"#])
+        try await expect(good: [token], bad: [String(token.dropLast(6)) + "AAAAAA"])
+    }
+
     @Test func times() async throws {
         let now = TestProvider.now
         try await expect(

@@ -52,7 +52,7 @@ struct ServerMessageRoutes {
         guard let name = envelope.sender ?? request.head.actingAs else { throw Problem.missing("as") }
         let message = try message(in: request.body)
         let sender = try await authenticator.caller(key, as: name, needing: .write).user
-        context.audit.set("as=\(sender)")
+        context.audit.set("sender=\(sender)")
         var generator = SystemRandomNumberGenerator()
         let id =
             message.id ?? MessageID(.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator))

@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+"""Compares a running node with the API reference that it serves.
+
+    pip install schemathesis websockets
+    Tests/Reference/check.py .build/release/roost [options of `schemathesis run`]
+
+Starts a node of its own, because the generated calls create, change and delete whatever they can.
+"""
+
+import json
+import socket
+import subprocess
+import sys
+import tempfile
+import uuid
+from contextlib import ExitStack
+from pathlib import Path
+
+import jsonschema_rs
+import requests
+from websockets.sync.client import connect
+
+CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance"
+
+
+def call(method, url, body=None, headers=None):
+    answer = requests.request(method, url, json=body, headers=headers, timeout=60)
+    assert answer.ok, answer.text
+    return answer.json()
+
+
+def start_node(program, folder, cleanup):
+    with ExitStack() as sockets:
+        ports = [sockets.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(3)]
+    node = dict(zip(["client_port", "admin_port", "peer_port"], ports), id="one", host="127.0.0.1", data_dir="data")
+    config = {
+        "cluster": "reference", "replication": 1, "partitions": 2, "nodes": [node],
+        "limits": {"calls_per_second_user": 0, "failed_logins_per_minute": 0}, "timing": {"http_timeout_ms": 60_000},
+    }
+    (folder / "cluster.json").write_text(json.dumps(config))
+    process = subprocess.Popen(
+        [program, "node", "--id", "one", "--log-level", "error", "--exit-with-parent"],
+        cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    cleanup.callback(process.wait)
+    cleanup.callback(process.kill)
+    assert process.stdout.readline().startswith(b"ready"), "the node did not start"
+    return [f"http://127.0.0.1:{port}" for port in ports[:2]]
+
+
+def check_frames(client, headers):
+    """Lets two users talk, and validates each frame in both directions. Returns their first message."""
+    reference = call("GET", f"{client}/asyncapi.json")
+    messages = reference["channels"]["session"]["messages"]
+    unseen = set(messages) - {"server.skipped", "server.token_expiring"}  # these take time
+
+    def valid(side, frame):
+        name = f"{side}.{frame['op']}"
+        jsonschema_rs.validate({**messages[name]["payload"], "components": reference["components"]}, frame)
+        unseen.discard(name)
+        return frame
+
+    def send(session, op, until=None, **fields):
+        if until == "accepted":
+            fields["id"] = str(uuid.uuid4())
+        session.send(json.dumps(valid("client", {"op": op, **fields})))
+        while until and (frame := valid("server", json.loads(session.recv(60))))["op"] != until:
+            assert frame["op"] != "error", frame
+        return until and frame
+
+    def session(user):
+        url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=changes,signals"
+        return connect(url, subprotocols=["roost.v1"], additional_headers={**headers, "Roost-As": user})
+
+    with session("alice") as alice, session("bob") as bob:
+        send(bob, "ping", "caught_up")
+        group = call("POST", f"{client}/api/conversations", {"type": "group", "user_ids": ["bob"]}, headers)
+        there = {"conversation_id": group["id"]}
+        first = send(alice, "send", "accepted", **there, content="hello", mentions=["all"], meta={"a": 1}, ttl=9_999)
+        second = send(alice, "send", "accepted", **there, content={"text": "oops"}, reply_to=first["seq"])
+        send(alice, "edit", "accepted", **there, seq=first["seq"], content="hello again")
+        send(alice, "react", "accepted", **there, seq=first["seq"], emoji=["👍"])
+        send(alice, "pin", "accepted", **there, seq=first["seq"])
+        send(alice, "delete", "accepted", **there, seq=second["seq"])
+        send(alice, "send", "error", to_user="nobody", content="hello")
+        send(alice, "token", "token_accepted", token=headers["Authorization"].split()[1])
+        path = f"{client}/api/conversations/{group['id']}"
+        call("PUT", path, {"name": "Team"}, headers)
+        call("POST", f"{path}/members", {"action": "promote", "user_ids": ["bob"]}, headers)
+        send(alice, "typing", **there)
+        send(bob, "focus", **there)
+        send(bob, "read", **there, seq=first["seq"])
+        send(bob, "ack", n=0)
+        send(bob, "subscribe", presence=[member["user_id"] for member in group["members"]])
+        while unseen:
+            try:
+                valid("server", json.loads(bob.recv(60)))
+            except TimeoutError:
+                sys.exit(f"frames that never came: {sorted(unseen)}")
+    print("all frames are as /asyncapi.json describes them", flush=True)
+    return first
+
+
+def check_calls(url, headers, known, skipped, folder):
+    # Paths name things that exist. Random ids would hardly ever get beyond a 404.
+    lines = [f'"path.{name}" = "{value}"' for name, value in known.items()]
+    (folder / "schemathesis.toml").write_text("\n".join(["[parameters]", *lines]))
+    command = [sys.executable, "-m", "schemathesis.cli", "run", f"{url}/openapi.json", "--checks", CHECKS]
+    command += ["--phases=examples,fuzzing", "--max-examples=20", "--max-redirects=0", "--request-timeout=90"]
+    command += ["--suppress-health-check=all", f"--exclude-operation-id-regex=^({skipped})$"]
+    command += [f"--header={name}: {value}" for name, value in headers.items()]
+    return subprocess.run(command + sys.argv[2:], cwd=folder).returncode
+
+
+def main():
+    with ExitStack() as cleanup:
+        folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
+        client, admin = start_node(Path(sys.argv[1]).resolve(), folder, cleanup)
+        # Unlike a token, a key survives the generated logouts.
+        key = call("POST", f"{admin}/admin/apikeys", {"name": "reference", "scope": "admin"})["key"]
+        headers = {"Authorization": f"Bearer {key}", "Roost-As": "alice"}
+        call("POST", f"{admin}/admin/users", {"username": "alice", "password": "long enough", "role": "admin"})
+        bob = call("PUT", f"{client}/api/server/users/bob", {}, headers)
+        message = check_frames(client, headers)
+        place = {"conversation_id": message["conversation_id"], "seq": message["seq"]}
+        call("POST", f"{client}/api/reports", place, headers)
+        known = {**place, "message_id": message["id"], "user": "bob", "user_id": bob["user_id"], "key": "reference"}
+        # Each of the skipped calls would make all later ones fail.
+        failed = check_calls(client, headers, known, "deleteAccount", folder)
+        return failed | check_calls(admin, {}, known, "drain", folder)
+
+
+if __name__ == "__main__":
+    sys.exit(main() if len(sys.argv) > 1 else __doc__)

@@ -1,0 +1,67 @@
+import Foundation
+import Testing
+
+/// The documents in `Web/reference` describe the routes and frames that the code has. `Tests/Reference/check.py`
+/// compares them with the answers of a running node.
+@Suite struct ReferenceTests {
+    private static let openAPI = ["openapi.json", "admin/openapi.json"]
+
+    private func object(_ file: String, _ keys: String...) throws -> [String: [String: Any]] {
+        var value: Any? = try JSONSerialization.jsonObject(with: Data(SourceTree.text("Web/reference/\(file)").utf8))
+        for key in keys { value = (value as? [String: Any])?[key] }
+        return try #require(value as? [String: [String: Any]])
+    }
+
+    /// The lines of all source files below these folders that contain `word`.
+    private func lines(with word: String, in folders: String...) throws -> String {
+        try SourceTree.sources.filter { file in folders.contains { file.path.hasPrefix("Sources/\($0)") } }
+            .flatMap { try SourceTree.text($0.path).split(separator: "\n") }.filter { $0.contains(word) }
+            .joined(separator: "\n")
+    }
+
+    private func compare(_ code: Set<String>, _ described: Set<String>) {
+        for item in code.subtracting(described).sorted() { Issue.record("Web/reference does not describe \(item)") }
+        for item in described.subtracting(code).sorted() { Issue.record("Web/reference: there is no \(item)") }
+    }
+
+    @Test func everyRouteIsDescribed() throws {
+        let added = try lines(with: "table.", in: "RoostServer").matches(
+            of: /table\.(get|put|post|delete)\("?([^"\n]*)/)
+        let routes = added.map { "\($0.1) \($0.2.replacing(/:\w+/, with: "*"))" }
+        let besideTheTable = ["get /api/ws/*", "get /openapi.json", "get /asyncapi.json"]
+        let described = try Self.openAPI.flatMap { try object($0, "paths") }.flatMap { path, methods in
+            methods.keys.map { "\($0) \(path.replacing(/\{\w+\}/, with: "*"))" }
+        }
+        compare(Set(routes + besideTheTable), Set(described))
+    }
+
+    @Test func everyFrameIsDescribed() throws {
+        let cases = try lines(with: "case \"", in: "RoostProtocol/Client/ClientFrame.swift")
+        let parsed = Set(cases.matches(of: /"(\w+)"[,:]/).map { String($0.1) })
+        let writers = try lines(with: "\"op", in: "RoostProtocol", "RoostNode")
+        var written = writers.matches(of: /"op\\?":\\?"(\w+)/).map { String($0.1) }
+        // The Swift client writes its frames in the same files.
+        for op in parsed { if let index = written.firstIndex(of: op) { written.remove(at: index) } }
+        let described = try object("asyncapi.json", "channels", "session", "messages").keys
+        compare(Set(parsed.map { "client.\($0)" } + written.map { "server.\($0)" }), Set(described))
+    }
+
+    @Test func everyFieldOfAFrameIsNamed() throws {
+        let described = Set(try SourceTree.text("Web/reference/asyncapi.json").split(separator: "\""))
+        let written = Set(try lines(with: #"\":"#, in: "RoostProtocol/Client").matches(of: /\\"(\w+)\\":/).map { $0.1 })
+        #expect(written.count > 40)
+        #expect(written.subtracting(described).isEmpty)
+    }
+
+    /// Each document stands alone, so that any tool can load it.
+    @Test func schemasOfTheSameNameAreTheSame() throws {
+        var seen: [String: Data] = [:]
+        for file in Self.openAPI + ["asyncapi.json"] {
+            for (name, schema) in try object(file, "components", "schemas") {
+                let text = try JSONSerialization.data(withJSONObject: schema, options: .sortedKeys)
+                #expect(seen[name, default: text] == text, "\(name) differs in \(file)")
+                seen[name] = text
+            }
+        }
+    }
+}
