@@ -2,13 +2,12 @@ internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
-internal import NIOPosix
 
 /// Makes outbound calls on threads of its own, which start with the first call. All instances share their connections.
 package struct OutboundClient: OutboundHTTP {
     // Two pools, so that a connection that was allowed into a private network is never reused by a call that is not.
-    private static let anywhere = makeClient(allowPrivate: true)
-    private static let publicOnly = makeClient(allowPrivate: false)
+    private static let anywhere = OutboundPool(allowPrivate: true)
+    private static let publicOnly = OutboundPool(allowPrivate: false)
 
     package init() {}
 
@@ -47,8 +46,9 @@ package struct OutboundClient: OutboundHTTP {
         call.headers = request.headers
         if !call.headers.contains(name: "user-agent") { call.headers.add(name: "user-agent", value: "Roost") }
         call.body = request.body.map { .bytes($0) }
-        let client = request.allowPrivate ? anywhere : publicOnly
-        let response = try await client.execute(call, deadline: .distantFuture)
+        let lease = (request.allowPrivate ? anywhere : publicOnly).lease(for: request.url)
+        defer { withExtendedLifetime(lease) {} }
+        let response = try await lease.client.execute(call, deadline: .distantFuture)
         let status = Int(response.status.code)
         do {
             let body = try await response.body.collect(upTo: request.maxResponseBytes)
@@ -56,25 +56,6 @@ package struct OutboundClient: OutboundHTTP {
         } catch is NIOTooManyBytesError {
             throw OutboundError.responseTooLarge(status: status)
         }
-    }
-
-    private static func makeClient(allowPrivate: Bool) -> HTTPClient {
-        var configuration = HTTPClient.Configuration()
-        configuration.redirectConfiguration = .disallow
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 256
-        configuration.httpVersion = .http1Only
-        if !allowPrivate {
-            // Runs before a connection carries its first request. It judges the address that the socket really has, so
-            // a name that resolves differently the second time (DNS rebinding) gains nothing.
-            configuration.http1_1ConnectionDebugInitializer = { channel in
-                let address = ClientAddress(channel.remoteAddress)
-                if address.isPublic { return channel.eventLoop.makeSucceededVoidFuture() }
-                channel.close(promise: nil)
-                return channel.eventLoop.makeFailedFuture(OutboundError.privateAddress(address.text))
-            }
-        }
-        return HTTPClient(eventLoopGroup: MultiThreadedEventLoopGroup(numberOfThreads: 1), configuration: configuration)
     }
 }
 
