@@ -13,6 +13,9 @@ struct BenchCommand: AsyncParsableCommand {
             Receivers measure the latency and look for messages that are lost, duplicated or out of order. The exit \
             code is 1 if there are any.
 
+            --compare needs no running cluster. It starts one for each program, runs four standard loads, and \
+            prints a table.
+
             --reacting shows what a message costs when everybody in its group reads it and reacts to it.
 
             --storm connects that many idle sessions to one node and kills it (kill -9) while users chat on the \
@@ -58,10 +61,30 @@ struct BenchCommand: AsyncParsableCommand {
     var serverPids: String?
     @Option(help: "File that keeps the accounts for the next run.")
     var usersFile: String?
+    @Option(help: "Builds of roost to compare: their paths, separated by commas.")
+    var compare: String?
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
+        if let compare { return try await runComparison(compare.split(separator: ",").map(String.init)) }
+        if let storm { return try await runStorm(storm) }
+        let report = try await measure()
+        if json { Console.out(report.json) } else { report.lines.forEach { Console.out($0) } }
+        if !report.isClean { throw ExitCode.failure }
+    }
+
+    private func runComparison(_ programs: [String]) async throws {
+        if let missing = programs.first(where: { !FileManager.default.isExecutableFile(atPath: $0) }) {
+            throw Failure("--compare: \(missing) is not a program", .usage)
+        }
+        guard try await BenchComparison(programs: programs, seconds: duration ?? 8).run() else {
+            throw ExitCode.failure
+        }
+    }
+
+    /// The servers, and their ids if they come from the cluster's file.
+    private func cluster() throws -> (addresses: [ServerAddress], names: [String]) {
         let file = servers == nil ? try config.load() : try config.loadIfPresent()
         let urls = servers?.split(separator: ",").map(String.init) ?? file?.clientURLs ?? []
         let addresses = try urls.map { url in
@@ -71,9 +94,12 @@ struct BenchCommand: AsyncParsableCommand {
             return address
         }
         try check(addresses)
-        let names = servers == nil ? file?.nodes.map(\.id.name) ?? [] : []
+        return (addresses, servers == nil ? file?.nodes.map(\.id.name) ?? [] : [])
+    }
+
+    func measure() async throws -> BenchReport {
+        let (addresses, names) = try cluster()
         let all = Array(addresses.indices)
-        if let storm { return try await runStorm(storm, addresses, names) }
         let plan = BenchPlan(
             pairs: pairs ?? (groups == 0 && idle == 0 ? 8 : 0), groups: groups, groupSize: groupSize, idle: idle,
             senders: try pick("--sender-nodes", senderNodes, names, all),
@@ -90,11 +116,11 @@ struct BenchCommand: AsyncParsableCommand {
             return try await run.run()
         }
         if progress { Console.write("\r\u{1b}[K", to: 2) }
-        if json { Console.out(report.json) } else { report.lines.forEach { Console.out($0) } }
-        if !report.isClean { throw ExitCode.failure }
+        return report
     }
 
-    private func runStorm(_ sessions: Int, _ addresses: [ServerAddress], _ names: [String]) async throws {
+    private func runStorm(_ sessions: Int) async throws {
+        let (addresses, names) = try cluster()
         let all = Array(addresses.indices)
         guard all.count > 1 else { throw Failure("--storm: another node is needed", .usage) }
         let victim = try pick("--storm-node", stormNode ?? String(all.count), names, all)

@@ -18,10 +18,11 @@ final class TortureNodes: Sendable {
 
     /// - Parameter settings: further keys of `cluster.json`, each with a comma before it.
     static func start(
-        directory: String, nodes: Int, faults: [TortureFault] = [], settings: String = cheapPasswords
+        directory: String, nodes: Int, faults: [TortureFault] = [], settings: String = cheapPasswords,
+        program: String = "/proc/self/exe"
     ) async throws -> TortureNodes {
         let local = try LocalCluster(
-            name: "torture", directory: directory, program: "/proc/self/exe", nodes: nodes, settings: settings)
+            name: "torture", directory: directory, program: program, nodes: nodes, settings: settings)
         let disks = faults.contains(.full) ? try FullDisks(of: local) : nil
         let made = TortureNodes(local: local, disks: disks)
         do {
