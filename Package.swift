@@ -15,7 +15,10 @@ let isDependency = Context.packageDirectory.contains("/checkouts/")
 func debug(_ flags: String...) -> [SwiftSetting] {
     isDependency ? [] : [.unsafeFlags(flags, .when(configuration: .debug))]
 }
-let settings = upcoming + debug("-disable-batch-mode", "-wmo", "-num-threads", "2")
+/// Run-time checks for overlapping access cost a tenth of the event loop. Debug builds, and so all tests, keep them.
+let release: [SwiftSetting] =
+    isDependency ? [] : [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
+let settings = upcoming + release + debug("-disable-batch-mode", "-wmo", "-num-threads", "2")
 let hot = settings + debug("-O")
 
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
