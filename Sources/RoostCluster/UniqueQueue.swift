@@ -1,16 +1,18 @@
 internal import DequeModule
 
 /// First in, first out, each element once. What is removed from its middle leaves its place only when that is reached.
-struct UniqueQueue<Element: Hashable & Sendable>: Sendable {
+package struct UniqueQueue<Element: Hashable & Sendable>: Sendable {
     private var order: Deque<Element> = []
     private var members: Set<Element> = []
+
+    package init() {}
 
     var count: Int { members.count }
     var isEmpty: Bool { members.isEmpty }
 
     func contains(_ element: Element) -> Bool { members.contains(element) }
 
-    mutating func append(_ element: Element) {
+    package mutating func append(_ element: Element) {
         guard members.insert(element).inserted else { return }
         order.append(element)
         // Places of what was removed do not pile up.
@@ -21,7 +23,7 @@ struct UniqueQueue<Element: Hashable & Sendable>: Sendable {
 
     mutating func remove(_ element: Element) { members.remove(element) }
 
-    mutating func popFirst() -> Element? {
+    package mutating func popFirst() -> Element? {
         while let element = order.popFirst() {
             if members.remove(element) != nil { return element }
         }

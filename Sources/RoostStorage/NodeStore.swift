@@ -143,7 +143,7 @@ package protocol NodeStore: KnownMessages, Sendable {
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage
     /// Indexes what the log of one partition has had since: about `maxBytes` of it. Returns how much that was; 0 where
     /// nothing is left to do.
-    func indexMessages(maxBytes: Int) throws(StoreError) -> Int
+    func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int
     /// Rows of messages with this id (an id may be used by several senders).
     func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow]
 
@@ -171,7 +171,7 @@ extension NodeStore {
     package var bytesGivenBack: UInt64 { 0 }
     /// One without an index finds nothing.
     package func search(_ query: SearchQuery) throws(StoreError) -> SearchPage { SearchPage() }
-    package func indexMessages(maxBytes: Int) throws(StoreError) -> Int { 0 }
+    package func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int { 0 }
 }
 
 package struct LoggedMessage: Sendable, Equatable {

@@ -3,6 +3,7 @@ import NIOCore
 package import RoostConsensus
 package import RoostModel
 package import RoostProtocol
+import Synchronization
 
 /// What a user looks for in a partition.
 package struct SearchQuery: Sendable {
@@ -90,34 +91,32 @@ extension SQLiteStore {
         }
     }
 
-    /// The partition whose index is furthest behind is the next.
-    package func indexMessages(maxBytes: Int) throws(StoreError) -> Int {
+    package func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int {
+        try searchIndex.updating.withLock { _ throws(StoreError) in try indexNext(of: partition, maxBytes: maxBytes) }
+    }
+
+    private func indexNext(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int {
         let (store, applied) = try readSnapshot { db in
-            var applied: [PartitionID: UInt64] = [:]
-            for number in try Int64.fetchAll(db, sql: "SELECT partition FROM applied") {
-                let partition = PartitionID(UInt16(truncatingIfNeeded: number))
-                applied[partition] = try Self.applied(partition, db).map { UInt64(bitPattern: $0.index) }
-            }
-            return (try Int64.fetchOne(db, sql: "SELECT store FROM facts") ?? 0, applied)
+            (
+                try Int64.fetchOne(db.cachedStatement(sql: "SELECT store FROM facts")) ?? 0,
+                UInt64(bitPattern: try Self.applied(partition, db)?.index ?? 0)
+            )
         }
-        let places = try searchIndex.places(applied, of: store)
-        let behind = applied.map { (partition: $0.key, entries: $0.value - (places[$0.key] ?? 0), last: $0.value) }
-        guard let next = behind.max(by: { ($0.entries, $0.partition) < ($1.entries, $1.partition) }), next.entries > 0
-        else { return 0 }
+        let indexed = try searchIndex.lastIndexed(partition, applied: applied, of: store)
+        guard indexed < applied else { return 0 }
         let entries: [RaftEntry]
         do throws(StoreError) {
-            entries = try self.entries(
-                partition: next.partition, from: next.last - next.entries + 1, through: next.last, maxBytes: maxBytes)
+            entries = try self.entries(partition: partition, from: indexed + 1, through: applied, maxBytes: maxBytes)
         } catch {
-            // Passed over, or nothing would be indexed where no replica can mend it.
+            // Skip the entry: if no replica can repair it, indexing would stop here for good.
             if case .damagedEntry(let damage) = error {
-                try searchIndex.write([], next.partition, through: damage.index, of: store)
+                try searchIndex.write([], partition, through: damage.index, of: store)
             }
             throw error
         }
         guard let last = entries.last else { return 0 }
-        let changes = try readSnapshot { db in try entries.flatMap { try self.changes(by: $0, next.partition, db) } }
-        try searchIndex.write(changes, next.partition, through: last.index, of: store)
+        let changes = try readSnapshot { db in try entries.flatMap { try self.changes(by: $0, partition, db) } }
+        try searchIndex.write(changes, partition, through: last.index, of: store)
         return entries.reduce(0) { $0 + $1.payload.readableBytes + 1 }
     }
 

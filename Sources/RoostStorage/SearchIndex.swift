@@ -10,7 +10,7 @@ import Synchronization
 /// Each partition has a table. Each word stands there with its conversation's key before it: what a search costs depends
 /// on the conversations that it looks at, and not on what others write.
 final class SearchIndex: Sendable {
-    /// The rows are deleted; then `words` are the first one's, where there are any.
+    /// Gives one row new words. Without words, it deletes the rows.
     struct Change {
         var rows: ClosedRange<Int64>
         var words = ""
@@ -22,6 +22,8 @@ final class SearchIndex: Sendable {
 
     private let directory: String?
     private let opened = Mutex<DatabaseQueue?>(nil)
+    /// Held from `lastIndexed` to `write`: searches and the background both update the index.
+    let updating = Mutex(())
 
     /// Nothing is opened before it is needed. In memory without a directory.
     init(directory: String?) { self.directory = directory }
@@ -40,25 +42,19 @@ final class SearchIndex: Sendable {
 
     private static func table(_ partition: PartitionID) -> String { "words_\(partition.value)" }
 
-    /// Up to which entry each log is indexed. What is indexed of another database than `store`, or of more than is
-    /// applied, is dropped.
-    func places(_ applied: [PartitionID: UInt64], of store: Int64) throws(StoreError) -> [PartitionID: UInt64] {
+    /// The last indexed entry of a partition's log. Drops an index that belongs to another store or is ahead of `applied`.
+    func lastIndexed(_ partition: PartitionID, applied: UInt64, of store: Int64) throws(StoreError) -> UInt64 {
         try use { db in
-            var places: [PartitionID: UInt64] = [:]
-            for row in try Row.fetchAll(db, sql: "SELECT partition, store, idx FROM places") {
-                let partition = PartitionID(UInt16(truncatingIfNeeded: try row.integer(0)))
-                let index = try row.bits(2)
-                if try row.integer(1) == store, let last = applied[partition], index <= last {
-                    places[partition] = index
-                } else {
-                    try db.inTransaction {
-                        try db.execute(sql: "DROP TABLE IF EXISTS \(Self.table(partition))")
-                        try db.execute(sql: "DELETE FROM places WHERE partition = ?", arguments: [partition.value])
-                        return .commit
-                    }
-                }
+            let select = try db.cachedStatement(sql: "SELECT store, idx FROM places WHERE partition = ?")
+            guard let row = try Row.fetchOne(select, arguments: [partition.value]) else { return 0 }
+            let index = try row.bits(1)
+            if try row.integer(0) == store, index <= applied { return index }
+            try db.inTransaction {
+                try db.execute(sql: "DROP TABLE IF EXISTS \(Self.table(partition))")
+                try db.execute(sql: "DELETE FROM places WHERE partition = ?", arguments: [partition.value])
+                return .commit
             }
-            return places
+            return 0
         }
     }
 
@@ -73,17 +69,20 @@ final class SearchIndex: Sendable {
                         USING fts5(words, detail = none, columnsize = 0, tokenize = 'ascii')
                         """)
                 var delete = try BoundStatement(db, "DELETE FROM \(table) WHERE rowid BETWEEN ? AND ?")
-                var insert = try BoundStatement(db, "INSERT INTO \(table) (rowid, words) VALUES (?, ?)")
-                for change in changes {
-                    delete.reset()
-                    try delete.bind(change.rows.lowerBound)
-                    try delete.bind(change.rows.upperBound)
-                    try delete.run()
-                    guard !change.words.isEmpty else { continue }
-                    insert.reset()
-                    try insert.bind(change.rows.lowerBound)
-                    try insert.bind(change.words)
-                    try insert.run()
+                var insert = try BoundStatement(db, "INSERT OR REPLACE INTO \(table) (rowid, words) VALUES (?, ?)")
+                // FTS5 writes a new segment whenever a rowid is not above the last. The sort is stable.
+                for change in changes.sorted(by: { $0.rows.upperBound < $1.rows.upperBound }) {
+                    if change.words.isEmpty {
+                        delete.reset()
+                        try delete.bind(change.rows.lowerBound)
+                        try delete.bind(change.rows.upperBound)
+                        try delete.run()
+                    } else {
+                        insert.reset()
+                        try insert.bind(change.rows.upperBound)
+                        try insert.bind(change.words)
+                        try insert.run()
+                    }
                 }
                 try db.execute(
                     sql: "INSERT OR REPLACE INTO places (partition, store, idx) VALUES (?, ?, ?)",

@@ -6,6 +6,22 @@ package enum SearchWords {
     private static let maxWord = 64
 
     package static func of(_ text: String) -> Set<String> {
+        text.utf8.allSatisfy { $0 < 0x80 } ? ofASCII(text) : ofUnicode(text)
+    }
+
+    /// The same words as `ofUnicode`, without looking up each character's properties.
+    private static func ofASCII(_ text: String) -> Set<String> {
+        let folded = text.utf8.prefix(maxText).map { byte -> UInt8 in
+            switch Unicode.Scalar(byte) {
+            case "a"..."z", "0"..."9": byte
+            case "A"..."Z": byte | 0x20
+            default: 0
+            }
+        }
+        return Set(folded.split(separator: 0).map { String(decoding: $0.prefix(maxWord), as: UTF8.self) })
+    }
+
+    static func ofUnicode(_ text: String) -> Set<String> {
         var words: Set<String> = []
         var word = ""
         for character in SearchKey.fold(String(text.prefix(maxText))) {

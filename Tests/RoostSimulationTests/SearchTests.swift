@@ -27,6 +27,7 @@ import Testing
             }
             #expect(isRight, "seed \(seed)")
         }
+        #expect(try find("pear", by: "bob") == ["\"pear\""], "seed \(seed): the newest message is found at once")
         expectAnswers()
         #expect(try find("apple", by: "eve") == nil, "seed \(seed): not a member")
         let partition = world.cluster.partition(of: group)

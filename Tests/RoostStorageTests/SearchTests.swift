@@ -54,7 +54,7 @@ struct SearchTests {
             try send(content, MessageChange(target: target, author: user(1), kind: kind))
         }
 
-        func index() throws { while try store.indexMessages(maxBytes: 200) > 0 {} }
+        func index() throws { while try store.indexMessages(of: 1, maxBytes: 200) > 0 {} }
 
         func page(
             _ text: String, after seq: UInt64 = 0, before: Int64 = .max, at time: Int64 = 0, limit: Int = 10
@@ -95,6 +95,14 @@ struct SearchTests {
         #expect(try replica.found("creme", after: 1).isEmpty)
         for text in ["\"", "*", "creme\" OR \"x", "words:creme", "NEAR(creme, 2", "creme -brulee", "\u{0}", "^creme"] {
             #expect(try replica.found(text).count <= 2, "\(text)")
+        }
+    }
+
+    @Test("ASCII text is split into the same words as any other text")
+    func ascii() {
+        let everyCharacter = (UInt8(0)..<128).map { "w\($0)\(Unicode.Scalar($0))X" }.joined(separator: " ")
+        for text in ["", everyCharacter, String(repeating: "Long", count: 30)] {
+            #expect(SearchWords.of(text) == SearchWords.ofUnicode(text))
         }
     }
 
@@ -160,13 +168,13 @@ struct SearchTests {
             ).messages.isEmpty
         }
         #expect(try isFound("one") && !isFound("two"))
-        let rest = try store.indexMessages(maxBytes: .max)
-        #expect(try rest > 0 && store.indexMessages(maxBytes: .max) == 0 && isFound("two"))
+        let rest = try store.indexMessages(of: 1, maxBytes: .max)
+        #expect(try rest > 0 && store.indexMessages(of: 1, maxBytes: .max) == 0 && isFound("two"))
         store.dropSearchIndex()
         #expect(try !isFound("one"))
-        #expect(try store.indexMessages(maxBytes: .max) > rest && isFound("one"))
+        #expect(try store.indexMessages(of: 1, maxBytes: .max) > rest && isFound("one"))
         try store.saveFacts(NodeFacts(store: StoreID(2), epoch: 2))
-        #expect(try store.indexMessages(maxBytes: .max) > rest && isFound("two"))
+        #expect(try store.indexMessages(of: 1, maxBytes: .max) > rest && isFound("two"))
         try store.close()
     }
 }

@@ -31,6 +31,16 @@ extension StateChange {
         return kept
     }
 
+    /// Whether this is a row that every plain message or acknowledgement makes. Those are written late: the log has
+    /// them already. All others, deletions above all, are written at once.
+    package var isRoutine: Bool {
+        switch self {
+        case .message(let row): row.target == 0
+        case .conversation, .sendOrder, .sendOrderExpired, .cursor: true
+        default: false
+        }
+    }
+
     /// Nil where a row is written only once.
     private var replaceableKey: Key? {
         switch self {

@@ -231,8 +231,11 @@ package actor Node: CoreActor {
             let touched = turn.partitions
             turn.partitions.removeAll(keepingCapacity: true)
             for (id, partition) in touched {
-                partition.onCore { $0.flushProposals() }
-                turn.unflushed.insert(id)
+                let hasRowsDue = partition.onCore {
+                    $0.flushProposals()
+                    return $0.hasRowsDue
+                }
+                if hasRowsDue { turn.unflushed.insert(id) }
             }
             guard let own = peers[me], let place = turn.peers.firstIndex(where: { $0 === own }) else { break }
             turn.peers.remove(at: place)
@@ -317,12 +320,15 @@ package actor Node: CoreActor {
         if ticks % 5 == 0 { tickRepairs() }
         if ticks % 10 == 0 {
             scrubOn()
-            indexOn()
+            indexOn(second: ticks / 10)
         }
         // Each once a second.
         for (place, partition) in sortedPartitions.enumerated() where UInt64(place) % 10 == ticks % 10 {
-            partition.onCore { $0.sweepExpired() }
-            partition.onCore { $0.sweepDeletedAccounts() }
+            partition.onCore {
+                $0.sweepExpired()
+                $0.sweepDeletedAccounts()
+                $0.flushState(urgent: false)
+            }
         }
         // One partition after the other.
         let led = sortedPartitions

@@ -37,6 +37,7 @@ extension Partition {
         }
         if abandonsDistrusted() { return }
         unwritten.append(contentsOf: output.changes)
+        if !output.changes.allSatisfy(\.isRoutine) { promptIndex = state.appliedIndex }
         for change in output.changes { note(change) }
         if filter.isFull && filter.isComplete {
             filter = MessageFilter(capacity: filter.idCount * 2, known: context.storage.store)
@@ -133,6 +134,15 @@ extension Partition {
     /// Some 50 µs of work.
     private static let idsATurn = 1 << 10
 
+    /// Whether rows must go to the writer now. Routine rows wait up to a second, and then share pages.
+    var hasRowsDue: Bool { promptIndex > submittedIndex || unwritten.count >= Self.maxUnwrittenRows }
+    private static let maxUnwrittenRows = 1_024
+
+    /// Whether the tables have everything that was applied to these conversations' messages.
+    func areWritten(_ conversations: [ConversationID]) -> Bool {
+        writtenIndex >= promptIndex && !state.hasPendingMessages(in: conversations)
+    }
+
     /// Hands the rows of what was applied to the writer; they ride along with the next log entries.
     func flushState(urgent: Bool) {
         guard state.appliedIndex > submittedIndex, !isRetired, !isAbandoned else { return }
@@ -144,7 +154,7 @@ extension Partition {
         let write = PartitionWrite(
             partition: id, changes: changes, appliedIndex: said, lastStamp: state.lastStamp)
         let mayWait = !urgent && changes.allSatisfy { if case .cursor = $0 { true } else { false } }
-        if mayWait { waitingIndex = index }
+        if !urgent { waitingIndex = index }
         let urgency: PendingWrite.Urgency = urgent ? .now : mayWait ? .whenever : .soon
         node.onCore {
             $0.write(write, urgency) { [weak self] in

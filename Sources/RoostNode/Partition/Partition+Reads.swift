@@ -311,6 +311,9 @@ extension Partition {
         failed: @escaping @Sendable (isolated Partition) -> Void,
         _ body: @escaping @Sendable (isolated Partition, T) -> Void
     ) {
+        if let conversations, !conversations.isEmpty, areWritten(conversations) {
+            return readStore(for: user, job, failed: failed, body)
+        }
         guard !node.onCore({ $0.disk.isFull }) || writtenIndex >= state.appliedIndex else {
             if state.hasPendingMessages(in: conversations) { return failed(self) }
             return readStore(for: user, job, failed: failed, body)

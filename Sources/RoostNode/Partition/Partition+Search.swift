@@ -1,3 +1,4 @@
+import RoostCluster
 import RoostConsensus
 import RoostModel
 import RoostProtocol
@@ -5,6 +6,8 @@ import RoostStorage
 
 extension Partition {
     private static let maxFound = 100
+    /// Bytes of the log that a search indexes first, so that it finds the newest messages.
+    private static let indexedBySearch = 128 << 10
 
     /// Of many conversations, those with the latest activity are searched.
     func search(_ read: SearchRead, _ finish: @escaping Finish) {
@@ -19,13 +22,18 @@ extension Partition {
             }
             conversations = [conversation]
         }
+        guard !conversations.isEmpty else { return finish(self, read.answer(SearchPage())) }
         let query = SearchQuery(
             partition: id, text: read.text, user: read.user, at: clusterTime,
             places: conversations.map { ($0, state.readable(read.user, $0, after: 0)) }, before: read.before,
             limit: min(Int(read.limit), Self.maxFound))
         fromStore(
             for: read.user, of: conversations,
-            { (store: any NodeStore) throws(StoreError) -> SearchPage in try store.search(query) },
+            { (store: any NodeStore) throws(StoreError) -> SearchPage in
+                // On a full disk, search what is indexed already.
+                _ = try? store.indexMessages(of: query.partition, maxBytes: Self.indexedBySearch)
+                return try store.search(query)
+            },
             failed: { finish($0, .failure(.unavailable)) }
         ) { partition, page in
             let messages = page.messages.filter { partition.state.shows($0, to: read.user) }
@@ -35,26 +43,37 @@ extension Partition {
 }
 
 extension Node {
-    /// Of entries that are indexed in a second, and at once.
+    /// Bytes of log entries indexed per second, and per step.
     private static let indexedBytes = 512 << 10
-    private static let indexedAtOnce = 32 << 10
+    private static let indexedAtOnce = 128 << 10
+    /// Seconds between two updates of a partition's index. An update costs about the same for 1 message as for 50.
+    private static let indexPeriod = 16
 
-    /// Once a second; not while storage has other things to do.
-    func indexOn() {
-        guard configuration.searches, !disk.isIndexing, record != nil else { return }
-        index(Self.indexedBytes)
+    /// Called once a second. Indexing yields to all other work of the storage.
+    func indexOn(second: UInt64) {
+        guard configuration.searches, record != nil else { return }
+        let first = Int(second % UInt64(Self.indexPeriod))
+        for number in stride(from: first, to: partitionCount, by: Self.indexPeriod) {
+            disk.unindexed.append(PartitionID(UInt16(number)))
+        }
+        if !disk.isIndexing { index(Self.indexedBytes) }
     }
 
     private func index(_ room: Int) {
         let load = context.storage.metrics()
-        guard room > 0, !disk.isFull, load.queuedReads == 0, load.queuedWrites < 64 else { return }
+        guard room > 0, !disk.isFull, load.queuedReads == 0, load.queuedWrites < 64,
+            let partition = disk.unindexed.popFirst()
+        else { return }
         disk.isIndexing = true
         readStorage({ (store: any NodeStore) throws(StoreError) -> Int in
-            try store.indexMessages(maxBytes: Self.indexedAtOnce)
+            try store.indexMessages(of: partition, maxBytes: Self.indexedAtOnce)
         }) { node, result in
             node.disk.isIndexing = false
             switch result {
-            case .success(let bytes): if bytes > 0 { node.index(room - bytes) }
+            case .success(let bytes):
+                // A step that large may have left more.
+                if bytes > Self.indexedAtOnce / 2 { node.disk.unindexed.append(partition) }
+                node.index(room - bytes)
             case .failure(let error): node.storageFailed(error, doing: "indexing messages for searches")
             }
         }

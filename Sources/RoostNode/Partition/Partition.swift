@@ -56,6 +56,8 @@ actor Partition: CoreActor {
     var unwritten: [StateChange] = []
     var writtenIndex: UInt64
     var submittedIndex: UInt64
+    /// The last applied entry with a row that is not routine (see `StateChange.isRoutine`).
+    var promptIndex: UInt64 = 0
     /// What was submitted with time up to this index.
     var waitingIndex: UInt64 = 0
     /// The last entry that was given to the log with time.

@@ -1,4 +1,5 @@
 import Logging
+import RoostCluster
 import RoostConsensus
 import RoostModel
 import RoostProtocol
@@ -13,6 +14,8 @@ struct DiskState {
     var scrubber: Scrubber
     /// Messages are being indexed for searches.
     var isIndexing = false
+    /// Partitions whose search index is due for an update.
+    var unindexed = UniqueQueue<PartitionID>()
     /// As the other nodes were told last.
     var unfitness = Unfitness()
     /// Internal errors that the log has; at most 100.
