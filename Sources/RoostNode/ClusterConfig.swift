@@ -14,6 +14,8 @@ package struct ClusterConfig: Sendable, Equatable {
         package var dataDirectory: String
         /// Where clients reach it, if not at its host and port.
         package var clientURL: String?
+        /// Replicas are spread over zones. Empty: the node's host.
+        package var zone = ""
         package init(
             id: NodeID, host: String, clientPort: Int, peerPort: Int, adminPort: Int, dataDirectory: String,
             clientURL: String? = nil

@@ -34,6 +34,20 @@ import Testing
         world.expectWhole()
     }
 
+    @Test(arguments: [true, false], World.seeds(1)) func aWholeZoneMayFail(isNamed: Bool, seed: UInt64) throws {
+        let world = try World(seed: seed, nodes: 5, partitions: 8) { configuration in
+            for (index, zone) in ["a", "a", "a", "b", "c"].enumerated() {
+                if isNamed { configuration.nodes[index].zone = zone } else { configuration.nodes[index].host = zone }
+            }
+        }
+        let isSpread = world.run(60_000) { (1...3).reduce(0) { $0 + replicas(world, world.node($1)) } == 8 }
+        #expect(isSpread, "seed \(seed): \(world.cluster.unsettled())")
+        #expect(world.run(60_000) { world.cluster.isSettled }, "seed \(seed)")
+        for number in 1...3 { world.cluster.kill(world.node(number)) }
+        // Enough accounts to need every partition.
+        for number in 0..<40 { try world.user("user-\(number)") }
+    }
+
     @Test(arguments: World.seeds(3)) func aNodeLeaves(seed: UInt64) throws {
         let world = try World(seed: seed, nodes: 4, partitions: 8)
         let group = try world.busy()

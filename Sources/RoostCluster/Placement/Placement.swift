@@ -7,7 +7,7 @@ package enum Placement {
     /// removed moves its own replicas only, one that is added takes only what becomes its own. Duplicates in `nodes`
     /// count once.
     package static func replicas(of partition: PartitionID, among nodes: [NodeID], count: Int) -> [NodeID] {
-        rank(partition, seeds: seeds(nodes), count: count)
+        rank(partition, seeds: seeds(nodes), zones: [:], count: count)
     }
 
     /// The replicas of partitions 0 ..< `partitions`, each in order of preference: the first is who should lead.
@@ -18,13 +18,17 @@ package enum Placement {
     /// "Semi-matchings for bipartite graphs", 2003), and max - min ≤ 1 wherever all nodes are replicas of everything.
     /// So a change of members may move preferred leaderships beyond those of the node that changed, which copies no
     /// data; the order of the others stays by weight.
-    package static func layout(partitions: Int, among nodes: [NodeID], count: Int) -> [[NodeID]] {
+    ///
+    /// With `zones`, a partition gets a second replica in one zone only when every zone has one.
+    package static func layout(
+        partitions: Int, among nodes: [NodeID], zones: [NodeID: String] = [:], count: Int
+    ) -> [[NodeID]] {
         let seeds = seeds(nodes)
         guard partitions > 0, !seeds.isEmpty, count > 0 else { return [] }
         // Nodes are meant by their position in `seeds` from here on.
         let positions = Dictionary(uniqueKeysWithValues: seeds.enumerated().map { ($1.node, $0) })
         var sets = (0..<min(partitions, 1 << 16)).map { partition in
-            rank(PartitionID(UInt16(partition)), seeds: seeds, count: count).compactMap { positions[$0] }
+            rank(PartitionID(UInt16(partition)), seeds: seeds, zones: zones, count: count).compactMap { positions[$0] }
         }
         balance(&sets, nodes: seeds.count)
         return sets.map { $0.map { seeds[$0].node } }
@@ -40,11 +44,17 @@ package enum Placement {
         return seeds
     }
 
-    private static func rank(_ partition: PartitionID, seeds: [Seed], count: Int) -> [NodeID] {
+    private static func rank(_ partition: PartitionID, seeds: [Seed], zones: [NodeID: String], count: Int) -> [NodeID] {
         let salt = StableHash.mix(UInt64(partition.value))
         let weighed = seeds.map { (node: $0.node, weight: StableHash.mix($0.hash ^ salt)) }
         let ranked = weighed.sorted { $0.weight != $1.weight ? $0.weight > $1.weight : $0.node < $1.node }
-        return ranked.prefix(max(0, count)).map(\.node)
+        // The heaviest node of each zone, then the second of each, and so on. The sort is stable.
+        var seen: [String?: Int] = [:]
+        let placed = ranked.map { node, _ in
+            seen[zones[node], default: 0] += 1
+            return (node: node, place: seen[zones[node], default: 0])
+        }
+        return placed.sorted { $0.place < $1.place }.prefix(max(0, count)).map(\.node)
     }
 
     /// Puts another of its nodes first in as few sets as needed.

@@ -32,7 +32,7 @@ extension Node {
     /// So that it is known everywhere, and after a restart, where it is and what it speaks.
     func announceOwn() {
         guard phase == .serving, !proposingRing, let listed = ring?[me], let own = configuration.node(me),
-            hasMoved || listed.state != .removed && listed.speaks != configuration.speaks
+            hasMoved || listed.state != .removed && (listed.speaks, listed.zone) != (configuration.speaks, own.zone)
         else { return }
         proposingRing = true
         call(.propose(.changeRing(.move(RingMember(own, speaks: configuration.speaks)))), partition: 0) {

@@ -69,7 +69,7 @@ extension Node {
     private func wantedReplicas(_ ring: Ring) -> [[NodeID]] {
         guard let record else { return [] }
         return Placement.layout(
-            partitions: Int(record.partitions), among: ring.active, count: Int(record.replication))
+            partitions: Int(record.partitions), among: ring.active, zones: ring.zones, count: Int(record.replication))
     }
 
     private func dropRemovedPeers() {
@@ -174,5 +174,6 @@ extension RingMember {
     package init(_ node: ClusterConfig.Node, speaks version: UInt16) {
         self.init(node.id, peerAddress: node.peerAddress, clientPort: node.clientPort, adminPort: node.adminPort)
         speaks = version
+        zone = node.zone
     }
 }

@@ -51,6 +51,8 @@ public struct RingMember: Sendable, Equatable {
     public var since: UInt64
     /// The version in which it said last that it is found elsewhere now; 0: never. Then the files of others are old.
     public var moved: UInt64
+    /// What fails together with it, such as a rack. Empty: its host.
+    public var zone = ""
     public init(
         node: NodeID, host: String, peerPort: UInt16, clientPort: UInt16, adminPort: UInt16, state: State = .active,
         speaks: UInt16 = 1, since: UInt64 = 1, moved: UInt64 = 0
@@ -77,7 +79,7 @@ extension RingMember: WireValue {
         buffer.writeInteger(adminPort)
         buffer.writeByte(state.rawValue)
         buffer.writeVarint(speaks)
-        buffer.write(since, moved)
+        buffer.write(since, moved, zone)
     }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
@@ -86,6 +88,7 @@ extension RingMember: WireValue {
             peerPort: try buffer.readFixed(), clientPort: try buffer.readFixed(), adminPort: try buffer.readFixed(),
             state: try buffer.readTag("member state"), speaks: try buffer.readVarint(as: UInt16.self, "version"),
             since: try buffer.readVarint(), moved: try buffer.readVarint())
+        zone = try buffer.readText("zone", max: WireBounds.name)
     }
 }
 
@@ -110,6 +113,9 @@ extension Ring {
     /// The highest version of the peer protocol that all speak: what is newer is neither proposed nor sent. It never goes
     /// back, since logs may have what is of it.
     public var speaks: UInt16 { present.map(\.speaks).min() ?? 1 }
+    public var zones: [NodeID: String] {
+        members.reduce(into: [:]) { $0[$1.node] = $1.zone.isEmpty ? $1.host : $1.zone }
+    }
     public var removed: [NodeID] { members.filter { $0.state == .removed }.map(\.node) }
 
     public func changed(by change: RingChange) -> Outcome {

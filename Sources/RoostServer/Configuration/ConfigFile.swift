@@ -99,11 +99,14 @@ package enum ConfigFile {
             guard url.map(CrossOrigin.isOrigin) ?? true, url?.hasPrefix("http") ?? true else {
                 throw section.failure("client_url", "must be an address such as https://chat-1.example, without a path")
             }
+            let zone = try section.optionalString("zone") ?? ""
+            guard zone.utf8.count <= 64 else { throw section.failure("zone", "must be at most 64 bytes") }
             try section.finish()
             let path = URL(fileURLWithPath: data, relativeTo: URL(fileURLWithPath: directory, isDirectory: true))
-            let node = ClusterConfig.Node(
+            var node = ClusterConfig.Node(
                 id: NodeID(id), host: host, clientPort: client, peerPort: peer, adminPort: admin,
                 dataDirectory: path.standardizedFileURL.path, clientURL: url)
+            node.zone = zone
             try checkDistinct(node, from: nodes, section)
             nodes.append(node)
         }

@@ -12,6 +12,14 @@ private func leads(_ layout: [[NodeID]]) -> [NodeID: Int] {
 
 @Suite("Placement")
 struct PlacementTests {
+    @Test("replicas are in as many zones as possible", arguments: 1...4)
+    func zones(count: Int) {
+        let zones = Dictionary(uniqueKeysWithValues: nodes(8).enumerated().map { ($1, "rack-\($0 % count)") })
+        for replicas in Placement.layout(partitions: 64, among: nodes(8), zones: zones, count: 3) {
+            #expect(Set(replicas).count == 3 && Set(replicas.map { zones[$0] }).count == min(3, count))
+        }
+    }
+
     @Test("with as many nodes as replicas first choices are even", arguments: [1, 2, 3, 5], [1, 31, 32, 256, 1_000])
     func evenWhereAllHoldAll(count: Int, partitions: Int) {
         let layout = Placement.layout(partitions: partitions, among: nodes(count), count: count)
