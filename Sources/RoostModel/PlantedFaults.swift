@@ -75,6 +75,12 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     /// What a leader says of its stream once a second is not looked at.
     package static let statusIgnored = Self(bit: 22)
 
+    // Feeds.
+    /// A feed's cursor is committed at the end of the log, not where the feed is.
+    package static let feedCursorAhead = Self(bit: 56)
+    /// Retention removes what a feed has not read yet.
+    package static let retentionIgnoresFeeds = Self(bit: 57)
+
     // Nodes.
     /// A node that lost its disk keeps its store id, and votes.
     package static let wipedVotes = Self(bit: 23)

@@ -190,6 +190,8 @@ package struct ClusterConfig: Sendable, Equatable {
     package var security: Security
     package var auth = AuthConfig()
     package var durability: Durability
+    package var hooks: [HookConfig] = []
+    package var beforeSend: BeforeSendConfig?
     /// Whether messages can be searched: every node then keeps an index of those it has.
     package var searches = true
     /// For simulations; nothing reads it from a file.

@@ -11,6 +11,7 @@ package final class NodeContext: Sendable {
     package let clock: any NodeClock
     package let transport: any Transport
     package let storage: any Storage
+    package let webhooks: any WebhookSender
     package let logger: Logger
     /// Username -> user id; nil where it can't be a username. (Folding needs Unicode tables that pure modules lack.)
     package let userID: @Sendable (String) -> UserID?
@@ -26,7 +27,7 @@ package final class NodeContext: Sendable {
 
     package init(
         configuration: ClusterConfig, id: NodeID, clock: any NodeClock, transport: any Transport,
-        storage: any Storage, logger: Logger, userID: @escaping @Sendable (String) -> UserID?,
+        storage: any Storage, webhooks: any WebhookSender, logger: Logger, userID: @escaping @Sendable (String) -> UserID?,
         secretBytes: @escaping @Sendable (Int) -> [UInt8], executor: any SerialExecutor
     ) {
         self.configuration = configuration
@@ -34,6 +35,7 @@ package final class NodeContext: Sendable {
         self.clock = clock
         self.transport = transport
         self.storage = storage
+        self.webhooks = webhooks
         self.logger = logger
         self.userID = userID
         self.secretBytes = secretBytes

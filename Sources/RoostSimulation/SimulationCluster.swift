@@ -37,6 +37,7 @@ package final class SimulationCluster: @unchecked Sendable {
 
     package let executor: SimulationExecutor
     package let network: SimulationNetwork
+    package let webhooks: SimulationWebhooks
     /// As founded.
     package let configuration: ClusterConfig
     /// The nodes that are there or will be again, in the order of their founding and joining.
@@ -82,6 +83,7 @@ package final class SimulationCluster: @unchecked Sendable {
     ) throws {
         executor = SimulationExecutor(seed: seed)
         network = SimulationNetwork(executor: executor)
+        webhooks = SimulationWebhooks(executor: executor)
         self.logger = logger
         let list = (1...nodes).map { Self.node(NodeID("node-\($0)"), number: $0) }
         var configuration = ClusterConfig(
@@ -140,7 +142,7 @@ package final class SimulationCluster: @unchecked Sendable {
         let secrets = SecretBytes(seed: seed)
         let context = NodeContext(
             configuration: configuration(of: id), id: id, clock: clock, transport: network.transport(of: id),
-            storage: storage, logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
+            storage: storage, webhooks: SimulationWebhooks.Sender(server: webhooks, clock: clock), logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
             secretBytes: { secrets.take($0) }, executor: executor)
         let node = Node(
             context: context, facts: facts, seed: seed, onLeft: { [weak self] in self?.left(id) },

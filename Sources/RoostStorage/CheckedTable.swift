@@ -10,7 +10,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
     case conversationKeys, conversations, members, cursors, sendOrders, messages, messageChanges, reactions, mentions,
         expiring
     case messageIDs
-    case calls, commits
+    case calls, commits, feeds
     case ring, names, reports, receiptsHidden
 
     var name: String { layout.name }
@@ -54,6 +54,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .messageIDs: ("message_ids", 3, ["conversation", "hash", "seq"])
         case .calls: ("calls", 4, ["partition", "node", "store", "id", "oldest", "answer", "idx"])
         case .commits: ("commits", 1, ["id", "number"])
+        case .feeds: ("feeds", 2, ["partition", "name", "idx", "pause_reason"])
         case .ring: ("ring", 1, ["partition", "ring"])
         case .receiptsHidden: ("receipts_hidden", 2, ["partition", "user"])
         case .reports:

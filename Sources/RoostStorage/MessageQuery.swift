@@ -8,6 +8,8 @@ package struct MessageQuery: Sendable {
         /// What a device of this user has to be told: messages as they are now, and changes of earlier ones. A change that a
         /// later one has replaced is left out, and so is one of a message that stands in the same page.
         case events(for: UserID)
+        /// For feeds: messages as they are now, and all changes except edits whose text is gone.
+        case everything
     }
     package var partition: PartitionID
     package var conversation: ConversationID

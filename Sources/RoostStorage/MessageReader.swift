@@ -191,8 +191,11 @@ struct MessageReader {
     /// Whether a device that reads on from `after` needs no word of the change: there is a later one, or the message stands
     /// in this very page, as it is now.
     private func isOvertaken(_ change: MessageChange, _ seq: UInt64, _ query: MessageQuery) throws -> Bool {
-        guard case .events(let reader) = query.wanted else { return false }
-        if change.target > query.after, change.author != reader { return true }
+        switch query.wanted {
+        case .messages: return false
+        case .everything: if change.kind != .edit { return false }
+        case .events(let reader): if change.target > query.after, change.author != reader { return true }
+        }
         let changes = try changes(of: change.target)
         let kind = ChangeKind(change)
         if changes[kind]?.seq != seq { return true }
@@ -280,12 +283,13 @@ struct MessageReader {
 }
 
 extension MessageQuery.Wanted {
-    fileprivate var includesChanges: Bool { if case .events = self { true } else { false } }
+    fileprivate var includesChanges: Bool { if case .messages = self { false } else { true } }
 
     fileprivate var reader: UserID? {
         switch self {
         case .messages(let reader): reader
         case .events(let reader): reader
+        case .everything: nil
         }
     }
 }

@@ -80,6 +80,10 @@ enum Schema {
             partition INTEGER NOT NULL, node TEXT NOT NULL, store INTEGER NOT NULL, id INTEGER NOT NULL,
             oldest INTEGER NOT NULL, answer INTEGER NOT NULL, idx INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, node, store, id)) WITHOUT ROWID;
+        -- How far webhooks and other feeds have read the log.
+        CREATE TABLE feeds (
+            partition INTEGER NOT NULL, name TEXT NOT NULL, idx INTEGER NOT NULL, pause_reason TEXT,
+            crc INTEGER NOT NULL, PRIMARY KEY (partition, name)) WITHOUT ROWID;
         CREATE TABLE conversation_keys (
             key INTEGER PRIMARY KEY, partition INTEGER NOT NULL, id BLOB NOT NULL, crc INTEGER NOT NULL,
             UNIQUE (partition, id));
@@ -131,7 +135,7 @@ enum Schema {
     /// The tables with a column `partition` that hold state derived from the log.
     static let partitionedStateTables = [
         "applied", "accounts", "names", "devices", "signing_keys", "calls", "ring", "reports", "receipts_hidden",
-        "api_keys",
+        "api_keys", "feeds",
     ]
     /// The tables with a column `conversation`.
     static let conversationTables = [

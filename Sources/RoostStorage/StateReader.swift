@@ -19,7 +19,7 @@ struct StateReader {
         let applied = try applied()
         return StateSnapshot(
             appliedIndex: applied.index, accounts: try accounts(), devices: try devices(),
-            conversations: try conversations(), members: try members(), cursors: try cursors(),
+            conversations: try conversations(), members: try members(), cursors: try cursors(), feeds: try feeds(),
             sendOrders: try sendOrders(), calls: try calls(), apiKeys: try apiKeys(),
             signingKeys: try signingKeys(), ring: try ring(),
             reports: try reports(),
@@ -130,6 +130,12 @@ struct StateReader {
             CursorAdvance(
                 user: UserID(try row.uuid(first + 1)), device: DeviceID(validated: try row.text(first + 2)),
                 conversation: id, seq: try row.bits(first + 3))
+        }
+    }
+
+    private func feeds() throws -> [FeedCursor] {
+        try partitioned(.feeds, by: "name") {
+            FeedCursor(name: try $0.text(1), index: try $0.bits(2), pauseReason: try $0.optionalText(3))
         }
     }
 

@@ -47,6 +47,7 @@ struct StateRowWriter {
         case .idsForgotten(let conversation, let range): try forgetIDs(range, of: conversation, partition)
         case .sendOrderExpired(let session, let conversation): try expire(session, conversation, partition)
         case .cursor(let cursor): try write(cursor, partition)
+        case .feed(let cursor): try write(cursor, partition)
         case .member(let conversation, let row): try write(row, of: conversation, partition)
         case .account(let record): try write(record, partition)
         case .device(let record): try write(record, partition)
@@ -246,6 +247,17 @@ extension StateRowWriter {
         try statement.bind(Int64(partition.value))
         try statement.bind(user.uuid)
         if isHidden { try statement.bindChecksum() }
+        try statement.run()
+    }
+
+    private func write(_ cursor: FeedCursor, _ partition: PartitionID) throws {
+        var statement = try BoundStatement(db, CheckedTable.feeds.insert)
+        statement.reset(.feeds)
+        try statement.bind(Int64(partition.value))
+        try statement.bind(cursor.name)
+        try statement.bind(bits: cursor.index)
+        try statement.bind(cursor.pauseReason)
+        try statement.bindChecksum()
         try statement.run()
     }
 

@@ -6,6 +6,7 @@ package import RoostProtocol
 /// Not cryptographic: who makes collisions deceives only himself, since his own ids are compared with each other.
 package enum ContentHash {
     package static func of(_ send: SendCommand) -> UInt64 {
+        if let hash = send.originalHash { return hash }
         let hash = of(type: send.type, content: send.content)
         if var change = send.change {
             // Only what the sender asked for counts, not what the leader has added.

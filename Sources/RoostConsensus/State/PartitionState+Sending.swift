@@ -86,7 +86,7 @@ extension PartitionState {
         return true
     }
 
-    private func refusal(of command: SendCommand) -> Rejection? {
+    func refusal(of command: SendCommand) -> Rejection? {
         guard let position = position(of: command.conversation) else { return refusalOfFirst(command) }
         return refusal(of: command, in: conversations[position])
     }

@@ -18,6 +18,7 @@ extension PartitionState {
                 }
             },
             cursors: byID.flatMap { cursors(at: $0) },
+            feeds: feeds.values.sorted { $0.name < $1.name },
             sendOrders: sendOrders.rows,
             calls: calls.rows,
             apiKeys: apiKeys,
@@ -70,6 +71,7 @@ extension PartitionState {
         }
         sendOrders.restore(snapshot.sendOrders)
         calls.restore(snapshot.calls)
+        feeds = Dictionary(snapshot.feeds.map { ($0.name, $0) }) { first, _ in first }
     }
 }
 
@@ -78,7 +80,7 @@ extension StateSnapshot: Equatable {
         a.appliedIndex == b.appliedIndex && a.lastStamp == b.lastStamp && a.accounts == b.accounts
             && a.devices == b.devices && a.conversations == b.conversations && a.apiKeys == b.apiKeys
             && a.members.elementsEqual(b.members, by: ==) && a.cursors == b.cursors && a.sendOrders == b.sendOrders
-            && a.calls == b.calls && a.signingKeys == b.signingKeys && a.ring == b.ring
+            && a.calls == b.calls && a.signingKeys == b.signingKeys && a.ring == b.ring && a.feeds == b.feeds
             && a.reports == b.reports && a.hidingReceipts == b.hidingReceipts
     }
 }

@@ -47,6 +47,7 @@ package struct PartitionState: Sendable {
     var deviceNames = DeviceNames()
     var sendOrders = SendOrderTable()
     var calls = AnsweredCalls()
+    var feeds: [String: FeedCursor] = [:]
     var pending = PendingMessages()
 
     package init(partition: PartitionID, limits: StateLimits, restoring snapshot: StateSnapshot = .init()) {
@@ -100,6 +101,8 @@ package struct PartitionState: Sendable {
         case .advanceCursors(let command):
             advanceCursors(command.cursors, into: &output)
             output.hasReceipts = true
+        case .advanceFeed(let command): advanceFeed(command, into: &output)
+        case .pauseFeed(let command): pauseFeed(command, into: &output)
         case .raiseFloors(let command): raiseFloors(command.raises, at: stamp, into: &output)
         case .raiseIDFloors(let command): raiseIDFloors(command.raises, at: stamp, into: &output)
         case .addSigningKey(let key): return addSigningKey(key, into: &output)

@@ -15,6 +15,7 @@ package enum StateChange: Sendable, Equatable {
     case changed(ChangeRow)
     case cursor(CursorAdvance)
     case cursorDropped(user: UserID, device: DeviceID, conversation: ConversationID)
+    case feed(FeedCursor)
     /// Type and content of these messages go from the log.
     case stripped(conversation: ConversationID, SeqRange)
     /// Type and content of this entry go from the log: a send that made no message, and no floor will ever reach it. The
@@ -206,6 +207,7 @@ package struct StateSnapshot: Sendable {
     package var conversations: [ConversationRow]
     package var members: [(conversation: ConversationID, member: MemberRow)]
     package var cursors: [CursorAdvance]
+    package var feeds: [FeedCursor]
     package var sendOrders: [SendOrderRow]
     package var calls: [CallRow]
     package var signingKeys: [SigningKey]
@@ -218,7 +220,7 @@ package struct StateSnapshot: Sendable {
     package init(
         appliedIndex: UInt64 = 0, accounts: [AccountRecord] = [], devices: [DeviceRecord] = [],
         conversations: [ConversationRow] = [], members: [(conversation: ConversationID, member: MemberRow)] = [],
-        cursors: [CursorAdvance] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [], apiKeys: [APIKey] = [],
+        cursors: [CursorAdvance] = [], feeds: [FeedCursor] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [], apiKeys: [APIKey] = [],
         signingKeys: [SigningKey] = [], ring: Ring? = nil, reports: [MessageReport] = [],
         hidingReceipts: [UserID] = [], lastStamp: Int64 = 0
     ) {
@@ -228,6 +230,7 @@ package struct StateSnapshot: Sendable {
         self.conversations = conversations
         self.members = members
         self.cursors = cursors
+        self.feeds = feeds
         self.sendOrders = sendOrders
         self.calls = calls
         self.signingKeys = signingKeys

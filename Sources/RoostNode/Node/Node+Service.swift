@@ -12,8 +12,25 @@ extension Node: NodeService {
     package func makeUUID() async -> UUID128 { .version4(using: &generator) }
 
     package func propose(_ command: Command) async -> CommandResult {
+        guard let hook = configuration.beforeSend, let send = command.sending, send.needsScreening else {
+            return await propose(command, deadline: CallDeadline.current)
+        }
+        let verdict = await withCheckedContinuation { (continuation: CheckedContinuation<SendVerdict, Never>) in
+            screen(send, by: hook, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
+        }
+        // The hook has a time of its own.
+        let deadline = CallDeadline.current.map { $0 + UInt64(hook.timeoutMilliseconds) * 1_000_000 }
+        switch verdict {
+        case .accept: return await propose(command, deadline: deadline)
+        case .replace(let content): return await propose(.send(send.replacing(content: content)), deadline: deadline)
+        case .reject: return .rejected(.rejectedByHook)
+        case .settled(let result): return result
+        }
+    }
+
+    private func propose(_ command: Command, deadline: UInt64?) async -> CommandResult {
         await withCheckedContinuation { continuation in
-            call(.propose(command), deadline: CallDeadline.current) { continuation.resume(returning: $0.result) }
+            call(.propose(command), deadline: deadline) { continuation.resume(returning: $0.result) }
         }
     }
 

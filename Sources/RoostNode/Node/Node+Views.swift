@@ -211,6 +211,7 @@ extension Node {
                 "roost_presence_devices", "Devices online in the cluster.",
                 [Sample(value: Double(presence.onlineDevices))]),
         ]
+        families += webhookFamilies()
         families += storageFamilies(context.storage.metrics())
         return MetricsView(families: families)
     }

@@ -64,6 +64,8 @@ package actor Node: CoreActor {
     var replicas = ReplicaWork()
     var repairs = RepairTable()
     var disk: DiskState
+    nonisolated let feeds: [Feed]
+    var webhookActivity = WebhookActivity()
 
     // Sessions.
     var users: [UserID: UserSessions] = [:]
@@ -115,6 +117,7 @@ package actor Node: CoreActor {
         self.onLeft = onLeft
         let configuration = context.configuration
         me = context.id
+        feeds = Feed.all(for: context)
         calls = CallTable(epoch: facts.epoch)
         openings = StreamOpenings(nextID: CallTable.firstID(epoch: facts.epoch))
         generator = SeededGenerator(seed: seed)
@@ -298,6 +301,7 @@ package actor Node: CoreActor {
         ticks += 1
         feelLag(since: tickDue)
         retryCalls()
+        if !feeds.isEmpty { for partition in sortedPartitions { partition.onCore { $0.tendFeeds() } } }
         if ticks % 5 == 0 { reopenStreams() }
         if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
         if ticks % 20 == 0 { balanceLeaders() }

@@ -34,6 +34,7 @@ extension Partition {
             }
             hlc.advance(to: stamped.stamp)
             state.apply(index: entry.index, term: entry.term, stamped, known: known, into: &output)
+            noteForFeeds(stamped.command, at: entry.index)
         }
         if abandonsDistrusted() { return }
         unwritten.append(contentsOf: output.changes)

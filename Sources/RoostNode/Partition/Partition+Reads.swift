@@ -11,6 +11,7 @@ enum PendingRead: Sendable {
     /// A proposal that the applied state would refuse.
     case refusal(Proposal, Partition.ProposalOrigin)
     case changes(ChangeDesk.Target, [ChangeDesk.Job])
+    case events(after: UInt64, through: UInt64, Partition.EventsHandler)
     case open(request: UInt64, sessions: [SubscribedSession], from: NodeID)
 }
 
@@ -34,6 +35,11 @@ extension Partition {
     func read(_ call: ReadCall, from origin: NodeID) {
         if case .replica(let read) = call.request { return tellReplica(call.id, read, to: origin) }
         guard isLeader else { return refuse(call, from: origin) }
+        if case .events(let read) = call.request, read.isPolling, let after = read.after,
+            after >= lastEventIndex, after <= state.appliedIndex
+        {
+            return serve(call, from: origin)
+        }
         ask(.call(call, from: origin))
     }
 
@@ -58,6 +64,7 @@ extension Partition {
         case .refusal(_, let origin):
             refuse(origin)
         case .changes(let target, let jobs): giveUp(jobs, of: target)
+        case .events(_, _, let done): done(self, nil)
         case .open(let request, let sessions, let origin):
             let reply = OpenReply(id: request, partition: id, slots: sessions.map(\.slot), outcome: .notLeader(hint))
             node.onCore { $0.send(stream: .opened([reply]), to: origin) }
@@ -73,6 +80,7 @@ extension Partition {
             case .call(let call, let origin): serve(call, from: origin)
             case .refusal(let proposal, let origin): decideRefusal(proposal, origin)
             case .changes(let target, let jobs): decide(jobs, of: target)
+            case .events(let after, let through, let done): loadEvents(after: after, through: through, done)
             case .open(let request, let sessions, let origin):
                 answerOpen(request: request, sessions: sessions, from: origin)
             }
@@ -147,6 +155,11 @@ extension Partition {
         case .unacknowledged(let read): answer(read, read.devices.map { unacknowledged(by: read.user, $0) })
         case .backlogSizes(let read): answer(read, backlogSizes(read))
         case .outlines(let read): outlines(read, finish)
+        case .events(let read): events(read, finish)
+        case .feeds(let read): answer(read, feedStatuses)
+        case .sendPreview(let read):
+            let preview = state.preview(read.send, known: filter)
+            finish(self, abandonsDistrusted() ? .failure(.unavailable) : read.answer(preview))
         case .history(let read): history(read, finish)
         case .leftovers(let read): leftovers(read, finish)
         case .search(let read): search(read, finish)

@@ -41,12 +41,17 @@ extension Partition {
         retentionSweeps += 1
         let number = retentionSweeps
         retentionSweep = RetentionSweep(number: number, raises: [])
-        let partition = id
+        let (partition, holds) = (id, feedHolds(at: now))
         // Tables that lag only tell too little.
         readStorage({ (store: any NodeStore) throws(StoreError) -> [FloorRaise] in
             var found: [FloorRaise] = []
             for id in candidates {
-                let seq = try store.lastSeq(partition: partition, conversation: id, sentBefore: cutoff)
+                var seq = try store.lastSeq(partition: partition, conversation: id, sentBefore: cutoff)
+                for hold in holds where hold.since < cutoff {
+                    let read = try store.lastSeq(partition: partition, conversation: id, throughIndex: hold.index)
+                    let old = try store.lastSeq(partition: partition, conversation: id, sentBefore: hold.since)
+                    seq = min(seq, max(read, old))
+                }
                 found.append(FloorRaise(conversation: id, seq: seq))
             }
             return found

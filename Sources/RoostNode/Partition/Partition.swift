@@ -39,6 +39,11 @@ actor Partition: CoreActor {
     var expiry = ExpiryWatch()
     var cleanupJobs: [UserID: CleanupJob] = [:]
 
+    /// One for each of the node's feeds; empty unless this leads.
+    var feedProgress: [FeedProgress] = []
+    /// No applied entry above it is of interest to feeds.
+    var lastEventIndex: UInt64
+
     // Reads that wait for a proof of leadership, then for the state to be as new.
     var reads: [UInt64: PendingRead] = [:]
     var nextRead: UInt64 = 1
@@ -110,6 +115,7 @@ actor Partition: CoreActor {
         filter = MessageFilter(capacity: 16_384, known: context.storage.store)
         writtenIndex = restored.state.appliedIndex
         submittedIndex = restored.state.appliedIndex
+        lastEventIndex = restored.state.appliedIndex
         var configurations = [RaftConfigurationRecord(index: 0, configuration: founding)]
         for entry in restored.configurations {
             guard let configuration = entry.configuration else { continue }
@@ -296,6 +302,7 @@ actor Partition: CoreActor {
         if role == .leader { generations = 0 } else { failWaiting() }
         openings.removeAll()
         retentionSweep = nil
+        resetFeeds()
         let partition = id
         node.onCore { $0.leaderChanged(partition, term: term, leader: leader?.node) }
         if let leader, leader.node != context.id, !cursors.isEmpty { forwardCursors(to: leader.node) }

@@ -1,4 +1,5 @@
 import RoostModel
+import RoostProtocol
 
 /// What a session's sends to one conversation wait for after one of them was refused with an error that says "send it
 /// again". Frames that the client wrote before it read that error are still in the socket; if they were taken, the
@@ -18,6 +19,14 @@ struct SendHalt: Sendable {
     /// What was refused, and so is what follows it.
     enum Reason: Sendable {
         case unavailable, rateLimited
+
+        init?(_ result: CommandResult) {
+            switch result {
+            case .rejected(.unavailable): self = .unavailable
+            case .rejected(.rateLimited): self = .rateLimited
+            default: return nil
+            }
+        }
     }
 
     let reason: Reason

@@ -30,10 +30,15 @@ extension Session {
             conversation: change.conversation, peer: nil, sender: request.user, device: request.device, id: id,
             type: type, content: content, order: .none,
             change: MessageChange(target: change.target, author: request.user, kind: kind))
+        submit(command, given: change.id)
+    }
+
+    func propose(change command: SendCommand, given: MessageID?) {
+        let id = command.id
         pendingSends += 1
         node.onCore {
             _ = $0.call(.propose(.send(command))) { [weak self] outcome in
-                self?.onCore { $0.changeAnswered(outcome, id, given: change.id) }
+                self?.onCore { $0.changeAnswered(outcome, id, given: given) }
             }
         }
     }

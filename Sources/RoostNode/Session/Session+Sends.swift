@@ -1,3 +1,4 @@
+import DequeModule
 import NIOCore
 import RoostCluster
 import RoostModel
@@ -125,7 +126,7 @@ extension Session {
     }
 
     /// What follows it in the conversation waits until it is sent again.
-    private func noteRefused(_ id: MessageID?, _ reason: SendHalt.Reason, in conversation: ConversationID) {
+    func noteRefused(_ id: MessageID?, _ reason: SendHalt.Reason, in conversation: ConversationID) {
         guard pipelines[conversation] != nil || pipelines.count < Self.maxHalted || makeRoom() else {
             return close(code: 4429, reason: "too many conversations with refused sends")
         }
@@ -137,15 +138,21 @@ extension Session {
     static let unavailableDetail = "the outcome is unknown; sending again with the same id is safe"
 
     private func propose(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
+        let command = SendCommand(
+            conversation: conversation, peer: peer, sender: request.user, device: request.device,
+            id: send.id ?? makeMessageID(), type: send.type, content: send.content, order: .none, details: send.details)
+        submit(command, given: send.id)
+    }
+
+    /// Gives a message its place in the session's order.
+    func propose(_ send: SendCommand, given: MessageID?) {
+        let (id, conversation, weight) = (send.id, send.conversation, send.weight)
         var pipeline = pipelines[conversation] ?? SendPipeline(run: firstRun)
-        let id = send.id ?? makeMessageID()
         let order = pipeline.take(session: self.id)
-        let command = Command.send(
-            SendCommand(
-                conversation: conversation, peer: peer, sender: request.user, device: request.device, id: id,
-                type: send.type, content: send.content, order: order, details: send.details))
-        let answerWanted = send.id != nil || request.speaksRoostV1
-        let (given, weight) = (send.id, send.weight)
+        var send = send
+        send.order = order
+        let command = Command.send(send)
+        let answerWanted = given != nil || request.speaksRoostV1
         let call = node.onCore {
             $0.call(
                 .propose(command),
@@ -161,6 +168,10 @@ extension Session {
         }
         pipeline.began(counter: order.counter, call: call)
         pipelines[conversation] = pipeline
+        addPending(weight)
+    }
+
+    func addPending(_ weight: Int) {
         pendingSends += weight
         if pendingSends >= context.configuration.limits.maxPendingSends {
             pausedBySends = true
@@ -188,12 +199,8 @@ extension Session {
         defer { resumeReading() }
         let result = outcome.result
         var abandoned: [UInt64] = []
-        let reason: SendHalt.Reason? =
-            switch result {
-            case .rejected(.unavailable): .unavailable
-            case .rejected(.rateLimited): .rateLimited
-            default: nil
-            }
+        let reason = SendHalt.Reason(result)
+        let behind = reason == nil ? nil : screening.removeValue(forKey: conversation)
         if let reason {
             abandoned = pipelines[conversation]?.giveUp(counter, for: reason) ?? []
             if socket != nil { noteRefused(given, reason, in: conversation) }
@@ -203,6 +210,7 @@ extension Session {
         if socket != nil { tell(result, id: id, given: given, answerWanted: answerWanted) }
         // Their answers come through here as well, each as unavailable, in order, behind this one.
         if !abandoned.isEmpty { node.onCore { $0.giveUp(abandoned) } }
+        if let reason, let behind { turnBack(behind, reason) }
     }
 
     func tell(_ result: CommandResult, id: MessageID, given: MessageID?, answerWanted: Bool) {
@@ -240,6 +248,7 @@ extension Session {
         case .notMember: (.notMember, "you are not a member of this conversation")
         case .notAllowed: (.notMember, "only the owner and admins may post in a channel")
         case .idReused: (.idReused, "id: this id was already used for another message")
+        case .rejectedByHook: (.rejected, "the message was rejected")
         case .conflict, .invalid, .outdated: (.invalidField, "the frame contradicts itself")
         case .limitExceeded: (.invalidField, "a limit is reached: too many conversations or members")
         case .blocked: (.notAllowed, "you have blocked this user")
@@ -261,4 +270,8 @@ extension Session {
 extension ClientSend {
     /// Of large ones fewer are under way at a time.
     fileprivate var weight: Int { 1 + content.readableBytes / 4_096 }
+}
+
+extension SendCommand {
+    var weight: Int { 1 + content.readableBytes / 4_096 }
 }

@@ -1,3 +1,4 @@
+import DequeModule
 import NIOCore
 import RoostCluster
 import RoostModel
@@ -34,6 +35,9 @@ actor Session: CoreActor {
     /// Sends that wait until it is known that the other user exists.
     var held: [ConversationID: [HeldSend]] = [:]
     var barriers = SendBarriers()
+    /// Sends that wait for `before_send`.
+    var screening: [ConversationID: Deque<ScreenedSend>] = [:]
+    var screeningTickets: UInt64 = 0
     var pendingSends = 0
     /// Why the socket is not read: too many sends without an answer; a client that does not read its answers.
     var pausedBySends = false
@@ -186,6 +190,7 @@ actor Session: CoreActor {
         for timer in [timer, tokenTimer, writeTimer, presenceTimer] { timer?.cancel() }
         outbound.removeAll()
         held.removeAll()
+        screening.removeAll()
         // The device sends again what was not answered, maybe elsewhere: what is left of this session must not go on
         // beside it, and a later send of it not overtake an earlier one that ran out of time.
         let calls = pipelines.values.flatMap { $0.unanswered.map(\.call) }.sorted()

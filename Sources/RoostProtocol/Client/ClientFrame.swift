@@ -11,6 +11,7 @@ public enum ErrorCode: String, Sendable, Hashable, CaseIterable {
     case unknownUser = "unknown_user"
     case notMember = "not_member"
     case notAllowed = "not_allowed"
+    case rejected = "rejected"
     case idReused = "id_reused"
     case tooLarge = "too_large"
     case unknownMessage = "unknown_message"

@@ -10,6 +10,26 @@ public enum JSONMessage {
         buffer.writeInteger(UInt8(ascii: "}"))
     }
 
+    /// A message or an edit that is not in the log yet, and so has no seq and no time.
+    public static func write(unsent send: SendCommand, into buffer: inout ByteBuffer) {
+        buffer.writeStaticString("{\"id\":")
+        buffer.writeJSON(id: send.id)
+        buffer.writeStaticString(",\"conversation_id\":")
+        buffer.writeJSON(id: send.conversation)
+        buffer.writeStaticString(",\"sender_id\":")
+        buffer.writeJSON(id: send.sender)
+        if let change = send.change {
+            buffer.writeStaticString(",\"kind\":\"edit\",\"target\":")
+            buffer.writeJSON(number: change.target)
+        }
+        buffer.writeStaticString(",\"type\":")
+        buffer.writeJSON(string: send.type)
+        buffer.writeStaticString(",\"content\":")
+        buffer.writeImmutableBuffer(send.content)
+        if let details = send.details { write(details, into: &buffer) }
+        buffer.writeInteger(UInt8(ascii: "}"))
+    }
+
     static func writeFields(of message: Message, into buffer: inout ByteBuffer) {
         buffer.writeStaticString("\"id\":")
         buffer.writeJSON(id: message.id)

@@ -22,6 +22,8 @@ public enum Command: Sendable, Equatable {
     case reportMessage(MessageReport)
     case closeReports(CloseReportsCommand)
     case advanceCursors(AdvanceCursorsCommand)
+    case advanceFeed(AdvanceFeedCommand)
+    case pauseFeed(PauseFeedCommand)
     case raiseFloors(RaiseFloorsCommand)
     case raiseIDFloors(RaiseIDFloorsCommand)
     case addSigningKey(SigningKey)
@@ -63,6 +65,9 @@ enum CommandTag: UInt8 {
     case closeReports = 25
     case hideReceipts = 26
     case changeAPIKeys = 30
+    case advanceFeed = 35
+    case pauseFeed = 36
+    case replacedSend = 37
     case later = 255
 }
 
@@ -128,6 +133,8 @@ extension Command {
         case .reportMessage(let command): command
         case .closeReports(let command): command
         case .advanceCursors(let command): command
+        case .advanceFeed(let command): command
+        case .pauseFeed(let command): command
         case .raiseFloors(let command): command
         case .raiseIDFloors(let command): command
         case .addSigningKey(let command): command
@@ -154,8 +161,10 @@ extension Command {
 extension Command: WireValue, BinaryCodable {
     public func encode(into buffer: inout ByteBuffer) {
         if let sending {
-            buffer.writeByte((sending.removedHash == nil ? CommandTag.send : .strippedSend).rawValue)
+            let whole: CommandTag = sending.originalHash == nil ? .send : .replacedSend
+            buffer.writeByte((sending.removedHash == nil ? whole : .strippedSend).rawValue)
             sending.encode(into: &buffer)
+            if let hash = sending.originalHash { buffer.writeInteger(hash) }
         } else {
             let stored = stored
             buffer.writeByte(type(of: stored).tag.rawValue)
@@ -167,6 +176,10 @@ extension Command: WireValue, BinaryCodable {
         switch try buffer.readTag("command", as: CommandTag.self) {
         case .send: self = .send(try buffer.read())
         case .strippedSend: self = .send(try .init(readingStripped: &buffer))
+        case .replacedSend:
+            var send: SendCommand = try buffer.read()
+            send.originalHash = try buffer.readFixed() as UInt64
+            self = .send(send)
         case .createAccount: self = .createAccount(try buffer.read())
         case .changeAccount: self = .changeAccount(try buffer.read())
         case .hideReceipts: self = .hideReceipts(try buffer.read())
@@ -183,6 +196,8 @@ extension Command: WireValue, BinaryCodable {
         case .reportMessage: self = .reportMessage(try buffer.read())
         case .closeReports: self = .closeReports(try buffer.read())
         case .advanceCursors: self = .advanceCursors(try buffer.read())
+        case .advanceFeed: self = .advanceFeed(try buffer.read())
+        case .pauseFeed: self = .pauseFeed(try buffer.read())
         case .raiseFloors: self = .raiseFloors(try buffer.read())
         case .raiseIDFloors: self = .raiseIDFloors(try buffer.read())
         case .addSigningKey: self = .addSigningKey(try buffer.read())

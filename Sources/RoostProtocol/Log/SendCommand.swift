@@ -37,6 +37,8 @@ public struct SendCommand: Sendable, Equatable {
     public var change: MessageChange?
     /// Set where type and content are removed: what `ContentHash` gave for them.
     public var removedHash: UInt64?
+    /// Set where `before_send` replaced the content, until that is removed: the `ContentHash` of what the client sent.
+    public var originalHash: UInt64?
     public init(
         conversation: ConversationID, peer: UserID?, sender: UserID, device: DeviceID, id: MessageID, type: String,
         content: ByteBuffer, order: SendOrder, details: MessageDetails? = nil, change: MessageChange? = nil,
@@ -130,6 +132,7 @@ extension Command {
         send.details = send.change == nil && !kept.isEmpty ? kept : nil
         if case .reactions = send.change?.kind { send.change?.kind = .reactions(ReactionChange(users: [])) }
         send.removedHash = hash
+        send.originalHash = nil
         return .send(send)
     }
 }

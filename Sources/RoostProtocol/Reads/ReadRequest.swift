@@ -68,6 +68,9 @@ public enum ReadRequest: Sendable, Equatable {
     case unacknowledged(UnacknowledgedRead)
     case backlogSizes(BacklogSizesRead)
     case outlines(OutlinesRead)
+    case events(EventsRead)
+    case feeds(FeedsRead)
+    case sendPreview(SendPreviewRead)
     case signingKeys(SigningKeysRead)
     case apiKeys(APIKeysRead)
     case keysHeld(KeysHeldRead)
@@ -114,6 +117,9 @@ enum ReadTag: UInt8 {
     case search = 40
     case leftovers = 80
     case apiKeys = 88
+    case events = 96
+    case feeds = 97
+    case sendPreview = 98
 }
 
 extension ReadTag {
@@ -145,6 +151,9 @@ extension ReadTag {
         case .unacknowledged: UnacknowledgedRead.self
         case .backlogSizes: BacklogSizesRead.self
         case .outlines: OutlinesRead.self
+        case .events: EventsRead.self
+        case .feeds: FeedsRead.self
+        case .sendPreview: SendPreviewRead.self
         case .signingKeys: SigningKeysRead.self
         case .apiKeys: APIKeysRead.self
         case .keysHeld: KeysHeldRead.self
@@ -186,6 +195,9 @@ extension ReadRequest {
         case .unacknowledged(let read): read
         case .backlogSizes(let read): read
         case .outlines(let read): read
+        case .events(let read): read
+        case .feeds(let read): read
+        case .sendPreview(let read): read
         case .signingKeys(let read): read
         case .apiKeys(let read): read
         case .keysHeld(let read): read

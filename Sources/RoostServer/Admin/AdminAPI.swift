@@ -29,6 +29,7 @@ package struct AdminAPI: HTTPService {
         AdminConversationRoutes(node: node).add(to: table)
         AdminMessageRoutes(node: node).add(to: table)
         AdminReportRoutes(node: node).add(to: table)
+        AdminHookRoutes(node: node).add(to: table)
         table.seal(behind: [
             AdminMiddleware(tokens: tokens, pages: pages, audit: AuditLog(node: node)),
             MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody),

@@ -2,6 +2,7 @@ internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostNode
+internal import RoostProtocol
 
 /// `/metrics`: what the node counts, and what its process costs.
 struct MetricsRoutes {

@@ -1,6 +1,7 @@
 package import NIOCore
 internal import RoostModel
 package import RoostNode
+internal import RoostProtocol
 
 /// What a node says of itself to operators, in one JSON object.
 package struct NodeStatus: Sendable {

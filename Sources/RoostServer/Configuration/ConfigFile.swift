@@ -48,6 +48,7 @@ package enum ConfigFile {
         config.partitions = try root.optionalInteger("partitions", in: 1...1_024) ?? config.partitions
         config.searches = try root.optionalSwitch("search") ?? config.searches
         if let auth = root.take("auth") { config.auth = try AuthKeys.read(auth) }
+        try HookKeys.read(&root, into: &config)
         try knobs(&root, "limits", ConfigKnobs.limits, &config.limits)
         try knobs(&root, "timing", ConfigKnobs.timing, &config.timing)
         try knobs(&root, "durability", ConfigKnobs.durability, &config.durability)

@@ -40,7 +40,7 @@ enum SecurityKeys {
         (security.adminCertificate, security.adminKey) = try pair("admin", &section, directory)
     }
 
-    private static func strings(
+    static func strings(
         _ value: ConfigValue, path: String, rule: String, _ isRight: (String) -> Bool
     ) throws(ConfigError) -> [String] {
         guard case .array(let values) = value else {

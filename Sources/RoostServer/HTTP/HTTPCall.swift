@@ -1,5 +1,6 @@
 package import NIOCore
 package import NIOHTTP1
+internal import RoostProtocol
 
 /// One HTTP request. Its body is read when somebody asks for it.
 package struct HTTPCall: Sendable {

@@ -137,6 +137,7 @@ final class NodeProcess: Sendable {
         }
         let context = NodeContext(
             configuration: config, id: own.id, clock: NIOClock(loop: loop), transport: transport, storage: storage,
+            webhooks: SignedWebhookSender(core: loop, maxContent: config.limits.maxContent),
             logger: logger, userID: UsernameRules.userID(of:), secretBytes: Self.secretBytes, executor: loop.executor)
         let node = Node(
             context: context, facts: opened.facts, seed: seeds.next(), onLeft: left, onFailure: failed)

@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import NIOHTTP1
+internal import RoostProtocol
 
 /// A session that is refused after its upgrade: an `error` frame says why and when to come back, then a close frame ends it.
 /// Both are written with the upgrade's answer, so that it costs no more than a refusal by HTTP.

@@ -9,6 +9,7 @@ struct StateTables {
     private var conversations: [ConversationID: ConversationRow] = [:]
     private var members: [String: (conversation: ConversationID, member: MemberRow)] = [:]
     private var cursors: [String: CursorAdvance] = [:]
+    private var feeds: [String: FeedCursor] = [:]
     private var sendOrders: [String: SendOrderRow] = [:]
     private var calls: [String: CallRow] = [:]
     private var signingKeys: [String: SigningKey] = [:]
@@ -28,6 +29,7 @@ struct StateTables {
             case .member(let conversation, let row): members["\(conversation) \(row.user)"] = (conversation, row)
             case .message, .changed, .stripped, .sendStripped, .idsForgotten: break
             case .cursor(let row): cursors["\(row.conversation) \(row.user) \(row.device)"] = row
+            case .feed(let row): feeds[row.name] = row
             case .sendOrder(let row): sendOrders["\(row.session) \(row.conversation)"] = row
             case .sendOrderExpired(let session, let conversation): sendOrders["\(session) \(conversation)"] = nil
             case .signingKey(let key): signingKeys[key.id] = key
@@ -49,7 +51,7 @@ struct StateTables {
         StateSnapshot(
             appliedIndex: appliedIndex, accounts: Array(accounts.values), devices: Array(devices.values),
             conversations: Array(conversations.values), members: Array(members.values),
-            cursors: Array(cursors.values), sendOrders: Array(sendOrders.values),
+            cursors: Array(cursors.values), feeds: Array(feeds.values), sendOrders: Array(sendOrders.values),
             calls: Array(calls.values), apiKeys: apiKeys, signingKeys: Array(signingKeys.values), ring: ring,
             reports: Array(reports.values),
             hidingReceipts: Array(hidingReceipts),

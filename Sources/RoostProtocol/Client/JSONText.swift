@@ -1,5 +1,4 @@
 package import NIOCore
-internal import RoostProtocol
 
 /// Writes JSON (RFC 8259) into a buffer, in the order it is told.
 package struct JSONText: Sendable {

@@ -1,0 +1,78 @@
+package struct WebhookEndpoint: Sendable, Equatable {
+    package var url: String
+    /// Requests are signed with each. There are two while a secret is being replaced.
+    package var secrets: [[UInt8]]
+    package var allowPrivate: Bool
+    package init(url: String, secrets: [[UInt8]] = [], allowPrivate: Bool = false) {
+        self.url = url
+        self.secrets = secrets
+        self.allowPrivate = allowPrivate
+    }
+}
+
+/// An item of `hooks` in `cluster.json`.
+package struct HookConfig: Sendable, Equatable {
+    package var name: String
+    package var endpoint: WebhookEndpoint
+    package var events: EventFilter
+    package var batch = 100
+    package var timeoutMilliseconds = 15_000
+    /// Retention spares messages that the hook has not got until they are this old.
+    package var holdSeconds = 259_200
+    package init(name: String, endpoint: WebhookEndpoint, events: [String] = ["*"]) {
+        self.name = name
+        self.endpoint = endpoint
+        self.events = EventFilter(events)
+    }
+
+    package func wants(_ type: String) -> Bool { events.includes(type) }
+    /// False for a hook that only takes push notifications.
+    package var followsLog: Bool { EventType.allCases.contains { wants($0.rawValue) } }
+    package var feedName: String { "hooks/\(name)" }
+}
+
+/// `before_send` in `cluster.json`.
+package struct BeforeSendConfig: Sendable, Equatable {
+    package var endpoint: WebhookEndpoint
+    package var timeoutMilliseconds = 1_000
+    package var acceptsOnFailure = true
+    package init(endpoint: WebhookEndpoint) { self.endpoint = endpoint }
+}
+
+/// Selects events by patterns such as `message.created`, `member.*` or `*`.
+package struct EventFilter: Sendable, Equatable {
+    /// These carry device tokens and expect an answer, so `*` leaves them out.
+    private static let pushTypes = ["push.message", "push.read"]
+    package static let types = EventType.allCases.map(\.rawValue) + pushTypes
+
+    package let patterns: [String]
+    package init(_ patterns: [String]) { self.patterns = patterns }
+
+    package static func isPattern(_ text: String) -> Bool { types.contains(where: EventFilter([text]).includes) }
+
+    package func includes(_ type: String) -> Bool {
+        patterns.contains { pattern in
+            if pattern == "*" { return !Self.pushTypes.contains(type) }
+            return pattern.hasSuffix(".*") ? type.starts(with: pattern.dropLast()) : pattern == type
+        }
+    }
+}
+
+/// The events that come from the log.
+enum EventType: String, CaseIterable {
+    case messageCreated = "message.created"
+    case messageEdited = "message.edited"
+    case messageDeleted = "message.deleted"
+    case messagePinned = "message.pinned"
+    case messageReactions = "message.reactions"
+    case messageSkipped = "message.skipped"
+    case memberAdded = "member.added"
+    case memberRemoved = "member.removed"
+    case memberRole = "member.role"
+    case conversationCreated = "conversation.created"
+    case conversationUpdated = "conversation.updated"
+    case userCreated = "user.created"
+    case userUpdated = "user.updated"
+    case userDeleted = "user.deleted"
+    case reportCreated = "report.created"
+}

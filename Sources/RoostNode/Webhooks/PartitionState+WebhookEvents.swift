@@ -1,0 +1,95 @@
+import NIOCore
+import RoostConsensus
+import RoostModel
+import RoostProtocol
+import RoostStorage
+
+extension PartitionState {
+    /// What applications are told about an event of the log. Nil if its command was refused.
+    func webhookEvent(for event: LogEvent) -> WebhookEvent? {
+        guard let (type, data) = describe(event) else { return nil }
+        // An entry can make two events, and another cluster has other entries at the same place.
+        let mark = StableHash.mix(StableHash.of(type.rawValue) ^ UInt64(bitPattern: event.time))
+        return WebhookEvent(
+            id: "evt_\(partition)_\(event.index)_\(String(mark, radix: 36))", type: type.rawValue, time: event.time,
+            data: data.bytes)
+    }
+
+    private func describe(_ event: LogEvent) -> (EventType, JSONText)? {
+        switch event.kind {
+        case .message(let message):
+            return (Self.eventType(of: message), JSONText { $0.raw { JSONMessage.write(message, into: &$0) } })
+        case .removed(let conversation):
+            return Self.event(.messageSkipped) {
+                $0.field("conversation_id", conversation.description)
+                $0.field("through_seq", retention(of: conversation).floor)
+            }
+        case .createConversation(let command):
+            guard creationTime(of: command.id) == event.time else { return nil }
+            return Self.event(.conversationCreated) {
+                $0.field("conversation_id", command.id.description)
+                $0.field("type", command.type.name)
+                $0.field("name", command.id.isDerived ? nil : command.name)
+                $0.field("creator_id", command.creator.description)
+                $0.key("member_ids")
+                $0.array(Set(command.members + [command.creator]).sorted()) { $0.value($1.description) }
+            }
+        case .createAccount(let user, let createdAt):
+            return account(user)?.createdAt == createdAt ? describe(user, as: .userCreated) : nil
+        case .changeProfile(let user): return describe(user, as: .userUpdated)
+        case .deleteAccount(let user): return describe(user, as: .userDeleted)
+        case .report(var report):
+            report.reportedAt = event.time
+            guard reports.contains(report) else { return nil }
+            return Self.event(.reportCreated) {
+                $0.field("conversation_id", report.conversation.description)
+                $0.field("seq", report.seq)
+                $0.field("reporter_id", report.reporter.description)
+                $0.field("reason", report.reason)
+            }
+        }
+    }
+
+    private func describe(_ user: UserID, as type: EventType) -> (EventType, JSONText)? {
+        guard let account = account(user) else { return nil }
+        return Self.event(type) {
+            $0.field("user_id", user.description)
+            $0.field("username", account.username)
+            $0.field("name", account.profile.name)
+            $0.field("avatar", account.profile.avatar)
+        }
+    }
+
+    private static func event(_ type: EventType, _ fields: (inout JSONText) -> Void) -> (EventType, JSONText) {
+        var json = JSONText()
+        json.object(fields)
+        return (type, json)
+    }
+
+    private static func eventType(of message: Message) -> EventType {
+        switch message.change?.kind {
+        case nil: .messageCreated
+        case .edit: .messageEdited
+        case .delete: .messageDeleted
+        case .pin: .messagePinned
+        case .reactions: .messageReactions
+        }
+    }
+}
+
+extension Partition {
+    private static let entriesAnAnswer: UInt64 = 100
+
+    func events(_ read: EventsRead, _ finish: @escaping Finish) {
+        let after = read.after ?? state.appliedIndex
+        guard after <= state.appliedIndex else { return finish(self, .failure(.invalid)) }
+        guard after < lastEventIndex else { return finish(self, read.answer(EventsAnswer(through: after))) }
+        loadEvents(after: after, through: after + Self.entriesAnAnswer) { partition, page in
+            guard let page, page.through > after else { return finish(partition, .failure(.unavailable)) }
+            let answer = EventsAnswer(
+                events: page.events.compactMap(partition.state.webhookEvent), through: page.through,
+                hasMore: page.through < partition.lastEventIndex)
+            finish(partition, read.answer(answer))
+        }
+    }
+}

@@ -1,0 +1,65 @@
+internal import NIOHTTP1
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// Shows how webhooks are doing in the whole cluster, and pauses and resumes them.
+struct AdminHookRoutes {
+    let node: any NodeService
+
+    private var hooks: [HookConfig] { node.configuration.hooks.filter(\.followsLog) }
+
+    func add(to table: RouteTable) {
+        table.get("/admin/hooks") { _, _ in
+            let answers = await node.readAll(FeedsRead())
+            return .json {
+                $0.object {
+                    $0.key("hooks")
+                    $0.array(hooks) { Self.describe($1, answers, into: &$0) }
+                }
+            }
+        }
+        table.post("/admin/hooks/:name/pause") { _, context in try await pause(context, because: "paused by an operator") }
+        table.post("/admin/hooks/:name/resume") { _, context in try await pause(context, because: nil) }
+    }
+
+    private func pause(_ context: APIContext, because reason: String?) async throws -> Response {
+        guard let hook = hooks.first(where: { $0.name[...] == context.parameters["name"] }) else {
+            throw Problem(.notFound, "unknown_hook", "there is no such hook; GET /admin/hooks lists their names")
+        }
+        _ = try await concurrently(Array(0..<node.configuration.partitions), width: 64) {
+            try await node.apply(.pauseFeed(PauseFeedCommand(hook.feedName, because: reason, in: PartitionID(UInt16($0)))))
+        }
+        return .json { $0.object { $0.field("status", reason == nil ? "resumed" : "paused") } }
+    }
+
+    private static func describe(
+        _ hook: HookConfig, _ answers: [Result<[FeedStatus], Rejection>], into json: inout JSONText
+    ) {
+        var lag: UInt64 = 0
+        var pauseReason: String?
+        var error: String?
+        for (partition, answer) in answers.enumerated() {
+            guard case .success(let statuses) = answer else {
+                error = "partition \(partition) has no leader"
+                continue
+            }
+            guard let status = statuses.first(where: { $0.name == hook.feedName }) else {
+                error = "the leader of partition \(partition) does not have this hook in its cluster.json"
+                continue
+            }
+            lag += status.lag
+            pauseReason = pauseReason ?? status.pauseReason
+            error = error ?? status.error
+        }
+        // Without the URL, which may contain credentials.
+        json.object {
+            $0.field("name", hook.name)
+            $0.key("events")
+            $0.array(hook.events.patterns) { $0.value($1) }
+            $0.field("state", pauseReason != nil ? "paused" : error != nil ? "failing" : "ok")
+            $0.field("reason", pauseReason ?? error)
+            $0.field("lag_entries", lag)
+        }
+    }
+}
