@@ -16,6 +16,8 @@ package enum Promise: String, Sendable, CaseIterable, Comparable {
     case boundedMemory = "bounded-memory"
     /// One account per name.
     case oneAccount = "one-account"
+    /// A webhook gets every accepted message, in order, and under the same id if it comes again.
+    case webhooks
     /// Who watches a user is told how he stands, never the same twice in a row, and offline only when he stays away.
     case presence
     /// Once an edit or a deletion is accepted, nobody gets what was there before.

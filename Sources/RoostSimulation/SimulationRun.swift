@@ -26,6 +26,7 @@ package struct SimulationRun {
     private let watch: LogWatch
     private let history: HistoryWatch
     private let workload: Workload
+    private let hook: HookWatch?
     private var breaches: [Breach] = []
     private var nextCheck: UInt64 = 0
     private var availability: AvailabilityWatch
@@ -43,6 +44,7 @@ package struct SimulationRun {
         plan = FaultPlan.draw(options.scenario, allowed: options.allowed, using: &generator)
         let planted = options.planted
         let plan = self.plan
+        let hasHook = seed % 4 == 0 || !planted.isDisjoint(with: [.feedCursorAhead, .retentionIgnoresFeeds])
         cluster = try SimulationCluster(
             seed: generator.next(), nodes: nodes, replication: min(nodes, replication), partitions: partitions
         ) {
@@ -50,6 +52,7 @@ package struct SimulationRun {
             $0.durability = plan.durability
             if let expiry = plan.deviceExpiry { $0.limits.deviceExpirySeconds = expiry }
             $0.planted = planted
+            if hasHook { $0.hooks = [HookWatch.hook] }
         }
         cluster.trace = trace
         watch = LogWatch(cluster: cluster)
@@ -58,6 +61,7 @@ package struct SimulationRun {
         workload = Workload(
             cluster: cluster, watch: watch, history: history, seed: generator.next(),
             scenario: options.scenario)
+        hook = hasHook ? HookWatch(cluster: cluster, changes: workload.changes, history: history, seed: seed) : nil
         availability = AvailabilityWatch(cluster: cluster, isLoud: plan.isLoud)
         if plan.durability.retentionSeconds > 0 {
             let clocksJump = plan.kinds.contains { $0.kind == .clockJump }
@@ -129,6 +133,7 @@ package struct SimulationRun {
     private mutating func settle() {
         let checker = SimulationChecker(cluster, workload.devices, mayExpire: plan.deviceExpiry != nil)
         for device in workload.devices { device.hurry() }
+        hook?.isHealed = true
         becomesWhole()
         if breaches.isEmpty { breaches += checker.settle(milliseconds: 120_000) }
         if breaches.isEmpty { answersAgain() }
@@ -136,6 +141,7 @@ package struct SimulationRun {
         if breaches.isEmpty { losesTheLast(checker) }
         if breaches.isEmpty { meetsAgain(checker) }
         if breaches.isEmpty { breaches += workload.breachesOfChanges() }
+        if breaches.isEmpty { reachesTheHook() }
         if breaches.isEmpty { comesToRest() }
         if breaches.isEmpty { forgetsNothing() }
         workload.verifyAccounts()
@@ -180,6 +186,12 @@ package struct SimulationRun {
     private mutating func meetsAgain(_ checker: SimulationChecker) {
         workload.meetAgain(milliseconds: 1_000)
         breaches += checker.settle(milliseconds: 20_000)
+    }
+
+    private mutating func reachesTheHook() {
+        guard let hook else { return }
+        for _ in 0..<60 where !hook.missing(of: workload.devices).isEmpty { cluster.run(milliseconds: 1_000) }
+        breaches += hook.missing(of: workload.devices)
     }
 
     private mutating func comesToRest() {

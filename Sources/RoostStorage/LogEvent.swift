@@ -34,7 +34,7 @@ package struct EventPage: Sendable, Equatable {
     package init(through: UInt64) { self.through = through }
 
     /// Ends the page before the entry at `index`.
-    package mutating func cut(before index: UInt64) {
+    mutating func cut(before index: UInt64) {
         events.removeAll { $0.index >= index }
         through = index - 1
     }

@@ -80,7 +80,7 @@ enum Schema {
             partition INTEGER NOT NULL, node TEXT NOT NULL, store INTEGER NOT NULL, id INTEGER NOT NULL,
             oldest INTEGER NOT NULL, answer INTEGER NOT NULL, idx INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, node, store, id)) WITHOUT ROWID;
-        -- How far webhooks and other feeds have read the log.
+        -- How far webhooks have read the log.
         CREATE TABLE feeds (
             partition INTEGER NOT NULL, name TEXT NOT NULL, idx INTEGER NOT NULL, pause_reason TEXT,
             crc INTEGER NOT NULL, PRIMARY KEY (partition, name)) WITHOUT ROWID;

@@ -64,7 +64,8 @@ package actor Node: CoreActor {
     var replicas = ReplicaWork()
     var repairs = RepairTable()
     var disk: DiskState
-    nonisolated let feeds: [Feed]
+    /// The webhooks that have a feed in each partition.
+    nonisolated let hooks: [HookConfig]
     var webhookActivity = WebhookActivity()
 
     // Sessions.
@@ -117,7 +118,7 @@ package actor Node: CoreActor {
         self.onLeft = onLeft
         let configuration = context.configuration
         me = context.id
-        feeds = Feed.all(for: context)
+        hooks = configuration.hooks.filter(\.followsLog)
         calls = CallTable(epoch: facts.epoch)
         openings = StreamOpenings(nextID: CallTable.firstID(epoch: facts.epoch))
         generator = SeededGenerator(seed: seed)
@@ -301,7 +302,7 @@ package actor Node: CoreActor {
         ticks += 1
         feelLag(since: tickDue)
         retryCalls()
-        if !feeds.isEmpty { for partition in sortedPartitions { partition.onCore { $0.tendFeeds() } } }
+        if !hooks.isEmpty { for partition in sortedPartitions { partition.onCore { $0.tendFeeds() } } }
         if ticks % 5 == 0 { reopenStreams() }
         if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
         if ticks % 20 == 0 { balanceLeaders() }

@@ -39,7 +39,7 @@ actor Partition: CoreActor {
     var expiry = ExpiryWatch()
     var cleanupJobs: [UserID: CleanupJob] = [:]
 
-    /// One for each of the node's feeds; empty unless this leads.
+    /// One for each of the node's hooks; empty unless this leads.
     var feedProgress: [FeedProgress] = []
     /// No applied entry above it is of interest to feeds.
     var lastEventIndex: UInt64

@@ -28,7 +28,6 @@ package struct HookConfig: Sendable, Equatable {
     package func wants(_ type: String) -> Bool { events.includes(type) }
     /// False for a hook that only takes push notifications.
     package var followsLog: Bool { EventType.allCases.contains { wants($0.rawValue) } }
-    package var feedName: String { "hooks/\(name)" }
 }
 
 /// `before_send` in `cluster.json`.

@@ -1,10 +1,8 @@
 import Logging
 import NIOCore
 import RoostCluster
-import RoostConsensus
 import RoostModel
 import RoostProtocol
-import RoostStorage
 
 /// What a node keeps about its calls to applications.
 struct WebhookActivity: Sendable {
@@ -24,19 +22,9 @@ struct WebhookActivity: Sendable {
     var quietUntil: [String: UInt64] = [:]
 }
 
-extension Feed {
-    init(_ hook: HookConfig) {
-        self.init(name: hook.feedName, batch: hook.batch, hold: Int64(hook.holdSeconds) * 1_000_000) {
-            partition, events, done in
-            let wanted = events.compactMap(partition.state.webhookEvent).filter { hook.wants($0.type) }
-            partition.node.onCore { $0.post(wanted[...], to: hook, done) }
-        }
-    }
-}
-
 extension Node {
     /// Usually one request. An entry can make two events, though, and a hook may take only one at a time.
-    fileprivate func post(
+    func post(
         _ events: ArraySlice<WebhookEvent>, to hook: HookConfig, _ done: @escaping @Sendable (FeedOutcome) -> Void
     ) {
         let batch = events.prefix(hook.batch)
@@ -87,8 +75,8 @@ extension Node {
             _ name: String, _ kind: MetricsView.Kind, _ help: String,
             _ value: (WebhookActivity.Counts, [FeedStatus]) -> UInt64
         ) -> MetricsView.Family {
-            let samples = configuration.hooks.filter(\.followsLog).map { hook in
-                let own = statuses.filter { $0.name == hook.feedName }
+            let samples = hooks.map { hook in
+                let own = statuses.filter { $0.name == hook.name }
                 let number = value(webhookActivity.hooks[hook.name] ?? .init(), own)
                 return MetricsView.Sample(labels: [("hook", hook.name)], value: Double(number))
             }

@@ -28,7 +28,7 @@ struct AdminHookRoutes {
             throw Problem(.notFound, "unknown_hook", "there is no such hook; GET /admin/hooks lists their names")
         }
         _ = try await concurrently(Array(0..<node.configuration.partitions), width: 64) {
-            try await node.apply(.pauseFeed(PauseFeedCommand(hook.feedName, because: reason, in: PartitionID(UInt16($0)))))
+            try await node.apply(.pauseFeed(PauseFeedCommand(hook.name, because: reason, in: PartitionID(UInt16($0)))))
         }
         return .json { $0.object { $0.field("status", reason == nil ? "resumed" : "paused") } }
     }
@@ -44,7 +44,7 @@ struct AdminHookRoutes {
                 error = "partition \(partition) has no leader"
                 continue
             }
-            guard let status = statuses.first(where: { $0.name == hook.feedName }) else {
+            guard let status = statuses.first(where: { $0.name == hook.name }) else {
                 error = "the leader of partition \(partition) does not have this hook in its cluster.json"
                 continue
             }

@@ -224,6 +224,7 @@ final class FakeNode: NodeService {
             }
             if !read.among.isEmpty { located.location.readers.removeAll { !read.among.contains($0) } }
             return read.answer(located.location)
+        case .events, .feeds, .sendPreview: return .failure(.unavailable)
         case .reactions(let read): return read.answer([])
         case .unacknowledged(let read): return read.answer([])
         case .backlogSizes(let read): return read.answer([])

@@ -1,3 +1,13 @@
+enum FeedOutcome: Sendable, Equatable {
+    case delivered
+    /// The same entries are tried again, not before `retryAfter` nanoseconds.
+    case failed(String, retryAfter: UInt64? = nil)
+    /// Fewer entries are tried.
+    case tooLarge
+    /// The feed pauses in all partitions until an operator resumes it.
+    case gone
+}
+
 /// Decides what a feed reads next in one partition, and when. It lasts for one term of a leader. Times are nanoseconds
 /// of the node's clock.
 struct FeedProgress: Sendable {
@@ -31,7 +41,7 @@ struct FeedProgress: Sendable {
         return position + 1...(retryThrough ?? position + batch)
     }
 
-    /// Nothing could be handed over yet.
+    /// The entries could not be read.
     mutating func wait(until time: UInt64) {
         isBusy = false
         notBefore = time

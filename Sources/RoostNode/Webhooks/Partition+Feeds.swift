@@ -4,16 +4,17 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// The leader's part of running feeds.
+/// A feed brings a partition's events to a webhook: at least once, in order, one batch at a time. It runs at the leader
+/// and keeps its cursor in the log, so the next leader continues there.
 extension Partition {
     /// Called on every change of role. A new feed starts before anything else of the term, so it misses none of it.
     func resetFeeds() {
-        feedProgress = isLeader ? node.feeds.map { FeedProgress(batch: $0.batch) } : []
-        for place in feedProgress.indices where state.feed(node.feeds[place].name) == nil { startFeed(place) }
+        feedProgress = isLeader ? node.hooks.map { FeedProgress(batch: $0.batch) } : []
+        for place in feedProgress.indices where state.feed(node.hooks[place].name) == nil { startFeed(place) }
     }
 
     private func startFeed(_ place: Int) {
-        let command = Command.advanceFeed(AdvanceFeedCommand(node.feeds[place].name, to: nil, in: id))
+        let command = Command.advanceFeed(AdvanceFeedCommand(node.hooks[place].name, to: nil, in: id))
         var encoded = ByteBuffer()
         ProposedCommand(command).encode(into: &encoded)
         // No call has such an id: nobody waits for the answer.
@@ -25,7 +26,7 @@ extension Partition {
         if command.mayBeEvent {
             lastEventIndex = index
         } else if case .pauseFeed(let pause) = command, pause.reason == nil {
-            for place in feedProgress.indices where node.feeds[place].name == pause.name {
+            for place in feedProgress.indices where node.hooks[place].name == pause.name {
                 feedProgress[place].resume()
             }
         }
@@ -34,8 +35,8 @@ extension Partition {
     /// Called for all partitions in the same tick, so that the rows which their reads wait for share one sync.
     func tendFeeds() {
         let interval = UInt64(context.configuration.timing.cursorCommitMilliseconds) * 1_000_000
-        for place in node.feeds.indices where place < feedProgress.count {
-            guard let cursor = state.feed(node.feeds[place].name) else {
+        for place in node.hooks.indices where place < feedProgress.count {
+            guard let cursor = state.feed(node.hooks[place].name) else {
                 startFeed(place)
                 continue
             }
@@ -50,7 +51,7 @@ extension Partition {
     private func leads(in term: UInt64) -> Bool { isLeader && raft.term == term && !isRetired }
 
     private func readNext(_ place: Int) {
-        guard let cursor = state.feed(node.feeds[place].name), cursor.pauseReason == nil,
+        guard let cursor = state.feed(node.hooks[place].name), cursor.pauseReason == nil,
             let range = feedProgress[place].begin(
                 cursor: cursor.index, lastEvent: lastEventIndex, now: context.clock.now())
         else { return }
@@ -66,35 +67,26 @@ extension Partition {
     }
 
     private func hand(_ page: EventPage, to place: Int, hasMore: Bool) {
-        let feed = node.feeds[place]
-        var (page, hasMore) = (page, hasMore)
-        let due = clusterTime - feed.delay
-        if feed.delay > 0, let early = page.events.first(where: { $0.time > due }) {
-            page.cut(before: early.index)
-            hasMore = false
-            guard !page.events.isEmpty else {
-                let wait = UInt64(min(early.time - due, feed.delay)) * 1_000
-                return feedProgress[place].wait(until: context.clock.now() + wait)
-            }
-        }
+        let hook = node.hooks[place]
         let (term, through, hadEvents) = (raft.term, page.through, !page.events.isEmpty)
-        let done: @Sendable (FeedOutcome) -> Void = { [weak self, hasMore] outcome in
+        let done: @Sendable (FeedOutcome) -> Void = { [weak self] outcome in
             self?.onCore { partition in
                 guard partition.leads(in: term) else { return }
                 let random = outcome == .delivered ? 0 : partition.node.onCore { $0.generator.next() }
                 partition.feedProgress[place].finished(
                     outcome, through: through, hadEvents: hadEvents, now: partition.context.clock.now(), random: random)
-                if outcome == .gone { partition.node.onCore { $0.pauseEverywhere(feed.name) } }
+                if outcome == .gone { partition.node.onCore { $0.pauseEverywhere(hook.name) } }
                 if hasMore { partition.readNext(place) }
             }
         }
-        if hadEvents { feed.deliver(self, page.events, done) } else { done(.delivered) }
+        let wanted = page.events.compactMap(state.webhookEvent).filter { hook.wants($0.type) }
+        node.onCore { $0.post(wanted[...], to: hook, done) }
     }
 
     typealias EventsHandler = @Sendable (isolated Partition, EventPage?) -> Void
 
     /// Proves leadership first: a former leader may not know that a message was deleted. Nil if it cannot be read now.
-    func readEvents(after: UInt64, through: UInt64, _ done: @escaping EventsHandler) {
+    private func readEvents(after: UInt64, through: UInt64, _ done: @escaping EventsHandler) {
         ask(.events(after: after, through: through, done))
     }
 
@@ -114,7 +106,7 @@ extension Partition {
 
     /// Empty unless this replica leads.
     var feedStatuses: [FeedStatus] {
-        zip(node.feeds, feedProgress).map { feed, progress in
+        zip(node.hooks, feedProgress).map { feed, progress in
             let cursor = state.feed(feed.name)
             let position = max(cursor?.index ?? lastEventIndex, progress.position)
             return FeedStatus(
@@ -126,7 +118,7 @@ extension Partition {
     /// What retention must spare for each feed: entries above `index`, unless they are older than `since`.
     func feedHolds(at now: Int64) -> [(index: UInt64, since: Int64)] {
         if isPlanted(.retentionIgnoresFeeds) { return [] }
-        return node.feeds.filter { $0.hold > 0 }.map { (state.feed($0.name)?.index ?? 0, now - $0.hold) }
+        return node.hooks.map { (state.feed($0.name)?.index ?? 0, now - Int64($0.holdSeconds) * 1_000_000) }
     }
 }
 
