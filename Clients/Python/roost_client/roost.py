@@ -35,7 +35,7 @@ from .store import Store
 
 log = logging.getLogger("roost_client")
 
-UNANSWERABLE = {"id_reused", "not_member", "not_allowed", "unknown_conversation"}
+UNANSWERABLE = {"id_reused", "not_member", "not_allowed", "rejected", "unknown_conversation"}
 
 
 class Extras(TypedDict, total=False):

@@ -1,5 +1,6 @@
 internal import NIOHTTP1
 internal import RoostNode
+internal import RoostProtocol
 
 /// Whether the process lives, and whether it serves.
 struct HealthRoutes {
