@@ -15,8 +15,7 @@ extension SQLiteStore {
         var page = EventPage(through: entries.last?.index ?? after)
         var firstEntries: [ConversationID: (index: UInt64, stamp: Int64)] = [:]
         for entry in entries where entry.kind == .command {
-            var payload = entry.payload
-            guard let stamped = try? StampedCommand(decoding: &payload) else { continue }
+            guard let stamped = entry.stamped else { continue }
             if let kind = stamped.command.eventWithoutSeq {
                 page.events.append(LogEvent(index: entry.index, time: stamped.stamp, kind: kind))
             }

@@ -49,6 +49,26 @@ import Testing
         #expect(error?.path == path)
     }
 
+    @Test func aPullWaitsForAnEventThatItWants() async throws {
+        try await TestServer.run { server in
+            let key = try await server.apiKey("read")
+            server.node.state.withLockedValue {
+                $0.onReadAll = { partition, request in
+                    guard case .events(let read) = request else { return nil }
+                    guard partition == 2, let after = read.after else { return read.answer(EventsAnswer(through: 5)) }
+                    let type = after < 6 ? "user.created" : "message.created"
+                    let event = WebhookEvent(id: "e", type: type, time: 0, data: ByteBuffer(string: "{}"))
+                    return read.answer(EventsAnswer(events: [event], through: after + 1))
+                }
+            }
+            let answer = try await server.once("GET", "/api/events?after=now&wait=60&events=message.*", key)
+            let event = #"{"id":"e","type":"message.created","timestamp":"1970-01-01T00:00:00.000000Z","data":{}}"#
+            #expect(answer.text == #"{"events":[\#(event)],"next_cursor":"5.5.7.5","has_more":false}"#)
+            #expect(try await server.once("GET", "/api/events?after=5.5", key).status == 400)
+            #expect(try await server.once("GET", "/api/events", server.user("ada").token).status == 401)
+        }
+    }
+
     @Test func anOperatorSeesAndResumesAHook() async throws {
         let hooks = try parse(#""hooks":[{\#(Self.endpoint),"name":"shop"}]"#).hooks
         let node = FakeNode { $0.hooks = hooks }

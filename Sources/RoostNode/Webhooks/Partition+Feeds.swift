@@ -15,10 +15,8 @@ extension Partition {
 
     private func startFeed(_ place: Int) {
         let command = Command.advanceFeed(AdvanceFeedCommand(node.hooks[place].name, to: nil, in: id))
-        var encoded = ByteBuffer()
-        ProposedCommand(command).encode(into: &encoded)
         // No call has such an id: nobody waits for the answer.
-        append(encoded, command, origin: ProposalOrigin(node: context.id, id: .max - UInt64(place)))
+        append(ProposedCommand(command).encoded, command, origin: ProposalOrigin(node: context.id, id: .max - UInt64(place)))
     }
 
     /// Called for every command that is applied.

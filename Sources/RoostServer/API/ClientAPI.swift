@@ -47,6 +47,7 @@ package struct ClientAPI: HTTPService {
         ])
         ServerUserRoutes(node: node, tokens: tokens, passwords: passwords, gate: accounts).add(to: table)
         ServerMessageRoutes(node: node, authenticator: authenticator).add(to: table)
+        EventRoutes(node: node).add(to: table)
         table.seal(behind: [apiKeys, MemoryMiddleware(node: node, maxBytes: maxBody)])
         routes = table.service(logger)
         admission = WebSocketAdmission(node: node, authenticator: authenticator, core: core, logger: logger)
