@@ -66,8 +66,11 @@ extension Command {
         case .createConversation(let command): return .createConversation(command)
         case .createAccount(let record): return .createAccount(record.user, createdAt: record.createdAt)
         case .changeAccount(let command):
-            if case .profile = command.change { return .changeProfile(command.user) }
-            return command.change == .deleted ? .deleteAccount(command.user) : nil
+            switch command.change {
+            case .profile: return .changeProfile(command.user)
+            case .deleted: return .deleteAccount(command.user)
+            default: return nil
+            }
         case .reportMessage(let report): return .report(report)
         default: return nil
         }

@@ -119,7 +119,11 @@ struct MessageReader {
         try row.check(.messages, of: partition)
         let (seq, index) = (try row.bits(1), try row.bits(2))
         if query.hidden.contains(seq) { return nil }
-        if try row.bits(6) == seq { return try announcement(row).map { .init(index: index, message: $0) } }
+        if try row.bits(6) == seq {
+            let message = try announcement(row)
+            if message == nil, case .everything = query.wanted { isBehind = true }
+            return message.map { .init(index: index, message: $0) }
+        }
         let send = try SendCommand(row, position: LogPosition(partition, index), first: Self.logColumn)
         guard send.conversation == conversation else {
             throw StoreError.internalError(

@@ -37,7 +37,7 @@ extension SQLiteStore {
                 page.cut(before: event.index)
                 break
             }
-            bytes += event.message?.content.readableBytes ?? 0
+            bytes += event.message?.payloadBytes ?? 0
         }
         return page
     }

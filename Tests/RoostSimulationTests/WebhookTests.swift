@@ -71,6 +71,11 @@ import Testing
         expect("report.created") { for _ in 1...2 { _ = world.propose(report) } }
         expect("message.deleted") { scene.change(1, .delete) }
         try expect("user.created") { try world.user("cyd") }
+        try expect("member.added") { for _ in 1...2 { try world.change(group, by: "ada", .add, "cyd") } }
+        try expect("member.role") { try world.change(group, by: "ada", .promote, "cyd") }
+        try expect { try world.change(group, by: "bob", .remove, "cyd") }
+        try expect("member.removed") { try world.change(group, by: "ada", .remove, "cyd") }
+        expect("conversation.updated") { _ = world.propose(.changeConversation(.init(group, by: ada, name: "Team"))) }
         expect("user.updated") { _ = world.propose(.changeAccount(.init(ada, .profile(.init(name: "Ada"))))) }
         expect("conversation.created", "message.created") { scene.ada.send(toUser: "cyd", "one") }
         expect("message.created") { scene.ada.send(toUser: "cyd", "two") }

@@ -18,7 +18,8 @@ extension PartitionState {
     private func describe(_ event: LogEvent) -> (EventType, JSONText)? {
         switch event.kind {
         case .message(let message):
-            return (Self.eventType(of: message), JSONText { $0.raw { JSONMessage.write(message, into: &$0) } })
+            guard let type = Self.eventType(of: message) else { return nil }
+            return (type, JSONText { $0.raw { JSONMessage.write(message, into: &$0) } })
         case .removed(let conversation):
             return Self.event(.messageSkipped) {
                 $0.field("conversation_id", conversation.description)
@@ -66,13 +67,17 @@ extension PartitionState {
         return (type, json)
     }
 
-    private static func eventType(of message: Message) -> EventType {
+    private static func eventType(of message: Message) -> EventType? {
         switch message.change?.kind {
         case nil: .messageCreated
         case .edit: .messageEdited
         case .delete: .messageDeleted
         case .pin: .messagePinned
         case .reactions: .messageReactions
+        case .members(let change): !change.added.isEmpty ? .memberAdded : change.removed.isEmpty ? .memberRole : .memberRemoved
+        case .conversation: .conversationUpdated
+        // What users delete for themselves is their own business.
+        case .hide: nil
         }
     }
 }
