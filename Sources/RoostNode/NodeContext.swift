@@ -27,7 +27,8 @@ package final class NodeContext: Sendable {
 
     package init(
         configuration: ClusterConfig, id: NodeID, clock: any NodeClock, transport: any Transport,
-        storage: any Storage, webhooks: any WebhookSender, logger: Logger, userID: @escaping @Sendable (String) -> UserID?,
+        storage: any Storage, webhooks: any WebhookSender, logger: Logger,
+        userID: @escaping @Sendable (String) -> UserID?,
         secretBytes: @escaping @Sendable (Int) -> [UInt8], executor: any SerialExecutor
     ) {
         self.configuration = configuration

@@ -64,7 +64,8 @@ package struct PlantedRule: Sendable {
         PlantedRule("subscribes-late", .subscribesLate, .mixed, "first subscribe, then prove leadership, then answer"),
         PlantedRule("window-ignored", .windowIgnored, .mixed, "the window limits unacknowledged messages"),
         PlantedRule("writes-twice", .writesTwice, .mixed, "only the next readable seq is written"),
-        PlantedRule("feed-cursor-ahead", .feedCursorAhead, .crashes, "a webhook's cursor moves when its endpoint has answered"),
+        PlantedRule(
+            "feed-cursor-ahead", .feedCursorAhead, .crashes, "a webhook's cursor moves when its endpoint has answered"),
         PlantedRule("retention-ignores-feeds", .retentionIgnoresFeeds, .mixed, "retention waits for webhooks"),
         PlantedRule(
             "status-ignored", .statusIgnored, .connections, "a leader reports its streams, also for idle partitions"),

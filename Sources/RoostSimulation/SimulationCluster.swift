@@ -142,7 +142,8 @@ package final class SimulationCluster: @unchecked Sendable {
         let secrets = SecretBytes(seed: seed)
         let context = NodeContext(
             configuration: configuration(of: id), id: id, clock: clock, transport: network.transport(of: id),
-            storage: storage, webhooks: SimulationWebhooks.Sender(server: webhooks, node: id, clock: clock), logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
+            storage: storage, webhooks: SimulationWebhooks.Sender(server: webhooks, node: id, clock: clock),
+            logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
             secretBytes: { secrets.take($0) }, executor: executor)
         let node = Node(
             context: context, facts: facts, seed: seed, onLeft: { [weak self] in self?.left(id) },

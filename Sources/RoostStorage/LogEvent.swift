@@ -56,13 +56,9 @@ extension Command {
 
     var eventWithoutSeq: LogEvent.Kind? {
         switch self {
-        case .send(let send):
-            guard let peer = send.peer else { return nil }
-            let others = peer == send.sender ? [] : [peer]
-            return .createConversation(
-                CreateConversationCommand(
-                    id: send.conversation, type: others.isEmpty ? .self : .direct, name: nil, creator: send.sender,
-                    members: others))
+        case .send(let send): return send.peer.map { Self.opening(send.conversation, by: send.sender, with: $0) }
+        case .setBlocked(let command):
+            return command.opens ? Self.opening(command.conversation, by: command.other, with: command.user) : nil
         case .createConversation(let command): return .createConversation(command)
         case .createAccount(let record): return .createAccount(record.user, createdAt: record.createdAt)
         case .changeAccount(let command):
@@ -74,5 +70,11 @@ extension Command {
         case .reportMessage(let report): return .report(report)
         default: return nil
         }
+    }
+
+    private static func opening(_ id: ConversationID, by user: UserID, with peer: UserID) -> LogEvent.Kind {
+        .createConversation(
+            CreateConversationCommand(
+                id: id, type: peer == user ? .self : .direct, name: nil, creator: user, members: [peer]))
     }
 }

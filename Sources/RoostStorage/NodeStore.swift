@@ -136,7 +136,8 @@ package protocol NodeStore: KnownMessages, Sendable {
     func lastSeq(partition: PartitionID, conversation: ConversationID, sentBefore stamp: Int64) throws(StoreError)
         -> UInt64
     /// The highest seq whose entry is at or below `index`; 0 where there is none.
-    func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError) -> UInt64
+    func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError)
+        -> UInt64
     /// The first page of events in a range of applied entries. `time` is as in `MessageQuery`.
     func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
     /// `StableHash` of the id of every message in the partition's tables, in no order.

@@ -55,7 +55,9 @@ extension SQLiteStore {
             after: try search.last { $0.index < first.index }, before: try search.last { $0.index <= last } + 1,
             limit: .max, maxBytes: .max)
         let page = try MessageReader(db, conversation.partition, conversation.id, key).page(query)
-        let events = page.messages.map { LogEvent(index: $0.index, time: $0.message.sentAt, kind: .message($0.message)) }
+        let events = page.messages.map {
+            LogEvent(index: $0.index, time: $0.message.sentAt, kind: .message($0.message))
+        }
         let rowsAreGone = try oldest > 1 && search.row(oldest).index > first.index
         guard page.isBehind || rowsAreGone else { return events }
         return [LogEvent(index: first.index, time: first.stamp, kind: .removed(conversation.id))] + events

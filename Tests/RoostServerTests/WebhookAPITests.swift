@@ -74,12 +74,15 @@ import Testing
         let node = FakeNode { $0.hooks = hooks }
         node.state.withLockedValue {
             $0.onReadAll = { partition, _ in
-                FeedsRead().answer([FeedStatus(name: "shop", lag: 2, pauseReason: partition == 1 ? "410" : nil, error: nil)])
+                FeedsRead().answer([
+                    FeedStatus(name: "shop", lag: 2, pauseReason: partition == 1 ? "410" : nil, error: nil)
+                ])
             }
         }
         try await TestServer.run(node: node) { server in
             let admin = try await server.connectAdmin()
-            let expected = #"{"hooks":[{"name":"shop","events":["*"],"state":"paused","reason":"410","lag_entries":8}]}"#
+            let expected =
+                #"{"hooks":[{"name":"shop","events":["*"],"state":"paused","reason":"410","lag_entries":8}]}"#
             #expect(try await admin.call("GET", "/admin/hooks").text == expected)
             #expect(try await admin.call("POST", "/admin/hooks/other/resume", body: "{}").code == "unknown_hook")
             #expect(try await admin.call("POST", "/admin/hooks/shop/resume", body: "{}").status == 200)

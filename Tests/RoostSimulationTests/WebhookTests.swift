@@ -66,7 +66,7 @@ import Testing
         expect("message.created") { scene.send(["hi"]) }
         expect("message.edited") { scene.change(1, .edit(type: "text", content: ByteBuffer(string: "\"ho\""))) }
         expect("message.pinned") { scene.change(1, .pin(true)) }
-        expect("message.reactions") { scene.change(1, .react(["x"])) }
+        expect("message.reactions") { scene.change(1, .react(["👍"])) }
         let report = Command.reportMessage(.init(conversation: group, seq: 1, reporter: ada, reason: "rude"))
         expect("report.created") { for _ in 1...2 { _ = world.propose(report) } }
         expect("message.deleted") { scene.change(1, .delete) }

@@ -51,8 +51,11 @@ private final class GatedStore: NodeStore {
     func expiring(
         partition: PartitionID, by time: Int64, newestFirst: Bool, limit: Int
     ) throws(StoreError) -> ExpiringMessages { ExpiringMessages() }
-    func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError) -> UInt64 { 0 }
-    func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage { EventPage(through: after) }
+    func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError)
+        -> UInt64
+    { 0 }
+    func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
+    { EventPage(through: after) }
     func messageHashes(partition: PartitionID) throws(StoreError) -> [UInt64] { [] }
     func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64 { 0 }
     func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep { ScrubStep() }

@@ -220,7 +220,8 @@ package struct StateSnapshot: Sendable {
     package init(
         appliedIndex: UInt64 = 0, accounts: [AccountRecord] = [], devices: [DeviceRecord] = [],
         conversations: [ConversationRow] = [], members: [(conversation: ConversationID, member: MemberRow)] = [],
-        cursors: [CursorAdvance] = [], feeds: [FeedCursor] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [], apiKeys: [APIKey] = [],
+        cursors: [CursorAdvance] = [], feeds: [FeedCursor] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [],
+        apiKeys: [APIKey] = [],
         signingKeys: [SigningKey] = [], ring: Ring? = nil, reports: [MessageReport] = [],
         hidingReceipts: [UserID] = [], lastStamp: Int64 = 0
     ) {

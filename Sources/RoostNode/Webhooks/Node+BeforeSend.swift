@@ -91,7 +91,8 @@ extension Node {
             webhookActivity.verdicts["failure", default: 0] += 1
             let consequence = hook.acceptsOnFailure ? "accepted unchecked" : "rejected"
             warnRarely("before_send failed, so messages are \(consequence)", error.reason)
-            return hook.acceptsOnFailure ? .accept : .reject(detail: "the message could not be checked; try again later")
+            return hook.acceptsOnFailure
+                ? .accept : .reject(detail: "the message could not be checked; try again later")
         }
     }
 

@@ -16,7 +16,9 @@ extension Partition {
     private func startFeed(_ place: Int) {
         let command = Command.advanceFeed(AdvanceFeedCommand(node.hooks[place].name, to: nil, in: id))
         // No call has such an id: nobody waits for the answer.
-        append(ProposedCommand(command).encoded, command, origin: ProposalOrigin(node: context.id, id: .max - UInt64(place)))
+        append(
+            ProposedCommand(command).encoded, command,
+            origin: ProposalOrigin(node: context.id, id: .max - UInt64(place)))
     }
 
     /// Called for every command that is applied.
@@ -38,7 +40,9 @@ extension Partition {
                 startFeed(place)
                 continue
             }
-            if let index = feedProgress[place].commit(cursor: cursor.index, now: context.clock.now(), interval: interval) {
+            if let index = feedProgress[place].commit(
+                cursor: cursor.index, now: context.clock.now(), interval: interval)
+            {
                 let command = AdvanceFeedCommand(cursor.name, to: isPlanted(.feedCursorAhead) ? .max : index, in: id)
                 node.onCore { $0.proposeQuietly(.advanceFeed(command), partition: command.partition) }
             }

@@ -74,7 +74,8 @@ extension PartitionState {
         case .delete: .messageDeleted
         case .pin: .messagePinned
         case .reactions: .messageReactions
-        case .members(let change): !change.added.isEmpty ? .memberAdded : change.removed.isEmpty ? .memberRole : .memberRemoved
+        case .members(let change):
+            !change.added.isEmpty ? .memberAdded : change.removed.isEmpty ? .memberRole : .memberRemoved
         case .conversation: .conversationUpdated
         // What users delete for themselves is their own business.
         case .hide: nil

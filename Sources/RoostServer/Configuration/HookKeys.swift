@@ -24,7 +24,9 @@ enum HookKeys {
         }
     }
 
-    private static func hook(_ section: inout ConfigSection, after others: [HookConfig]) throws(ConfigError) -> HookConfig {
+    private static func hook(_ section: inout ConfigSection, after others: [HookConfig]) throws(ConfigError)
+        -> HookConfig
+    {
         let endpoint = try endpoint(&section)
         // Not from the place in the list: taking out one hook must not give its cursor to the next.
         let hash = StableHash.of("\(endpoint.url) \(others.count { $0.endpoint.url == endpoint.url })")
@@ -35,20 +37,24 @@ enum HookKeys {
         }
         var hook = HookConfig(name: name, endpoint: endpoint)
         if let value = section.take("events") {
-            let rule = "must be \"*\", a group such as \"message.*\", or one of " + EventFilter.types.joined(separator: ", ")
-            let patterns = try SecurityKeys.strings(value, path: section.keyPath("events"), rule: rule, EventFilter.isPattern)
+            let rule =
+                "must be \"*\", a group such as \"message.*\", or one of " + EventFilter.types.joined(separator: ", ")
+            let patterns = try SecurityKeys.strings(
+                value, path: section.keyPath("events"), rule: rule, EventFilter.isPattern)
             guard !patterns.isEmpty else { throw section.failure("events", "is empty; leave it out to get all events") }
             hook.events = EventFilter(patterns)
         }
         hook.batch = try section.optionalInteger("batch", in: 1...100) ?? hook.batch
-        hook.timeoutMilliseconds = try section.optionalInteger("timeout_ms", in: 10...60_000) ?? hook.timeoutMilliseconds
+        hook.timeoutMilliseconds =
+            try section.optionalInteger("timeout_ms", in: 10...60_000) ?? hook.timeoutMilliseconds
         hook.holdSeconds = try section.optionalInteger("hold_seconds", in: 0...31_622_400) ?? hook.holdSeconds
         return hook
     }
 
     private static func beforeSend(_ section: inout ConfigSection) throws(ConfigError) -> BeforeSendConfig {
         var hook = BeforeSendConfig(endpoint: try endpoint(&section))
-        hook.timeoutMilliseconds = try section.optionalInteger("timeout_ms", in: 10...10_000) ?? hook.timeoutMilliseconds
+        hook.timeoutMilliseconds =
+            try section.optionalInteger("timeout_ms", in: 10...10_000) ?? hook.timeoutMilliseconds
         switch try section.optionalString("on_failure") {
         case nil, "accept": hook.acceptsOnFailure = true
         case "reject": hook.acceptsOnFailure = false
@@ -60,7 +66,9 @@ enum HookKeys {
     private static func endpoint(_ section: inout ConfigSection) throws(ConfigError) -> WebhookEndpoint {
         let url = try section.string("url")
         // Where it leads is checked with each call, since that can change.
-        do { try OutboundClient.check(url, allowPrivate: true) } catch { throw section.failure("url", error.description) }
+        do { try OutboundClient.check(url, allowPrivate: true) } catch {
+            throw section.failure("url", error.description)
+        }
         let value = try section.require("secret")
         let values = if case .array(let values) = value { values } else { [value] }
         let secrets = values.compactMap(secret)

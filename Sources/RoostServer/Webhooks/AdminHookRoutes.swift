@@ -19,7 +19,9 @@ struct AdminHookRoutes {
                 }
             }
         }
-        table.post("/admin/hooks/:name/pause") { _, context in try await pause(context, because: "paused by an operator") }
+        table.post("/admin/hooks/:name/pause") { _, context in
+            try await pause(context, because: "paused by an operator")
+        }
         table.post("/admin/hooks/:name/resume") { _, context in try await pause(context, because: nil) }
     }
 

@@ -39,7 +39,8 @@ package struct SignedWebhookSender: WebhookSender {
                     timeoutMilliseconds: request.timeoutMilliseconds, maxResponseBytes: maxResponseBytes,
                     allowPrivate: request.endpoint.allowPrivate))
             let retryAfter = response.headers.first(name: "retry-after").flatMap { UInt32($0) }
-            return .success(WebhookResponse(status: response.status, body: response.body, retryAfterSeconds: retryAfter))
+            return .success(
+                WebhookResponse(status: response.status, body: response.body, retryAfterSeconds: retryAfter))
         } catch .responseTooLarge(let status) {
             return .success(WebhookResponse(status: status))
         } catch {
