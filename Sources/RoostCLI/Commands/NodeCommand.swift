@@ -19,6 +19,9 @@ struct NodeCommand: AsyncParsableCommand {
     @Option(help: "trace, debug, info, notice, warning, error or critical.")
     var logLevel = "info"
 
+    @Option(help: "How the log is written.")
+    var logFormat = LineLogHandler.Format.text
+
     @Flag(help: "Drain and exit when standard input closes, because the parent process is gone.")
     var exitWithParent = false
 
@@ -29,20 +32,33 @@ struct NodeCommand: AsyncParsableCommand {
         guard DeviceID(id) != nil else {
             throw Failure("--id: must be 1 to 64 letters, digits, '.', '_' or '-'", .usage)
         }
-        let node = NodeID(id)
+        let logger = Logger(label: "roost") { _ in LineLogHandler(logLevel: level, format: logFormat, node: id) }
+        do {
+            try await run(NodeID(id), logger: logger)
+        } catch let failure as Failure {
+            report(failure.message, logger)
+            throw failure.exitCode
+        }
+    }
+
+    /// Why the process ends. A log collector must be able to read this line above all.
+    private func report(_ message: String, _ logger: Logger) {
+        if logFormat == .json { logger.critical("\(message)") } else { Console.error(message) }
+    }
+
+    private func run(_ node: NodeID, logger: Logger) async throws {
         let config = try own.configuration(config, node)
         let pages = try web.source()
         OpenFileLimit.raise()
         if exitWithParent { watchParent(drainMilliseconds: config.timing.drainMilliseconds) }
-        let logger = Logger(label: "roost") { LineLogHandler(logLevel: level, label: $0) }
         do {
             try await NodeRunner.run(
                 config: config, node: node, join: own.join.map { JoinOptions(seed: $0) }, web: pages,
                 logger: logger)
         } catch {
             if error.startsAgain, Restart.isWorthwhile {
-                Console.error(error.message)
-                Console.error("\(id) starts again by itself")
+                report(error.message, logger)
+                report("\(id) starts again by itself", logger)
                 Restart.perform()
             }
             throw Failure(error.message, ExitCode(error.exitCode))

@@ -1,11 +1,15 @@
+internal import ArgumentParser
 internal import Foundation
 internal import Logging
 
 /// One line an event on standard error: time (UTC), level, message, metadata by name.
 struct LineLogHandler: LogHandler {
+    enum Format: String, CaseIterable, ExpressibleByArgument { case text, json }
+
     var metadata: Logger.Metadata = [:]
     var logLevel: Logger.Level
-    let label: String
+    let format: Format
+    let node: String
 
     subscript(metadataKey key: String) -> Logger.Metadata.Value? {
         get { metadata[key] }
@@ -14,17 +18,37 @@ struct LineLogHandler: LogHandler {
 
     func log(event: LogEvent) {
         let all = metadata.merging(event.metadata ?? [:]) { $1 }
-        var line = "\(Self.timestamp()) \(Self.name(event.level)) \(event.message)"
-        for (key, value) in all.sorted(by: { $0.key < $1.key }) { line += " \(key)=\(Self.quoted("\(value)"))" }
+        let details = all.mapValues { "\($0)" }
+        let line = format == .json ? json(event, details) : text(event, details)
         Console.note(Console.harmless(line, inOneLine: true))
+    }
+
+    private func text(_ event: LogEvent, _ details: [String: String]) -> String {
+        let level = Self.name(event.level).padding(toLength: 5, withPad: " ", startingAt: 0)
+        var line = "\(Self.timestamp()) \(level) \(event.message)"
+        for (key, value) in details.sorted(by: { $0.key < $1.key }) { line += " \(key)=\(Self.quoted(value))" }
+        return line
+    }
+
+    private func json(_ event: LogEvent, _ details: [String: String]) -> String {
+        struct Line: Encodable {
+            let time, level, node, message: String
+            let details: [String: String]
+        }
+        let line = Line(
+            time: Self.timestamp(), level: Self.name(event.level).lowercased(), node: node,
+            message: "\(event.message)", details: details)
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        return (try? String(decoding: encoder.encode(line), as: UTF8.self)) ?? text(event, details)
     }
 
     private static func name(_ level: Logger.Level) -> String {
         switch level {
         case .trace: "TRACE"
         case .debug: "DEBUG"
-        case .info, .notice: "INFO "
-        case .warning: "WARN "
+        case .info, .notice: "INFO"
+        case .warning: "WARN"
         case .error, .critical: "ERROR"
         }
     }
