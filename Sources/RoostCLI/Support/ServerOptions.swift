@@ -46,14 +46,20 @@ extension ClusterConfig.Node {
         ServerAddress(host: host, port: clientPort, isSecure: security.clientCertificate != nil).description
     }
     func adminURL(_ security: ClusterConfig.Security) -> String {
-        ServerAddress(host: host, port: adminPort, isSecure: security.adminCertificate != nil).description
+        // An endpoint on loopback does not answer at the machine's address.
+        let isHidden = ConfigFile.isLoopback(security.adminHost) && !ConfigFile.isLoopback(host)
+        let host = isHidden ? security.adminHost : host
+        return ServerAddress(host: host, port: adminPort, isSecure: security.adminCertificate != nil).description
     }
 }
 
 extension ClusterConfig {
     /// Of all nodes.
     var clientURLs: [String] { nodes.map { $0.clientURL(security) } }
-    var adminURLs: [String] { nodes.map { $0.adminURL(security) } }
+    var adminURLs: [String] {
+        var seen: Set<String> = []
+        return nodes.map { $0.adminURL(security) }.filter { seen.insert($0).inserted }
+    }
 }
 
 /// Which nodes a client talks to.
