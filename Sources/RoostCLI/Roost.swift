@@ -1,14 +1,16 @@
 internal import ArgumentParser
 internal import Foundation
+internal import RoostServer
 
 @main
 struct Roost: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "roost",
         abstract: "A distributed messaging server: the cluster, its operator's tools and a client.",
-        version: "roost 0.1.0",
+        version: "roost \(Release.version)",
         subcommands: [
-            UpCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self, LeaveCommand.self,
+            UpCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self, DoctorCommand.self,
+            LeaveCommand.self,
             RemoveCommand.self, UsersCommand.self, KeysCommand.self, APIKeysCommand.self,
             RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateCommand.self,

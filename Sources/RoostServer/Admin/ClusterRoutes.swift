@@ -52,6 +52,7 @@ struct ClusterRoutes {
                 $0.field("cluster", view.cluster)
                 $0.field("cluster_id", view.clusterID.description)
                 $0.field("node_id", view.node.name)
+                $0.field("version", Release.version)
                 $0.field("status", view.phase.rawValue)
                 $0.field("waiting_for", view.waitingFor)
                 $0.field("sessions", view.localSessions)

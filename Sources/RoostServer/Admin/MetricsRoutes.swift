@@ -27,7 +27,7 @@ struct MetricsRoutes {
 
     private func families(lag: (last: Double, worst: Double)) async -> [MetricsView.Family] {
         var families = await node.metrics().families
-        families += process(lag)
+        families += process(lag) + installation()
         if let family = expiries() { families.append(family) }
         return families
     }
@@ -44,15 +44,34 @@ struct MetricsRoutes {
             })
     }
 
+    private func family(_ name: String, _ help: String, _ kind: MetricsView.Kind, _ value: Double) -> MetricsView.Family {
+        MetricsView.Family(name: name, help: help, kind: kind, samples: [MetricsView.Sample(value: value)])
+    }
+
+    private func installation() -> [MetricsView.Family] {
+        let config = node.configuration
+        var families = [
+            MetricsView.Family(
+                name: "roost_build_info", help: "1, with the version as a label.", kind: .gauge,
+                samples: [MetricsView.Sample(labels: [("version", Release.version)], value: 1)]),
+            family("roost_partitions", "Partitions of the cluster.", .gauge, Double(config.partitions)),
+        ]
+        if let own = config.node(node.nodeID), let disk = DiskSpace(at: own.dataDirectory) {
+            families += [
+                family("roost_disk_free_bytes", "Free space on the data directory's disk.", .gauge, disk.freeBytes),
+                family("roost_disk_size_bytes", "Size of the data directory's disk.", .gauge, disk.totalBytes),
+            ]
+        }
+        return families
+    }
+
     private func process(_ lag: (last: Double, worst: Double)) -> [MetricsView.Family] {
         let usage = ProcessUsage.read()
-        func family(_ name: String, _ help: String, _ kind: MetricsView.Kind, _ value: Double) -> MetricsView.Family {
-            MetricsView.Family(name: name, help: help, kind: kind, samples: [MetricsView.Sample(value: value)])
-        }
         return [
             family("process_cpu_seconds_total", "User and system CPU time.", .counter, usage.cpuSeconds),
             family("process_resident_memory_bytes", "Resident memory.", .gauge, usage.residentBytes),
             family("process_open_fds", "Open file descriptors.", .gauge, usage.openFiles),
+            family("process_max_fds", "Limit of open file descriptors.", .gauge, Double(sysconf(Int32(_SC_OPEN_MAX)))),
             family("roost_core_loop_lag_seconds", "Lateness of the core event loop, last sample.", .gauge, lag.last),
             family(
                 "roost_core_loop_lag_worst_seconds", "Worst lateness of the core event loop since the last scrape.",

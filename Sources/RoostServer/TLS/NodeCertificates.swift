@@ -61,6 +61,9 @@ package final class NodeCertificates: Sendable {
         if let authority, try authority.provide(files, cluster: cluster, others: others) {
             logger.info("this node has a new certificate", metadata: ["file": "\(files.certificate)"])
         }
+        if access(files.certificate, F_OK) != 0, errno == EACCES {
+            throw CertificateError("\(files.directory) can't be read: make the node's user its owner (chown -R)")
+        }
         guard files.isThere else {
             throw CertificateError(
                 "\(files.certificate) is missing: create it on the machine with the cluster's CA, with \"roost certs issue --id "

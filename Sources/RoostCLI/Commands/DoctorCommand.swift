@@ -1,0 +1,66 @@
+internal import ArgumentParser
+internal import NIOCore
+internal import RoostClient
+internal import RoostModel
+internal import RoostNode
+
+struct DoctorCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "doctor", abstract: "Check clock, disk, limits, certificates and versions, and say what to fix.",
+        discussion: """
+            Run it on a node's machine as the node's user, before the first start or while the node runs. It changes \
+            nothing. It exits with 1 if a check fails, and with 0 if there are only warnings.
+            """)
+
+    @Option(help: "The node to check (default: those of the file whose host is this machine).")
+    var id: String?
+
+    @Option(help: "Token of the admin endpoint (default: security.admin_token of the file).")
+    var adminToken: String?
+
+    @OptionGroup var config: ConfigOptions
+
+    func run() async throws {
+        let file = try config.load()
+        let nodes = try chosenNodes(of: file)
+        var overview: [JSONValue] = []
+        var cluster: [Finding]
+        do {
+            overview = try await AdminClient.with(
+                urls: nodes.map { $0.adminURL(file.security) }, token: adminToken ?? file.security.adminToken,
+                tls: config.tls()
+            ) { try await $0.get("/admin/overview")["nodes"]?.arrayValue ?? [] }
+            cluster = Finding.cluster(overview)
+        } catch let failure as Failure where failure.exitCode == .unavailable {
+            cluster = [Finding("not checked: \(failure.message)").warn("Start the node, then run this command again.")]
+        }
+
+        var sections = [("this machine", [Finding.clock(isSynchronized: MachineChecks.clockIsSynchronized)])]
+        for node in nodes {
+            let checks = MachineChecks(config: file, node: node)
+            let metrics = overview.first { $0["node_id"]?.stringValue == node.id.name }?["metrics"]
+            let openFiles = checks.openFiles(running: metrics?["process_max_fds"]?.intValue)
+            sections.append((node.id.name, checks.disk() + [openFiles] + checks.certificates()))
+        }
+        sections.append(("cluster \(file.cluster)", cluster))
+
+        let texts = sections.map { title, findings in ([title] + findings.map(\.lines)).joined(separator: "\n") }
+        Console.out(texts.joined(separator: "\n\n"))
+        if sections.flatMap(\.1).contains(where: { $0.severity == .failure }) { throw ExitCode.failure }
+    }
+
+    private func chosenNodes(of file: ClusterConfig) throws -> [ClusterConfig.Node] {
+        if let id {
+            guard let node = file.node(NodeID(id)) else { throw Failure("--id: the file has no node \(id)", .usage) }
+            return [node]
+        }
+        let own = Set(try System.enumerateDevices().compactMap { $0.address?.ipAddress } + ["0.0.0.0", "::"])
+        let nodes = file.nodes.filter {
+            own.contains((try? SocketAddress.makeAddressResolvingHost($0.host, port: 0))?.ipAddress ?? "")
+        }
+        guard !nodes.isEmpty else {
+            throw Failure("no node's host is an address of this machine: correct the file, or use --id", .configuration)
+        }
+        return nodes
+    }
+}

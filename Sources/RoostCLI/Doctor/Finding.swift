@@ -1,0 +1,107 @@
+internal import Foundation
+internal import RoostClient
+internal import RoostServer
+
+/// One result of `roost doctor`. The functions here judge measurements and take none themselves.
+struct Finding: Equatable {
+    enum Severity: String {
+        case ok = "ok  "
+        case warning = "WARN"
+        case failure = "FAIL"
+    }
+
+    let text: String
+    private(set) var severity = Severity.ok
+    private(set) var remedy: String?
+
+    init(_ text: String) { self.text = text }
+
+    var lines: String { "\(severity.rawValue)  \(text)" + (remedy.map { "\n      \($0)" } ?? "") }
+
+    func warn(if condition: Bool = true, _ remedy: String) -> Finding { condition ? with(.warning, remedy) : self }
+    func fail(if condition: Bool = true, _ remedy: String) -> Finding { condition ? with(.failure, remedy) : self }
+
+    private func with(_ severity: Severity, _ remedy: String) -> Finding {
+        var finding = self
+        finding.severity = severity
+        finding.remedy = remedy
+        return finding
+    }
+}
+
+// MARK: A machine
+
+extension Finding {
+    static func clock(isSynchronized: Bool) -> Finding {
+        Finding("clock: \(isSynchronized ? "" : "not known to be ")synchronized")
+            .warn(if: !isSynchronized, "Run an NTP client on this machine, such as systemd-timesyncd or chrony.")
+    }
+
+    static func sync(milliseconds: Double, electionMilliseconds: Int) -> Finding {
+        Finding("disk: a sync takes \(String(format: "%.1f", milliseconds)) ms")
+            .warn(if: milliseconds > 20, "Every message waits for a sync. Put data_dir on a local SSD.")
+            .fail(
+                if: milliseconds > Double(electionMilliseconds) / 2,
+                "Elections wait for syncs and may time out. Use a faster disk, or raise timing.election_ms.")
+    }
+
+    static func space(freeBytes: Double, totalBytes: Double) -> Finding {
+        let remedy = "Enlarge the disk, or set durability.retention_seconds."
+        return Finding(String(format: "disk: %.1f of %.1f GB are free", freeBytes / 1e9, totalBytes / 1e9))
+            .warn(if: freeBytes < totalBytes / 10, remedy)
+            .fail(if: freeBytes < 100e6, remedy)
+    }
+
+    static func openFiles(limit: Int, of process: String, maxConnections: Int) -> Finding {
+        let needed = maxConnections + 512
+        return Finding("limits: \(process) may open \(limit) files")
+            .warn(
+                if: limit < needed,
+                "limits.max_connections needs \(needed). Raise LimitNOFILE (systemd) or ulimit -Hn.")
+    }
+
+    static func certificate(_ file: String, starts: Date, expires: Date, now: Date) -> Finding {
+        let renew = "Renew it (\"roost certs renew\" if Roost issued it). The node needs no restart."
+        return Finding("certificate: \(file) expires at \(expires.formatted(.iso8601))")
+            .warn(if: expires < now + Double(LocalAuthority.renewalDays) * 86_400, renew)
+            .fail(if: expires <= now, "It has expired. \(renew)")
+            .fail(if: starts > now, "It is not valid before \(starts.formatted(.iso8601)). Check the clock.")
+    }
+}
+
+// MARK: The cluster
+
+extension Finding {
+    /// - Parameter nodes: those of `/admin/overview`.
+    static func cluster(_ nodes: [JSONValue]) -> [Finding] {
+        let versions = Set(nodes.compactMap { $0["cluster"]?["version"]?.stringValue })
+        let running = versions.sorted().joined(separator: " and ")
+        return nodes.map(node) + [
+            Finding("versions: this program is \(Release.version), the nodes run \(running)")
+                .warn(
+                    if: versions != [Release.version],
+                    "Install the same version everywhere, and restart the nodes one at a time.")
+        ]
+    }
+
+    private static func node(_ node: JSONValue) -> Finding {
+        let name = node["node_id"]?.stringValue ?? "?"
+        guard let view = node["cluster"] else {
+            return Finding("\(name): does not answer")
+                .fail("Start it, or open its peer_port to the others. If it is gone for good: roost remove \(name)")
+        }
+        let status = view["status"]?.stringValue ?? "?"
+        let skew = abs(node["metrics"]?["roost_clock_skew_seconds"]?.doubleValue ?? 0)
+        // The last one that applies is shown, so the gravest comes last.
+        return Finding("\(name): \(status)")
+            .warn(
+                if: view["unfilled_replicas"]?.intValue ?? 0 > 0,
+                "Its replicas are being filled. Stop no other node until that is done.")
+            .warn(if: skew > 1, String(format: "Its clock is %.0f s off the others'. Run an NTP client there.", skew))
+            .fail(if: view["storage"]?["full"] == .bool(true), "Its disk is full or read-only. Make room.")
+            .fail(
+                if: view["leaderless_partitions"]?.arrayValue?.isEmpty == false,
+                "It has partitions without a leader. Start the nodes that are down.")
+            .fail(if: status != "serving", view["waiting_for"]?.stringValue ?? "It takes no clients. See its log.")
+    }
+}
