@@ -1,0 +1,93 @@
+"""Runs the files of deploy/ against real nodes: ROOST=.build/debug/roost python3 -m unittest discover deploy/tests"""
+
+import http.client
+import json
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+DEPLOY = Path(__file__).resolve().parent.parent
+ROOST = Path(os.environ.get("ROOST", DEPLOY.parent / ".build/debug/roost")).resolve()
+PATIENCE = 120
+TOKEN = "a-token-for-the-tests"
+
+
+def needs(program):
+    return unittest.skipUnless(shutil.which(program), f"{program} is not installed")
+
+
+def get(port, path):
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
+    try:
+        connection.request("GET", path, headers={"Authorization": f"Bearer {TOKEN}"})
+        response = connection.getresponse()
+        return response.read().decode() if response.status == 200 else None
+    finally:
+        connection.close()
+
+
+class DeployTest(unittest.TestCase):
+    """Has a directory of its own, and ends the processes it starts."""
+
+    def setUp(self):
+        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="roost-deploy-")))
+
+    def free_port(self):
+        # Stays bound, so that the system gives it to nobody else. A server can still listen on it.
+        holder = self.enterContext(socket.socket())
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind(("127.0.0.1", 0))
+        return holder.getsockname()[1]
+
+    def execute(self, *command, status=0, input=None):
+        result = subprocess.run(
+            command, cwd=self.directory, input=input, text=True, timeout=PATIENCE,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(result.returncode, status, result.stdout)
+        return result.stdout
+
+    def start(self, name, *command):
+        with open(self.directory / f"{name}.log", "w") as log:
+            process = subprocess.Popen(command, cwd=self.directory, stdout=subprocess.DEVNULL, stderr=log)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def until(self, what, condition):
+        deadline = time.monotonic() + PATIENCE
+        while time.monotonic() < deadline:
+            try:
+                if condition():
+                    return
+            except OSError:
+                pass
+            time.sleep(0.25)
+        logs = "".join(f"\n{log.name}:\n{log.read_text()[-1500:]}" for log in sorted(self.directory.glob("*.log")))
+        self.fail(f"timed out waiting until {what}{logs}")
+
+    def adapt(self, example, replacements):
+        """Copies a file of deploy/ here, with the changes that an operator would make."""
+        text = (DEPLOY / example).read_text()
+        for old, new in replacements.items():
+            self.assertIn(old, text)
+            text = text.replace(old, new)
+        (self.directory / Path(example).name).write_text(text)
+
+    def write_config(self, count, **settings):
+        self.nodes = [
+            {"id": f"node-{n}", "host": "127.0.0.1", "data_dir": f"data/node-{n}"}
+            | {f"{kind}_port": self.free_port() for kind in ("client", "peer", "admin")}
+            for n in range(1, count + 1)]
+        config = {"cluster": "test", "replication": count, "partitions": 4, "nodes": self.nodes, **settings}
+        (self.directory / "cluster.json").write_text(json.dumps(config))
+
+    def start_nodes(self):
+        processes = [
+            self.start(node["id"], ROOST, "node", "--id", node["id"], "--log-format", "json") for node in self.nodes]
+        self.until("all nodes are ready", lambda: all(get(node["admin_port"], "/readyz") for node in self.nodes))
+        return processes

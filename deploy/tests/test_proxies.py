@@ -1,0 +1,100 @@
+import http.client
+import json
+import socket
+import ssl
+import struct
+import uuid
+
+from support import PATIENCE, ROOST, DeployTest, needs
+
+HOST = "chat.example.com"
+
+
+class ProxyTests(DeployTest):
+    """Two of the proxy's three nodes are down. Clients come from different loopback addresses."""
+
+    def setUp(self):
+        super().setUp()
+        self.write_config(
+            1, limits={"limit_loopback": 1, "registrations_per_minute_address": 1},
+            security={"trusted_proxies": ["127.0.0.1"], "scrypt_log_n": 10})
+        self.start_nodes()
+        self.execute(ROOST, "certs", "init", "--ca", "ca")
+        self.execute(ROOST, "certs", "issue", "--ca", "ca", "--id", HOST, "--out", "tls")
+        self.tls = ssl.create_default_context(cafile=self.directory / "ca/ca.pem")
+        self.port = self.free_port()
+        self.replacements = {
+            "10.0.0.1:8001": f"127.0.0.1:{self.free_port()}",
+            "10.0.0.2:8001": f"127.0.0.1:{self.free_port()}",
+            "10.0.0.3:8001": f"127.0.0.1:{self.nodes[0]['client_port']}",
+            "/etc/ssl/roost": f"{self.directory}/tls",
+        }
+
+    @needs("nginx")
+    def test_nginx(self):
+        self.adapt("proxy/nginx.conf", {"listen 443": f"listen 127.0.0.1:{self.port}"} | self.replacements)
+        paths = "".join(f"{kind}_temp_path {kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
+        (self.directory / "main.conf").write_text(
+            "daemon off; master_process off; pid nginx.pid; events {} "
+            f"http {{ access_log off; {paths} include nginx.conf; }}")
+        self.start("nginx", "nginx", "-e", "stderr", "-p", self.directory, "-c", "main.conf")
+        self.check_proxy()
+
+    @needs("caddy")
+    def test_caddy(self):
+        self.adapt("proxy/Caddyfile", {":443 {": f":{self.port} {{\nbind 127.0.0.1"} | self.replacements)
+        (self.directory / "Caddyfile.main").write_text("{\nadmin off\nauto_https disable_redirects\n}\nimport Caddyfile")
+        self.start("caddy", "env", f"HOME={self.directory}", "caddy", "run", "--config", "Caddyfile.main")
+        for node in "10.0.0.1:8001", "10.0.0.2:8001":
+            address = self.replacements[node]
+            self.until(f"Caddy finds {address} down", lambda: address in (self.directory / "caddy.log").read_text())
+        self.check_proxy()
+
+    def check_proxy(self):
+        self.until("the proxy listens", self.connect)
+        alice, bob = ({"username": name, "password": "a long password"} for name in ("alice", "bob"))
+        self.call("POST", "/api/register", alice)
+        # The limit counts the client's address: neither the proxy's, nor one that the client claims.
+        self.call("POST", "/api/register", bob, {"X-Forwarded-For": "192.0.2.1"}, status=429)
+        bob_id = self.call("POST", "/api/register", bob, source="127.0.0.3")["user_id"]
+
+        token = self.call("POST", "/api/login", alice)["access_token"]
+        bearer = {"Authorization": f"Bearer {token}"}
+        chat = self.call("POST", "/api/conversations", {"type": "group", "user_ids": [bob_id]}, bearer)
+        self.check_session(token, chat["id"])
+
+    def check_session(self, token, chat):
+        connection = self.connect()
+        connection.sendall((
+            f"GET /api/ws/me?device_id=phone HTTP/1.1\r\nHost: {HOST}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+            f"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {'A' * 22}==\r\n"
+            f"Sec-WebSocket-Protocol: roost.v1, {token}\r\n\r\n").encode())
+        stream = self.enterContext(connection.makefile("rb"))
+        self.assertIn(b" 101 ", stream.readline())
+        self.assertEqual(http.client.parse_headers(stream)["Sec-WebSocket-Protocol"], "roost.v1")
+
+        def next_op():
+            _, length = stream.read(2)
+            if length == 126:
+                length = int.from_bytes(stream.read(2))
+            return json.loads(stream.read(length))["op"]
+
+        self.assertEqual([next_op(), next_op()], ["welcome", "caught_up"])
+        send = {"op": "send", "id": str(uuid.uuid4()), "conversation_id": chat, "type": "text", "content": "a" * 50000}
+        text = json.dumps(send).encode()
+        # A text frame with a 16-bit length and a mask of zeros.
+        connection.sendall(struct.pack("!BBHI", 0x81, 0x80 | 126, len(text), 0) + text)
+        self.assertEqual(next_op(), "accepted")
+
+    def connect(self, source="127.0.0.2"):
+        plain = socket.create_connection(("127.0.0.1", self.port), PATIENCE, (source, 0))
+        return self.enterContext(self.tls.wrap_socket(plain, server_hostname=HOST))
+
+    def call(self, method, path, body, headers=None, source="127.0.0.2", status=200):
+        connection = http.client.HTTPConnection(HOST, self.port)
+        connection.sock = self.connect(source)
+        connection.request(method, path, body if isinstance(body, bytes) else json.dumps(body), headers or {})
+        response = connection.getresponse()
+        answer = response.read()
+        self.assertEqual(response.status, status, answer)
+        return json.loads(answer)
