@@ -45,9 +45,18 @@ import Testing
         }
     }
 
+    /// Package managers need the clients' versions spelled out.
+    @Test func clientsHaveTheServersVersion() throws {
+        let files = [
+            "Sources/RoostServer/Run/Release.swift", "Clients/JavaScript/package.json", "Clients/Python/pyproject.toml",
+        ]
+        let versions = try files.map { try SourceTree.text($0).firstMatch(of: /version"? ?[:=] "([^"]+)"/)?.1 }
+        #expect(versions[0] != nil && Set(versions).count == 1)
+    }
+
     /// Links within the repository lead somewhere.
     @Test func linksLeadSomewhere() throws {
-        var documents = ["README.md", "CONTRIBUTING.md"]
+        var documents = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md"]
         let folder = SourceTree.root.appendingPathComponent("docs").resolvingSymlinksInPath().path
         documents += (FileManager.default.enumerator(atPath: folder)?.compactMap { $0 as? String } ?? [])
             .filter { $0.hasSuffix(".md") }.map { "docs/" + $0 }

@@ -96,12 +96,14 @@ extension Finding {
         return Finding("\(name): \(status)")
             .warn(
                 if: view["unfilled_replicas"]?.intValue ?? 0 > 0,
-                "Its replicas are being filled. Stop no other node until that is done.")
+                "Its replicas are being filled. Stop no other node until that is done."
+            )
             .warn(if: skew > 1, String(format: "Its clock is %.0f s off the others'. Run an NTP client there.", skew))
             .fail(if: view["storage"]?["full"] == .bool(true), "Its disk is full or read-only. Make room.")
             .fail(
                 if: view["leaderless_partitions"]?.arrayValue?.isEmpty == false,
-                "It has partitions without a leader. Start the nodes that are down.")
+                "It has partitions without a leader. Start the nodes that are down."
+            )
             .fail(if: status != "serving", view["waiting_for"]?.stringValue ?? "It takes no clients. See its log.")
     }
 }

@@ -44,7 +44,8 @@ struct MetricsRoutes {
             })
     }
 
-    private func family(_ name: String, _ help: String, _ kind: MetricsView.Kind, _ value: Double) -> MetricsView.Family {
+    private func family(_ name: String, _ help: String, _ kind: MetricsView.Kind, _ value: Double) -> MetricsView.Family
+    {
         MetricsView.Family(name: name, help: help, kind: kind, samples: [MetricsView.Sample(value: value)])
     }
 
