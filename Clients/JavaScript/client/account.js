@@ -102,7 +102,7 @@ export class Account {
     // Whatever was cleared meanwhile: after a reload it has to be the device that the token is for.
     this.buffer.put('account', 'device', this.#device)
     await this.keepToken(token)
-    return this.keepUser({ user_id, username, sub: claims(token).sub })
+    return this.keepUser({ user_id, username, sub: subject(token) })
   }
 
   /**
@@ -110,11 +110,12 @@ export class Account {
    * @param {Http} http @param {string} token
    */
   async recognise(http, token) {
-    const { sub } = claims(token)
+    const sub = subject(token)
     const known = await this.buffer.get('account', 'user')
     if (known?.sub === sub) return known
-    if (known) await this.buffer.clear()
-    return this.keepUser({ ...(await http.get('/me')), sub })
+    const user = await http.get('/me')
+    if (known && known.user_id !== user.user_id) await this.buffer.clear()
+    return this.keepUser({ ...user, sub })
   }
 
   /** @param {UserRecord} change @returns {Promise<UserRecord>} */
@@ -142,6 +143,15 @@ export class Account {
     }
     return this.#device + this.tabId
   }
+}
+
+/**
+ * Equal for two tokens only if they are of the same user. A provider may name them in another claim than `sub`.
+ * @param {string} token
+ */
+function subject(token) {
+  const all = claims(token)
+  return JSON.stringify(all.sub === undefined ? all : [all.iss, all.sub])
 }
 
 /**
