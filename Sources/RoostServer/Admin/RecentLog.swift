@@ -2,6 +2,7 @@ internal import Foundation
 package import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
+internal import RoostProtocol
 
 /// The latest notices, warnings and errors of a node, so that the dashboard can show what happened before it was opened.
 package struct RecentLog: LogHandler {
