@@ -93,7 +93,7 @@ class ProxyTests(DeployTest):
     def call(self, method, path, body, headers=None, source="127.0.0.2", status=200):
         connection = http.client.HTTPConnection(HOST, self.port)
         connection.sock = self.connect(source)
-        connection.request(method, path, body if isinstance(body, bytes) else json.dumps(body), headers or {})
+        connection.request(method, path, json.dumps(body), headers or {})
         response = connection.getresponse()
         answer = response.read()
         self.assertEqual(response.status, status, answer)
