@@ -68,7 +68,7 @@ extension StampedCommand {
     /// delivering again.
     public static func mayWait(_ payload: ByteBuffer) -> Bool {
         // The stamp, no limits, no call, the tag, the number of cursors; an entry without any is made to be synced.
-        payload.readableBytes > 12
+        payload.readableBytes > 12 && payload.getInteger(at: payload.readerIndex + 8, as: UInt16.self) == 0
             && payload.getInteger(at: payload.readerIndex + 10, as: UInt8.self) == CommandTag.advanceCursors.rawValue
     }
 }
