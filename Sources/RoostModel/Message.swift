@@ -56,18 +56,22 @@ public struct MessageDetails: Sendable, Equatable {
     public var meta: ByteBuffer?
     /// Seconds from when it was sent until nobody can read it any more.
     public var ttl: UInt32?
+    public var attachments: [Attachment]
     public init(
         replyTo: UInt64? = nil, mentions: [UserID] = [], isSilent: Bool = false, meta: ByteBuffer? = nil,
-        ttl: UInt32? = nil
+        ttl: UInt32? = nil, attachments: [Attachment] = []
     ) {
         self.replyTo = replyTo
         self.mentions = mentions
         self.isSilent = isSilent
         self.meta = meta
         self.ttl = ttl
+        self.attachments = attachments
     }
 
-    public var isEmpty: Bool { replyTo == nil && mentions.isEmpty && !isSilent && meta == nil && ttl == nil }
+    public var isEmpty: Bool {
+        replyTo == nil && mentions.isEmpty && !isSilent && meta == nil && ttl == nil && attachments.isEmpty
+    }
 
     /// What `ttl` may be: a year at most.
     public static let allowedTTL: ClosedRange<UInt32> = 5...31_622_400
@@ -79,7 +83,10 @@ extension Message {
 
     /// Bytes of the part that can be large, for limiting pages and frames.
     package var payloadBytes: Int {
-        if case .members(let members)? = change?.kind { 17 * members.users.count } else { content.readableBytes }
+        if case .members(let members)? = change?.kind { return 17 * members.users.count }
+        return attachments.reduce(content.readableBytes) {
+            $0 + $1.name.utf8.count + $1.type.utf8.count + ($1.preview?.utf8.count ?? 0)
+        }
     }
 
     /// The event for a change of the conversation itself. No client has chosen an id, so it is derived from the seq.

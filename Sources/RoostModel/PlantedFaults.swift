@@ -60,6 +60,8 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package static let marksNotStored = Self(bit: 35)
     /// Reactions are added to those that the user had.
     package static let reactionsAdded = Self(bit: 36)
+    /// A file is released while the message that names it may still be on its way.
+    package static let unsentFilesReleased = Self(bit: 58)
 
     // Deliveries.
     /// A cursor moves when a message is written to a device.

@@ -11,7 +11,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         expiring
     case messageIDs
     case calls, commits, feeds
-    case ring, names, reports, receiptsHidden
+    case ring, names, reports, receiptsHidden, files
 
     var name: String { layout.name }
     var columns: [String] { layout.columns }
@@ -26,6 +26,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .hardState: ("hard_state", 1, ["partition", "term", "vote_node", "vote_store"])
         case .applied: ("applied", 1, ["partition", "idx", "last_stamp"])
         case .accounts: ("accounts", 2, ["partition", "user", "record"])
+        case .files: ("files", 2, ["partition", "id", "record"])
         case .names: ("names", 3, ["partition", "key", "user"])
         case .devices: ("devices", 3, ["partition", "user", "device", "start_at", "created_at", "seen_at", "tokens"])
         case .signingKeys: ("signing_keys", 2, ["partition", "id", "secret", "created_at", "active_at"])

@@ -120,6 +120,8 @@ package protocol NodeStore: KnownMessages, Sendable {
     /// where that was not recorded; means nothing for an index at which there is no entry.
     func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64?
     func page(_ query: MessageQuery) throws(StoreError) -> MessagePage
+    /// Of the message that a file was claimed for; nil if there is no such message.
+    func seq(of use: FileUse, partition: PartitionID) throws(StoreError) -> UInt64?
     /// Who has reacted to a message, and how; sorted by user.
     func reactions(
         partition: PartitionID, conversation: ConversationID, target: UInt64

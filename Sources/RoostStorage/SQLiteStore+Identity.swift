@@ -1,7 +1,7 @@
 import GRDB
 package import RoostConsensus
 package import RoostModel
-import RoostProtocol
+package import RoostProtocol
 
 /// Finding messages by their id: a hash of it is in `message_ids`, id and sender stand in the log.
 extension SQLiteStore {
@@ -29,6 +29,13 @@ extension SQLiteStore {
             default: poisoned(by: error)
             }
             return nil
+        }
+    }
+
+    package func seq(of use: FileUse, partition: PartitionID) throws(StoreError) -> UInt64? {
+        try readSnapshot { db in
+            let row = try find(ConversationKey(partition: partition, id: use.conversation), use.sender, use.message, db)
+            return row?.target == 0 ? row?.seq : nil
         }
     }
 

@@ -8,10 +8,11 @@ extension SQLiteStore {
     /// An entry of another replica, without the text that was removed here: one that has not come that far still has it.
     /// What is not applied here yet keeps its text, and loses it when the removal is applied.
     func withoutRemoved(_ entry: RaftEntry, _ partition: PartitionID, _ db: Database) throws -> RaftEntry {
-        guard let send = entry.stamped?.command.sending, let stripped = entry.stripped(hash: ContentHash.of(send))
+        guard let command = entry.stamped?.command,
+            let stripped = entry.stripped(hash: command.sending.map { ContentHash.of($0) } ?? 0)
         else { return entry }
         do {
-            guard try isRemoved(send, at: entry.index, partition, db) else { return entry }
+            guard try isRemoved(command, at: entry.index, partition, db) else { return entry }
         } catch StoreError.damagedState(_, let text) {
             // The tables are made anew from the log, and that removes it again.
             distrusted.distrust(partition, because: text)
@@ -21,11 +22,16 @@ extension SQLiteStore {
     }
 
     private func isRemoved(
-        _ send: SendCommand, at index: UInt64, _ partition: PartitionID, _ db: Database
+        _ command: Command, at index: UInt64, _ partition: PartitionID, _ db: Database
     ) throws -> Bool {
         guard distrusted.reason(partition) == nil, let applied = try Self.applied(partition, db),
             index <= UInt64(bitPattern: applied.index)
         else { return false }
+        if case .file(let announcement) = command {
+            let record = try Self.record(of: announcement.file, partition, db)
+            return record?.index != index || record?.stage == .removed
+        }
+        guard let send = command.sending else { return false }
         let conversation = ConversationKey(partition: partition, id: send.conversation)
         guard let key = try ConversationKeys.select(conversation, db) else { return true }
         let search = SeqSearch(db, partition, key)
@@ -43,6 +49,15 @@ extension SQLiteStore {
         case .edit: return try reader.changes(of: send.change?.target ?? 0)[.edit]?.seq != seq
         case .delete, .pin, .reactions, .hide, .members, .conversation: return false
         }
+    }
+
+    private static func record(of file: FileID, _ partition: PartitionID, _ db: Database) throws -> FileRecord? {
+        let rows = try db.rows(
+            "SELECT \(CheckedTable.files.selected(as: "f")) FROM files f WHERE partition = ? AND id = ?", partition,
+            file)
+        guard let row = try rows.next() else { return nil }
+        try row.check(.files, of: partition)
+        return try row.decoded(2) as FileRecord
     }
 
     /// Up to which seq the retention has removed what was said.

@@ -81,7 +81,7 @@ extension SQLiteStore {
                     SearchWords.match(SearchWords.of(text), words)
                 else { continue }
                 page.messages.append(message)
-                bytes += message.content.readableBytes
+                bytes += message.payloadBytes
                 if page.messages.count == query.limit || bytes > Self.pageBytes {
                     page.reached = item.sentAt
                     break

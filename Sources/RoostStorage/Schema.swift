@@ -76,6 +76,9 @@ enum Schema {
             partition INTEGER NOT NULL, conversation BLOB NOT NULL, seq INTEGER NOT NULL, reporter BLOB NOT NULL,
             reason TEXT NOT NULL, reported_at INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, conversation, seq, reporter)) WITHOUT ROWID;
+        CREATE TABLE files (
+            partition INTEGER NOT NULL, id BLOB NOT NULL, record BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, id)) WITHOUT ROWID;
         CREATE TABLE calls (
             partition INTEGER NOT NULL, node TEXT NOT NULL, store INTEGER NOT NULL, id INTEGER NOT NULL,
             oldest INTEGER NOT NULL, answer INTEGER NOT NULL, idx INTEGER NOT NULL, crc INTEGER NOT NULL,
@@ -135,6 +138,7 @@ enum Schema {
     /// The tables with a column `partition` that hold state derived from the log.
     static let partitionedStateTables = [
         "applied", "accounts", "names", "devices", "signing_keys", "calls", "ring", "reports", "receipts_hidden",
+        "files",
         "api_keys", "feeds",
     ]
     /// The tables with a column `conversation`.

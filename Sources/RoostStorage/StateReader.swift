@@ -18,7 +18,7 @@ struct StateReader {
     func snapshot() throws -> StateSnapshot {
         let applied = try applied()
         return StateSnapshot(
-            appliedIndex: applied.index, accounts: try accounts(), devices: try devices(),
+            appliedIndex: applied.index, accounts: try accounts(), devices: try devices(), files: try files(),
             conversations: try conversations(), members: try members(), cursors: try cursors(), feeds: try feeds(),
             sendOrders: try sendOrders(), calls: try calls(), apiKeys: try apiKeys(),
             signingKeys: try signingKeys(), ring: try ring(),
@@ -33,6 +33,10 @@ struct StateReader {
 
     private func accounts() throws -> [AccountRecord] {
         try partitioned(.accounts, by: "user") { try $0.decoded(2) }
+    }
+
+    private func files() throws -> [FileRecord] {
+        try partitioned(.files, by: "id") { try $0.decoded(2) }
     }
 
     private func devices() throws -> [DeviceRecord] {

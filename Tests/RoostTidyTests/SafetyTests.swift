@@ -64,6 +64,12 @@ import Testing
                     "Sources/RoostServer/Admin/NodeStatus.swift", "Task {",
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(
+                    "Sources/RoostServer/Files/FileStore.swift", "Task {",
+                    because: "one loop that is cancelled at the end, and a bounded number of other nodes' questions"),
+                Allowed(
+                    "Sources/RoostServer/Files/FileStore+Copies.swift", "Task {",
+                    because: "a fetch outlives the question that began it; they are bounded, and cancelled at the end"),
+                Allowed(
                     "Sources/RoostServer/Run/NodeRunner.swift", "Task {",
                     because: "a node that never comes to serve must not keep the process from ending"),
                 Allowed(

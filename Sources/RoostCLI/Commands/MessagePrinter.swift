@@ -89,7 +89,11 @@ struct MessagePrinter {
 
     private func isNumbered(_ message: Message) -> Bool { chat == nil || chat == message.conversation }
 
-    private func content(_ message: Message) -> String { message.text ?? String(buffer: message.content) }
+    private func content(_ message: Message) -> String {
+        let text = message.text ?? String(buffer: message.content)
+        let files = message.attachments.map { "[file: \($0.name), \($0.size) bytes]" }
+        return ((text.isEmpty ? [] : [text]) + files).joined(separator: " ")
+    }
 
     func name(of user: UserID) -> String { names(user) ?? String(user.description.prefix(8)) }
 

@@ -23,6 +23,7 @@ struct SessionTerminal {
     let client: RoostClient
     let token: String
     let names: NameCache
+    private var files: TerminalFiles { TerminalFiles(client: client, token: token) }
     let printer: MessagePrinter
     let showsMessages: Bool
     /// Whose coming and going is printed, with their names.
@@ -215,8 +216,15 @@ struct SessionTerminal {
         case (.hide(let seq), let chat?):
             if await succeeds({ try await client.deleteForMe(seq, in: chat.id, token: token) }) { return nil }
         case (.search(let words), _): if await succeeds({ try await search(words) }) { return nil }
+        case (.file(let path), let chat?):
+            do {
+                let details = MessageDetails(attachments: [try await files.upload(path)])
+                return await session.submit(content: ByteBuffer(string: "\"\""), to: chat.target, details: details)
+            } catch { Console.error(error.detail) }
+        case (.save(let seq), let chat?):
+            if await succeeds({ try await files.save(seq, of: chat.id) }) { return nil }
         case (.mistake(let reason), _): Console.error(reason)
-        case (.text, nil), (.change, nil), (.read, nil), (.hide, nil):
+        case (.text, nil), (.change, nil), (.read, nil), (.hide, nil), (.file, nil), (.save, nil):
             Console.error("no recipient: use --to or --conversation, or type a frame")
         }
         await state.couldNotSend()
@@ -247,7 +255,7 @@ struct SessionTerminal {
 
     private func confirm(_ line: TerminalLine, _ accepted: Accepted, _ state: TerminalState) async {
         switch line {
-        case .text:
+        case .text, .file:
             await state.sent(accepted.seq)
             Console.note("sent as #\(accepted.seq)")
         case .change: Console.note("done")

@@ -12,6 +12,9 @@ enum TerminalLine: Equatable {
     case hide(UInt64)
     case read(UInt64)
     case search(String)
+    case file(path: String)
+    /// The files of the message with this seq.
+    case save(UInt64)
     case frame(String)
     case help
     /// Why it is none of these.
@@ -19,6 +22,8 @@ enum TerminalLine: Equatable {
 
     static let usage = """
         TEXT                sends it; @NAME mentions a member, @all everybody
+        /send FILE          sends a file
+        /save 12            saves the files of message #12 in the current directory
         /reply 12 TEXT      answers message #12
         /edit 12 TEXT       replaces the text of your message #12
         /delete 12          deletes message #12 for everybody
@@ -54,6 +59,10 @@ enum TerminalLine: Equatable {
         }
         switch words[0] {
         case "/help": return .help
+        case "/send":
+            let path = line.dropFirst(words[0].count).trimmingCharacters(in: .whitespaces)
+            return path.isEmpty ? .mistake("type /send FILE") : .file(path: path)
+        case "/save": return seq > 0 && rest.isEmpty ? .save(seq) : .mistake("type /save 12")
         case "/reply": return seq > 0 && !rest.isEmpty ? .text(rest, replyTo: seq) : .mistake("type /reply 12 TEXT")
         case "/edit": return change(.edit(text: rest), usage: "12 TEXT", if: !rest.isEmpty)
         case "/delete": return change(.delete, usage: "12", if: rest.isEmpty)

@@ -147,6 +147,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let originDevice: String
     public let type: String
     public let content: JSONValue
+    public let attachments: [Attachment]
     /// UNIX seconds.
     public let sentAt: Double
     /// The seq of the message that it answers.
@@ -165,7 +166,8 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let reactions: [String: Int]
 
     private enum Keys: String, CodingKey {
-        case id, seq, type, content, deleted, pinned, reactions, replyTo = "reply_to", editedAt = "edited_at"
+        case id, seq, type, content, attachments, deleted, pinned, reactions, replyTo = "reply_to", editedAt =
+            "edited_at"
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta
     }
@@ -178,6 +180,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
         originDevice = try values.decode(String.self, forKey: .originDevice)
         type = try values.decode(String.self, forKey: .type)
         content = try values.decode(JSONValue.self, forKey: .content)
+        attachments = try values.decodeIfPresent([DecodedAttachment].self, forKey: .attachments)?.map(\.value) ?? []
         sentAt = try values.decode(Double.self, forKey: .sentAt)
         replyTo = try values.decodeIfPresent(UInt64.self, forKey: .replyTo)
         mentions = try values.decodeIfPresent([String].self, forKey: .mentions) ?? []
@@ -254,7 +257,7 @@ public struct OwnDevice: Sendable, Equatable, Decodable {
 }
 
 extension KeyedDecodingContainer {
-    fileprivate func identifier<Kind>(_ key: Key) throws -> Identifier<Kind> {
+    func identifier<Kind>(_ key: Key) throws -> Identifier<Kind> {
         let text = try decode(String.self, forKey: key)
         guard let id = Identifier<Kind>(text) else {
             throw DecodingError.dataCorruptedError(forKey: key, in: self, debugDescription: "not a UUID")

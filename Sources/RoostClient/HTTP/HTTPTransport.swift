@@ -15,17 +15,26 @@ public struct HTTPAnswer: Sendable {
 
 /// Asks one of several servers: where one can't be reached, or says 503, the next is asked.
 package struct HTTPTransport: Sendable {
-    private static let maxBody = 16 * 1_048_576
-
+    private var maxBody = 16 * 1_048_576
+    private var contentType = "application/json"
     private let client: HTTPClient
     package let servers: [ServerAddress]
     /// Of one request to one server.
-    private let timeout: TimeAmount
+    private var timeout: TimeAmount
 
     package init(client: HTTPClient, servers: [ServerAddress], timeoutSeconds: Int = 30) {
         self.client = client
         self.servers = servers
         timeout = .seconds(Int64(timeoutSeconds))
+    }
+
+    /// With room and time for a file, at 16 KiB a second.
+    func forFile(of size: Int, type: String) -> HTTPTransport {
+        var transport = self
+        transport.maxBody = max(maxBody, size)
+        transport.contentType = type
+        transport.timeout += .seconds(Int64(size >> 14))
+        return transport
     }
 
     /// - Parameters:
@@ -42,7 +51,7 @@ package struct HTTPTransport: Sendable {
             request.method = HTTPMethod(rawValue: method)
             if let token { request.headers.add(name: "Authorization", value: "Bearer \(token)") }
             if let body {
-                request.headers.add(name: "Content-Type", value: "application/json")
+                request.headers.add(name: "Content-Type", value: contentType)
                 request.body = .bytes(ByteBuffer(bytes: body))
             }
             do {
@@ -64,7 +73,7 @@ package struct HTTPTransport: Sendable {
 
     private func execute(_ request: HTTPClientRequest) async throws -> HTTPAnswer {
         let response = try await client.execute(request, timeout: timeout)
-        let body = try await response.body.collect(upTo: Self.maxBody)
+        let body = try await response.body.collect(upTo: maxBody)
         let seconds = response.headers.first(name: "retry-after").flatMap { Double($0) }
         return HTTPAnswer(
             status: Int(response.status.code), body: Array(body.readableBytesView),

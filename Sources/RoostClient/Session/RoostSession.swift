@@ -60,10 +60,13 @@ public actor RoostSession {
     // MARK: For the caller
 
     /// Sends a text, and waits until it is committed.
-    public func send(_ text: String, to target: SendTarget) async throws(RoostError) -> Accepted {
+    public func send(_ text: String, attachments: [Attachment] = [], to target: SendTarget) async throws(RoostError)
+        -> Accepted
+    {
         var content = ByteBuffer()
         content.writeJSON(string: text)
-        return try await submit(content: content, to: target).accepted()
+        let details = attachments.isEmpty ? nil : MessageDetails(attachments: attachments)
+        return try await submit(content: content, to: target, details: details).accepted()
     }
 
     /// Takes a message over without waiting: what one caller submits to one target arrives in that order.

@@ -10,6 +10,7 @@ extension PartitionState {
             appliedIndex: appliedIndex,
             accounts: accounts,
             devices: devicesByUser.keys.sorted().flatMap { devices(of: $0) },
+            files: files.records,
             conversations: byID.map { conversations[$0].row },
             members: byID.flatMap { position in
                 let conversation = conversations[position]
@@ -69,6 +70,7 @@ extension PartitionState {
             let device = deviceNames.intern(cursor.device)
             _ = conversations[position].cursors.advance(user: cursor.user, device: device, to: cursor.seq)
         }
+        files = FileTable(snapshot.files)
         sendOrders.restore(snapshot.sendOrders)
         calls.restore(snapshot.calls)
         feeds = Dictionary(snapshot.feeds.map { ($0.name, $0) }) { first, _ in first }
@@ -78,7 +80,8 @@ extension PartitionState {
 extension StateSnapshot: Equatable {
     package static func == (a: StateSnapshot, b: StateSnapshot) -> Bool {
         a.appliedIndex == b.appliedIndex && a.lastStamp == b.lastStamp && a.accounts == b.accounts
-            && a.devices == b.devices && a.conversations == b.conversations && a.apiKeys == b.apiKeys
+            && a.devices == b.devices && a.files == b.files && a.conversations == b.conversations
+            && a.apiKeys == b.apiKeys
             && a.members.elementsEqual(b.members, by: ==) && a.cursors == b.cursors && a.sendOrders == b.sendOrders
             && a.calls == b.calls && a.signingKeys == b.signingKeys && a.ring == b.ring && a.feeds == b.feeds
             && a.reports == b.reports && a.hidingReceipts == b.hidingReceipts

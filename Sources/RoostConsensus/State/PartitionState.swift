@@ -34,6 +34,7 @@ package struct PartitionState: Sendable {
     var hidingReceipts: Set<UserID> = []
     /// The oldest first.
     package internal(set) var reports: [MessageReport] = []
+    package internal(set) var files = FileTable()
     /// Positions in `conversations`, which never shrinks.
     var positions: [ConversationID: UInt32] = [:]
     var conversations: ContiguousArray<ConversationState> = []
@@ -98,6 +99,7 @@ package struct PartitionState: Sendable {
         case .setBlocked(let command): return setBlocked(command, at: stamp, into: &output)
         case .reportMessage(let report): return reportMessage(report, at: stamp, into: &output)
         case .closeReports(let command): closeReports(command, into: &output)
+        case .file(let command): return files.apply(command, index: index, at: lastStamp, into: &output)
         case .advanceCursors(let command):
             advanceCursors(command.cursors, into: &output)
             output.hasReceipts = true
@@ -141,6 +143,7 @@ package struct PartitionState: Sendable {
         case .changeMembers(let command): answer(to: command)
         case .addSigningKey(let key): answer(toAdding: key)
         case .changeRing(let change): answer(toChanging: change)
+        case .file(let command): files.refusal(of: command, at: max(now ?? 0, lastStamp)).map(CommandResult.rejected)
         // What others say is known when they are applied.
         default: nil
         }

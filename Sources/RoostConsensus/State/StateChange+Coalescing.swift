@@ -11,6 +11,7 @@ extension StateChange {
         case account(UserID)
         case device(UserID, DeviceID)
         case call(RaftPeer, UInt64)
+        case file(FileID)
         case apiKeys
         case signingKey(String)
         case report(ConversationID, UInt64, UserID)
@@ -57,13 +58,15 @@ extension StateChange {
         case .deviceForgotten(let user, let device): .device(user, device)
         case .call(let row): .call(row.caller, row.id)
         case .callForgotten(let caller, let id): .call(caller, id)
+        case .file(let record): .file(record.id)
+        case .fileForgotten(let id): .file(id)
         case .apiKeys: .apiKeys
         case .signingKey(let key): .signingKey(key.id)
         case .signingKeyRemoved(let id): .signingKey(id)
         case .report(let report), .reportClosed(let report):
             .report(report.conversation, report.seq, report.reporter)
         case .receiptsHidden(let user, _): .receiptsHidden(user)
-        case .message, .changed, .ring, .stripped, .sendStripped, .idsForgotten: nil
+        case .message, .changed, .ring, .stripped, .sendStripped, .announcementStripped, .idsForgotten: nil
         }
     }
 }

@@ -32,6 +32,10 @@ package enum StateChange: Sendable, Equatable {
     case call(CallRow)
     case callForgotten(RaftPeer, id: UInt64)
     case ring(Ring)
+    case file(FileRecord)
+    case fileForgotten(FileID)
+    /// The name and preview of a file go from the log entry that announced it.
+    case announcementStripped(index: UInt64)
     case report(MessageReport)
     case reportClosed(MessageReport)
     case receiptsHidden(UserID, Bool)
@@ -204,6 +208,7 @@ package struct StateSnapshot: Sendable {
     package var appliedIndex: UInt64
     package var accounts: [AccountRecord]
     package var devices: [DeviceRecord]
+    package var files: [FileRecord]
     package var conversations: [ConversationRow]
     package var members: [(conversation: ConversationID, member: MemberRow)]
     package var cursors: [CursorAdvance]
@@ -219,6 +224,7 @@ package struct StateSnapshot: Sendable {
     package var lastStamp: Int64
     package init(
         appliedIndex: UInt64 = 0, accounts: [AccountRecord] = [], devices: [DeviceRecord] = [],
+        files: [FileRecord] = [],
         conversations: [ConversationRow] = [], members: [(conversation: ConversationID, member: MemberRow)] = [],
         cursors: [CursorAdvance] = [], feeds: [FeedCursor] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [],
         apiKeys: [APIKey] = [],
@@ -228,6 +234,7 @@ package struct StateSnapshot: Sendable {
         self.appliedIndex = appliedIndex
         self.accounts = accounts
         self.devices = devices
+        self.files = files
         self.conversations = conversations
         self.members = members
         self.cursors = cursors

@@ -160,6 +160,7 @@ extension Node {
             for result in results { received(result, from: node) }
         case .read(let reads):
             for call in reads {
+                if passToFileHost(call, from: node) { continue }
                 if case .keysHeld(let read) = call.request {
                     let answer = read.answer(holdsKeys(read.digest))
                     send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: node)

@@ -12,16 +12,19 @@ extension Node: NodeService {
     package func makeUUID() async -> UUID128 { .version4(using: &generator) }
 
     package func propose(_ command: Command) async -> CommandResult {
-        guard let hook = configuration.beforeSend, let send = command.sending, send.needsScreening else {
+        guard let given = command.sending, given.needsChecks(configuration) else {
             return await propose(command, deadline: CallDeadline.current)
         }
-        let verdict = await withCheckedContinuation { (continuation: CheckedContinuation<SendVerdict, Never>) in
-            screen(send, by: hook, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
+        let (send, verdict) = await withCheckedContinuation {
+            (continuation: CheckedContinuation<(SendCommand, SendVerdict), Never>) in
+            check(given, deadline: CallDeadline.current) { continuation.resume(returning: ($0, $1)) }
         }
         // The hook has a time of its own.
-        let deadline = CallDeadline.current.map { $0 + UInt64(hook.timeoutMilliseconds) * 1_000_000 }
+        let deadline = CallDeadline.current.map {
+            $0 + UInt64(configuration.beforeSend?.timeoutMilliseconds ?? 0) * 1_000_000
+        }
         switch verdict {
-        case .accept: return await propose(command, deadline: deadline)
+        case .accept: return await propose(.send(send), deadline: deadline)
         case .replace(let content): return await propose(.send(send.replacing(content: content)), deadline: deadline)
         case .reject: return .rejected(.rejectedByHook)
         case .settled(let result): return result

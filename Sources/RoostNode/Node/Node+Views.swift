@@ -28,7 +28,7 @@ extension Node {
         view.ring = ring?.members ?? []
         // What nodes say of themselves, and what their leaders here see.
         view.unfilledEverywhere = max(
-            neighbours.values.reduce(unfilledReplicas) { $0 + $1.unfitness.unfilled },
+            neighbours.values.reduce(unfilledWithFiles) { $0 + $1.unfitness.unfilled },
             view.filling.reduce(0) { $0 + $1.replicas })
         view.leaderless = receivers.indices.map { PartitionID(UInt16($0)) }.filter { !hasWorkingLeader($0) }
         (view.unsettled, view.awaited) = unsettledView
@@ -212,6 +212,7 @@ extension Node {
                 [Sample(value: Double(presence.onlineDevices))]),
         ]
         families += webhookFamilies()
+        families += fileHost?.metrics ?? []
         families += storageFamilies(context.storage.metrics())
         return MetricsView(families: families)
     }

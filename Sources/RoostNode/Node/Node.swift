@@ -31,6 +31,8 @@ package actor Node: CoreActor {
     var generator: SeededGenerator
     /// Nil where there is no admin port.
     var statusWriter: StatusWriter?
+    /// Nil in simulations, which have the records of files but not their bytes.
+    var fileHost: (any FileHost)?
 
     // The ring.
     /// The newest heard of; nil until the cluster is founded.
@@ -164,6 +166,7 @@ package actor Node: CoreActor {
     package func stop() {
         isStopped = true
         statusWriter = nil
+        fileHost = nil
         emptyEntrance()
         for partition in partitions.values { partition.onCore { $0.stop() } }
         partitions.removeAll()
@@ -332,6 +335,7 @@ package actor Node: CoreActor {
             partition.onCore {
                 $0.sweepExpired()
                 $0.sweepDeletedAccounts()
+                $0.sweepFiles()
                 $0.flushState(urgent: false)
             }
         }

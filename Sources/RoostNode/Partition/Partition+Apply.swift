@@ -55,6 +55,7 @@ extension Partition {
         if isLeader && !output.committed.isEmpty {
             let membersChanged = output.changes.contains { if case .member = $0 { true } else { false } }
             deliver(output.committed, membersChanged: membersChanged)
+            reviewFiles(deletedBy: output.committed)
         }
         if isLeader && output.hasReceipts { tellReceipts(output.changes) }
         if isLeader { for news in output.news { tellNews(of: news.conversation, to: news.users) } }
@@ -80,6 +81,7 @@ extension Partition {
         case .stripped(_, let range):
             context.counters.floorsRaised.increment()
             context.counters.messagesRemoved.increment(by: length(range))
+        case .file(let record): node.onCore { $0.fileHost?.changed(record.id) }
         case .idsForgotten(_, let range): context.counters.idsForgotten.increment(by: length(range))
         case .cursorDropped(let user, let device, let conversation):
             // What it acknowledged last must not come back with a device of the same name.

@@ -90,6 +90,8 @@ extension Partition {
         case .reactions:
             if isPlanted(.reactionsAdded) { accepted = adding(accepted, to: sets) }
             change.kind = .reactions(Self.gather(accepted, with: sets))
+        case .delete where !message.attachments.isEmpty:
+            command.details = MessageDetails(attachments: message.attachments.map { Attachment(file: $0.file) })
         case .delete, .pin, .hide, .members, .conversation: break
         }
         command.change = change

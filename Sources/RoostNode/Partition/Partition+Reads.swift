@@ -163,6 +163,9 @@ extension Partition {
         case .history(let read): history(read, finish)
         case .leftovers(let read): leftovers(read, finish)
         case .search(let read): search(read, finish)
+        case .file(let read): file(read, finish)
+        case .files(let read): answer(read, files(read))
+        case .fileUses(let read): fileUses(read, finish)
         case .backlog(let read):
             backlog(
                 read.conversation, read.user, after: read.after, since: read.since, limit: Int(read.limit)
@@ -178,7 +181,7 @@ extension Partition {
         case .ring(let read): answer(read, state.ring)
         case .voters(let read): answer(read, raft.configuration.voters.map(\.node))
         // Answered without a proof.
-        case .replica, .keysHeld, .nodeStatus: finish(self, .failure(.invalid))
+        case .replica, .keysHeld, .nodeStatus, .fileCopy, .fileBlock: finish(self, .failure(.invalid))
         }
     }
 

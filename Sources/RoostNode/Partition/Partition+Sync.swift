@@ -84,7 +84,7 @@ extension Partition {
                 for item in part {
                     guard item.message.sentAt <= reply.through else { return nil }
                     reply.messages.append(item.message)
-                    room -= item.message.content.readableBytes
+                    room -= item.message.payloadBytes
                 }
                 low = last.message.seq
             }

@@ -38,6 +38,7 @@ actor Partition: CoreActor {
     var desk = ChangeDesk()
     var expiry = ExpiryWatch()
     var cleanupJobs: [UserID: CleanupJob] = [:]
+    var fileSweep = FileSweep()
 
     /// One for each of the node's hooks; empty unless this leads.
     var feedProgress: [FeedProgress] = []

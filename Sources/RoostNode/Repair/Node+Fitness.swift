@@ -24,7 +24,7 @@ extension Node {
         let unfit = Set(holed).union(replicas.rebuilding.keys).sorted()
         // Its group was told when it started, the others perhaps never: it may have taken less than a tick.
         for id in rebuilt.sorted() where !unfit.contains(id) { partitions[id]?.onCore { $0.receive(.fitness(true)) } }
-        let said = Unfitness(isFull: disk.isFull, partitions: unfit, unfilled: unfilledReplicas)
+        let said = Unfitness(isFull: disk.isFull, partitions: unfit, unfilled: unfilledWithFiles)
         guard said != disk.unfitness else { return }
         let before = Set(disk.unfitness.partitions)
         disk.unfitness = said

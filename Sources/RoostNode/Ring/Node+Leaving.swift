@@ -170,6 +170,7 @@ extension Node {
             context.logger.notice("leaving", metadata: ["replicas": "\(count)", "sessions": "\(sessions.count)"])
         }
         guard partitions.isEmpty, replicas.loading.isEmpty, sessions.isEmpty, !proposingRing else { return }
+        guard fileHost?.hasHandedOver(ring: ring?.version ?? 0) ?? true else { return }
         proposingRing = true
         call(.propose(.changeRing(.remove(me))), partition: 0) { [weak self] outcome in
             self?.onCore { node in

@@ -17,6 +17,9 @@ package protocol NodeService: Sendable {
     func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer]
     /// What a node's replica has of an entry; nil where it has none of the partition, or does not answer in time.
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus?
+    /// Asks one node, whoever leads. `.unavailable` if it does not answer in time.
+    func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer
+    func filePlacement() async -> FilePlacement
     /// What another node says of itself to operators: a JSON object; nil where it does not answer in time.
     func status(of node: NodeID) async -> ByteBuffer?
     /// Known to this node now; asks partition 0 where there are none.

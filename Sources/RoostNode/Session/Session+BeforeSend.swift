@@ -3,7 +3,7 @@ import NIOCore
 import RoostModel
 import RoostProtocol
 
-/// A send or an edit that waits for the verdict of `before_send`, or for the verdicts on those before it.
+/// A send or an edit that waits for its attachments or the verdict of `before_send`, or for those before it.
 struct ScreenedSend: Sendable {
     var ticket: UInt64
     var command: SendCommand
@@ -20,7 +20,8 @@ extension Session {
 
     /// Every send and change of the session goes through here.
     func submit(_ command: SendCommand, given: MessageID?) {
-        guard let hook = context.configuration.beforeSend, command.needsScreening else {
+        let isChecked = command.needsChecks(context.configuration)
+        guard isChecked || command.change == nil && screening[command.conversation] != nil else {
             return pass(command, given: given)
         }
         var command = command
@@ -28,32 +29,36 @@ extension Session {
         command.content = ByteBuffer(buffer: command.content)
         screeningTickets += 1
         screening[command.conversation, default: []].append(
-            ScreenedSend(ticket: screeningTickets, command: command, given: given))
+            ScreenedSend(
+                ticket: screeningTickets, command: command, given: given, isAsked: !isChecked,
+                verdict: isChecked ? nil : .accept))
         addPending(command.weight)
-        screenNext(in: command.conversation, by: hook)
+        screenNext(in: command.conversation)
     }
 
     private func pass(_ command: SendCommand, given: MessageID?) {
         if command.change == nil { propose(command, given: given) } else { propose(change: command, given: given) }
     }
 
-    private func screenNext(in conversation: ConversationID, by hook: BeforeSendConfig) {
+    private func screenNext(in conversation: ConversationID) {
         for place in 0..<min(screening[conversation]?.count ?? 0, Self.screenedAtOnce) {
             guard let item = screening[conversation]?[place], !item.isAsked else { continue }
             screening[conversation]?[place].isAsked = true
             node.onCore {
-                $0.screen(item.command, by: hook) { [weak self] verdict in
+                $0.check(item.command) { [weak self] command, verdict in
                     self?.onCore {
-                        $0.take(verdict, for: item.ticket, in: conversation)
-                        $0.screenNext(in: conversation, by: hook)
+                        $0.take(verdict, on: command, for: item.ticket)
+                        $0.screenNext(in: conversation)
                     }
                 }
             }
         }
     }
 
-    private func take(_ verdict: SendVerdict, for ticket: UInt64, in conversation: ConversationID) {
+    private func take(_ verdict: SendVerdict, on command: SendCommand, for ticket: UInt64) {
+        let conversation = command.conversation
         guard let place = screening[conversation]?.firstIndex(where: { $0.ticket == ticket }) else { return }
+        screening[conversation]?[place].command = command
         screening[conversation]?[place].verdict = verdict
         while let item = screening[conversation]?.first, let verdict = item.verdict {
             if case .settled(let result) = verdict, let reason = SendHalt.Reason(result) {

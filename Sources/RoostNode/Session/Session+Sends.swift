@@ -53,7 +53,8 @@ extension Session {
         case .rateLimited: return refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
         case nil: break
         }
-        if let wait = takeMessage(of: send.content.readableBytes) {
+        let previews = (send.details?.attachments.count ?? 0) * Attachment.maxPreview
+        if let wait = takeMessage(of: send.content.readableBytes + previews) {
             guard !losesPatience() else { return }
             noteRefused(send.id, .rateLimited, in: conversation)
             return refuse(
@@ -250,10 +251,11 @@ extension Session {
         case .idReused: (.idReused, "id: this id was already used for another message")
         case .rejectedByHook: (.rejected, "the message was rejected")
         case .conflict, .invalid, .outdated: (.invalidField, "the frame contradicts itself")
-        case .limitExceeded: (.invalidField, "a limit is reached: too many conversations or members")
+        case .limitExceeded: (.invalidField, "a limit is reached: too many conversations, members or uses of a file")
         case .blocked: (.notAllowed, "you have blocked this user")
         case .accountDisabled: (.notMember, "the account is disabled")
         case .unknownMessage: (.unknownMessage, "seq: there is no such message, or it was deleted")
+        case .unknownFile: (.unknownFile, "attachments: a file is not uploaded yet, is gone, or is not yours to read")
         case .unknownDevice: (.invalidField, "there is no such device")
         case .unknownKey: (.invalidField, "there is no such key")
         case .tokenRevoked: (.notMember, "the token is revoked")

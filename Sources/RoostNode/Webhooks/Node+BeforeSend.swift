@@ -34,8 +34,11 @@ enum SendVerdict: Sendable, Equatable {
 }
 
 extension SendCommand {
-    /// Whether it brings content, which `before_send` must see.
-    var needsScreening: Bool { change == nil || change?.kind == .edit }
+    /// Whether it must pass `Node.check`: it names files, or brings content that `before_send` must see.
+    func needsChecks(_ configuration: ClusterConfig) -> Bool {
+        (configuration.beforeSend != nil || details?.attachments.isEmpty == false)
+            && (change == nil || change?.kind == .edit)
+    }
 
     /// The client does not know the new content, so a repeated send is still compared with the old.
     func replacing(content: ByteBuffer) -> SendCommand {
@@ -47,9 +50,25 @@ extension SendCommand {
 }
 
 extension Node {
+    /// Fills in the attachments, so that the hook sees their names and types, then asks the hook if there is one.
+    func check(
+        _ send: SendCommand, deadline: UInt64? = nil, _ done: @escaping @Sendable (SendCommand, SendVerdict) -> Void
+    ) {
+        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
+        attach(send.details?.attachments ?? [], to: use) { [self] result in
+            var send = send
+            switch result {
+            case .success(let attachments): send.details?.attachments = attachments
+            case .failure(let rejection): return done(send, .settled(.rejected(rejection)))
+            }
+            guard let hook = configuration.beforeSend else { return done(send, .accept) }
+            onCore { [send] in $0.screen(send, by: hook, deadline: deadline) { done(send, $0) } }
+        }
+    }
+
     /// Asks the conversation's leader, then the hook. Without the first step, a message that is sent again after a lost
     /// answer could be reported as rejected although everybody has it.
-    func screen(
+    private func screen(
         _ send: SendCommand, by hook: BeforeSendConfig, deadline: UInt64? = nil,
         _ done: @escaping @Sendable (SendVerdict) -> Void
     ) {

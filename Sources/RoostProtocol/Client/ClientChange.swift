@@ -148,6 +148,12 @@ extension ClientFrame {
             }
             details.ttl = ttl
         }
+        if let value = object[Key.attachments] {
+            guard let given = object.attachments(value), given.count <= Attachment.maxPerMessage else {
+                throw invalid("attachments", "an array of up to \(Attachment.maxPerMessage) objects with a file_id", id)
+            }
+            details.attachments = given.map { Attachment(file: $0.file) }
+        }
         return details.isEmpty ? nil : details
     }
 }

@@ -9,6 +9,7 @@ public enum ErrorCode: String, Sendable, Hashable, CaseIterable {
     case invalidField = "invalid_field"
     case unknownConversation = "unknown_conversation"
     case unknownUser = "unknown_user"
+    case unknownFile = "unknown_file"
     case notMember = "not_member"
     case notAllowed = "not_allowed"
     case rejected = "rejected"
@@ -84,7 +85,7 @@ public enum ClientFrame: Sendable, Equatable {
 
     private static let keys: [StaticString] = [
         "op", "id", "conversation_id", "to_user", "toUser", "type", "content", "n", "presence", "token",
-        "on", "seq", "emoji", "pinned", "reply_to", "mentions", "silent", "meta", "ttl",
+        "on", "seq", "emoji", "pinned", "reply_to", "mentions", "silent", "meta", "ttl", "attachments",
     ]
     enum Key {
         static let op = 0
@@ -106,6 +107,7 @@ public enum ClientFrame: Sendable, Equatable {
         static let silent = 16
         static let meta = 17
         static let ttl = 18
+        static let attachments = 19
     }
 
     /// Reads the readable bytes of `text`. Content longer than `contentLimit` bytes is `too_large`. A member of ours that

@@ -128,6 +128,11 @@ public enum JSONMessage {
             buffer.writeStaticString(",\"mentions\":")
             buffer.writeJSON(strings: details.mentions.map { $0 == .everybody ? "all" : $0.description })
         }
+        for (index, attachment) in details.attachments.enumerated() {
+            buffer.writeStaticString(index == 0 ? ",\"attachments\":[{" : ",{")
+            attachment.writeFields(into: &buffer)
+            buffer.writeStaticString(index == details.attachments.count - 1 ? "}]" : "}")
+        }
         if details.isSilent { buffer.writeStaticString(",\"silent\":true") }
         if let meta = details.meta {
             buffer.writeStaticString(",\"meta\":")

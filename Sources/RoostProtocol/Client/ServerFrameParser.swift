@@ -74,7 +74,7 @@ private struct FieldReader {
         case added, removed, roles, name, avatar, audience
         case status, lastSeen, refused, expiresAt, expiresIn, users, count
         case number, target, kind, pinned, counts, changedUsers, editedAt, deleted, reactions, ownReactions, replyTo
-        case mentions, silent, meta, marks, nodes, delivered, read
+        case mentions, silent, meta, attachments, marks, nodes, delivered, read
     }
     static let keys: [StaticString] = [
         "op", "id", "conversation_id", "seq", "sender_id", "origin_device_id", "type", "content", "sent_at", "n",
@@ -83,7 +83,7 @@ private struct FieldReader {
         "added", "removed", "roles", "name", "avatar", "for", "status", "last_seen", "refused",
         "expires_at", "expires_in_ms", "user_ids", "count",
         "number", "target", "kind", "pinned", "counts", "users", "edited_at", "deleted", "reactions", "my_reactions",
-        "reply_to", "mentions", "silent", "meta", "marks", "nodes", "delivered", "read",
+        "reply_to", "mentions", "silent", "meta", "attachments", "marks", "nodes", "delivered", "read",
     ]
 
     let object: JSONObject
@@ -180,6 +180,10 @@ private struct FieldReader {
         }
         if has(.silent) { details.isSilent = try bool(.silent) }
         if has(.meta) { details.meta = try bytes(.meta) }
+        if has(.attachments) {
+            guard let attachments = object.attachments(try value(.attachments)) else { throw wrong(.attachments) }
+            details.attachments = attachments
+        }
         if has(.expiresAt) {
             // Both are numbers with a fraction.
             let lifetime = Double(try time(.expiresAt)) - Double(try time(.sentAt))

@@ -21,6 +21,7 @@ public enum Command: Sendable, Equatable {
     case setBlocked(SetBlockedCommand)
     case reportMessage(MessageReport)
     case closeReports(CloseReportsCommand)
+    case file(FileCommand)
     case advanceCursors(AdvanceCursorsCommand)
     case advanceFeed(AdvanceFeedCommand)
     case pauseFeed(PauseFeedCommand)
@@ -68,6 +69,7 @@ enum CommandTag: UInt8 {
     case advanceFeed = 35
     case pauseFeed = 36
     case replacedSend = 37
+    case file = 45
     case later = 255
 }
 
@@ -132,6 +134,7 @@ extension Command {
         case .setBlocked(let command): command
         case .reportMessage(let command): command
         case .closeReports(let command): command
+        case .file(let command): command
         case .advanceCursors(let command): command
         case .advanceFeed(let command): command
         case .pauseFeed(let command): command
@@ -195,6 +198,7 @@ extension Command: WireValue, BinaryCodable {
         case .setBlocked: self = .setBlocked(try buffer.read())
         case .reportMessage: self = .reportMessage(try buffer.read())
         case .closeReports: self = .closeReports(try buffer.read())
+        case .file: self = .file(try buffer.read())
         case .advanceCursors: self = .advanceCursors(try buffer.read())
         case .advanceFeed: self = .advanceFeed(try buffer.read())
         case .pauseFeed: self = .pauseFeed(try buffer.read())

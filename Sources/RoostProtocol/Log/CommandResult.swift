@@ -31,6 +31,7 @@ public enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case blocked = 18
     /// The application's `before_send` hook said no.
     case rejectedByHook = 96
+    case unknownFile = 112
 
     /// Where there is no such conversation. Ids of direct ones can be worked out from their users': whether two others
     /// talk with each other must not show, so it is said of all of those that one is no member.

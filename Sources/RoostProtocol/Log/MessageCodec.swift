@@ -61,7 +61,7 @@ struct MessageParts: WireValue {
 
 extension MessageDetails: WireRecord {
     static var fields: some WireFields<Self> {
-        FieldList({ ($0.replyTo, $0.mentions, $0.isSilent, $0.meta, $0.ttl) }, Self.init)
+        FieldList({ ($0.replyTo, $0.mentions, $0.isSilent, $0.meta, $0.ttl, $0.attachments) }, Self.init)
     }
 
     /// Stable, of all that it says.

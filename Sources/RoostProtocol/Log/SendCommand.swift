@@ -125,6 +125,7 @@ extension Command {
     /// The same without type and content, which `hash` stands for; what decides the entry is left, so that replaying it
     /// comes to the same. Nil where there is nothing to remove.
     public func stripped(hash: UInt64) -> Command? {
+        if case .file(let command) = self { return command.stripped.map(Command.file) }
         guard case .send(var send) = self, send.removedHash == nil else { return nil }
         send.type = ""
         send.content = ByteBuffer()

@@ -63,6 +63,11 @@ public enum ReadRequest: Sendable, Equatable {
     case backlog(BacklogRead)
     case leftovers(LeftoversRead)
     case search(SearchRead)
+    case file(FileRead)
+    case files(FilesRead)
+    case fileUses(FileUsesRead)
+    case fileCopy(FileCopyRead)
+    case fileBlock(FileBlockRead)
     case message(MessageRead)
     case reactions(ReactionsRead)
     case unacknowledged(UnacknowledgedRead)
@@ -120,6 +125,11 @@ enum ReadTag: UInt8 {
     case events = 96
     case feeds = 97
     case sendPreview = 98
+    case file = 112
+    case files = 113
+    case fileUses = 114
+    case fileCopy = 115
+    case fileBlock = 116
 }
 
 extension ReadTag {
@@ -146,6 +156,11 @@ extension ReadTag {
         case .backlog: BacklogRead.self
         case .leftovers: LeftoversRead.self
         case .search: SearchRead.self
+        case .file: FileRead.self
+        case .files: FilesRead.self
+        case .fileUses: FileUsesRead.self
+        case .fileCopy: FileCopyRead.self
+        case .fileBlock: FileBlockRead.self
         case .message: MessageRead.self
         case .reactions: ReactionsRead.self
         case .unacknowledged: UnacknowledgedRead.self
@@ -190,6 +205,11 @@ extension ReadRequest {
         case .backlog(let read): read
         case .leftovers(let read): read
         case .search(let read): read
+        case .file(let read): read
+        case .files(let read): read
+        case .fileUses(let read): read
+        case .fileCopy(let read): read
+        case .fileBlock(let read): read
         case .message(let read): read
         case .reactions(let read): read
         case .unacknowledged(let read): read

@@ -14,7 +14,7 @@ package struct ClientAPI: HTTPService {
 
     package init(
         node: any NodeService, tokens: TokenAuthority, passwords: PasswordHasher, core: any EventLoop,
-        web: WebSource = .program, outbound: any OutboundHTTP = OutboundClient(), logger: Logger
+        files: FileStore, web: WebSource = .program, outbound: any OutboundHTTP = OutboundClient(), logger: Logger
     ) {
         self.node = node
         let table = RouteTable()
@@ -24,6 +24,8 @@ package struct ClientAPI: HTTPService {
         let authenticator = Authenticator(
             node: node, tokens: tokens, accounts: accounts, outbound: outbound, logger: logger)
         let apiKeys = APIKeyMiddleware(node: node, keys: authenticator.apiKeys, audit: AuditLog(node: node))
+        TransferRoutes(node: node, store: files, limits: limits).add(to: table)
+        table.seal()
         AccountRoutes(node: node, tokens: tokens, passwords: passwords, limits: limits, accounts: accounts)
             .add(to: table)
         UserRoutes(node: node).add(to: table)
@@ -36,6 +38,7 @@ package struct ClientAPI: HTTPService {
         ReportRoutes(node: node).add(to: table)
         HistoryRoutes(node: node).add(to: table)
         SearchRoutes(node: node).add(to: table)
+        FileRoutes(node: node).add(to: table)
         SyncRoutes(node: node).add(to: table)
         PresenceRoutes(node: node).add(to: table)
         SettingsRoutes(node: node).add(to: table)

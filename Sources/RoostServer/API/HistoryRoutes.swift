@@ -133,7 +133,7 @@ struct HistoryRoutes {
     }
 
     private func isFull(_ part: [Message]) -> Bool {
-        let bytes = part.reduce(0) { $0 + $1.content.readableBytes }
+        let bytes = part.reduce(0) { $0 + $1.payloadBytes }
         return bytes + node.configuration.limits.maxContent > HistoryRead.answerBytes
     }
 

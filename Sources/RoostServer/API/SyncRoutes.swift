@@ -81,7 +81,7 @@ struct SyncRoutes {
             let reply = try await node.ask(request, of: partition)
             page.cursor.take(reply, of: partition)
             page.messages += reply.messages
-            bytes += reply.messages.reduce(0) { $0 + $1.content.readableBytes }
+            bytes += reply.messages.reduce(0) { $0 + $1.payloadBytes }
         }
     }
 

@@ -51,6 +51,9 @@ package enum ConfigFile {
         try HookKeys.read(&root, into: &config)
         try knobs(&root, "limits", ConfigKnobs.limits, &config.limits)
         try knobs(&root, "timing", ConfigKnobs.timing, &config.timing)
+        try knobs(&root, "files", ConfigKnobs.files, &config.files) { section, files throws(ConfigError) in
+            files.s3 = try S3Keys.read(&section)
+        }
         try knobs(&root, "durability", ConfigKnobs.durability, &config.durability)
         try knobs(&root, "security", ConfigKnobs.security, &config.security) { section, security throws(ConfigError) in
             try SecurityKeys.read(&section, &security, directory: directory)

@@ -26,8 +26,14 @@ package enum HTTPBody: Sendable {
     case whole(ByteBuffer)
     /// - Parameters:
     ///   - length: as announced; nil where it comes in chunks.
-    ///   - read: reads so many bytes at most; called once.
-    case awaited(length: Int?, read: @Sendable (Int) -> EventLoopFuture<ByteBuffer>)
+    ///   - read: called once for the whole body, or once for each part.
+    case awaited(length: Int?, read: @Sendable (Wanted) -> EventLoopFuture<ByteBuffer>)
+
+    package enum Wanted: Sendable {
+        case whole(limit: Int)
+        /// The next so many bytes, or what is left.
+        case part(Int)
+    }
 
     /// Bytes that it will take in memory, as far as that is known.
     var length: Int? {
@@ -40,11 +46,22 @@ package enum HTTPBody: Sendable {
     /// - Throws: 413 for a larger one, 408 for one that does not come, 400 for one that breaks the protocol.
     func read(atMost limit: Int) async throws(Problem) -> ByteBuffer {
         guard length ?? 0 <= limit else { throw .tooLarge }
+        return try await read(.whole(limit: limit))
+    }
+
+    /// The next `count` bytes, fewer only at the end. The socket is not read between two parts.
+    mutating func readPart(_ count: Int) async throws(Problem) -> ByteBuffer {
+        guard case .whole(var bytes) = self else { return try await read(.part(count)) }
+        defer { self = .whole(bytes) }
+        return bytes.readSlice(length: min(count, bytes.readableBytes)) ?? ByteBuffer()
+    }
+
+    private func read(_ wanted: Wanted) async throws(Problem) -> ByteBuffer {
         switch self {
         case .whole(let bytes): return bytes
         case .awaited(_, let read):
             do {
-                return try await read(limit).get()
+                return try await read(wanted).get()
             } catch {
                 throw error as? Problem ?? .unavailable("the connection was closed")
             }
@@ -61,6 +78,8 @@ package struct Response: Sendable {
     package var closes: Bool
     /// Kept until it is written.
     package var held: HeldMemory?
+    /// What follows `body`, if it is too much to hold in memory.
+    var rest: StreamedBody?
 
     package init(
         status: HTTPResponseStatus, headers: HTTPHeaders = [:], body: ByteBuffer = ByteBuffer(), closes: Bool = false
@@ -70,6 +89,13 @@ package struct Response: Sendable {
         self.body = body
         self.closes = closes
     }
+}
+
+/// Bytes of an answer that are read a part at a time, as the client takes them.
+struct StreamedBody: Sendable {
+    var range: Range<Int>
+    /// Returns the beginning of a range: at least one byte. If it throws, the connection is closed.
+    let read: @Sendable (Range<Int>) async throws -> ByteBuffer
 }
 
 extension Response {

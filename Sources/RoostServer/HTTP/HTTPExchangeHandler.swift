@@ -9,6 +9,8 @@ package struct HTTPLimits: Sendable {
     package var bodyMilliseconds = 30_000
     /// For an answer, milliseconds, not counting the wait for the body: then 503.
     package var answerMilliseconds = 5_000
+    /// The same for an upload, from each part of its body.
+    package var uploadMilliseconds = 600_000
     /// From an answer to the end of the next head, milliseconds.
     package var idleMilliseconds = 60_000
     /// From an answer to its last byte's being with the kernel, milliseconds, however slowly the client takes it.
@@ -148,20 +150,27 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     private func take(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
         switch (state, part) {
         case (.waitingForHead, .head(let head)): begin(head, context)
-        case (.gathering, .body(let bytes)), (.answering, .body(let bytes)): body.receive(bytes)
+        case (.gathering, .body(let bytes)), (.answering, .body(let bytes)):
+            let wasAwaited = body.isAwaited
+            body.receive(bytes)
+            if wasAwaited, !body.isAwaited { waitForService(context) }
         case (.gathering(let head), .end):
             body.end()
             answer(head, context)
         case (.answering, .end):
-            _ = context.channel.setOption(.autoRead, value: false)
             body.end()
-            arm(limits.answerMilliseconds, context)
+            waitForService(context)
         case (.ending, .body(let bytes)), (.lingering, .body(let bytes)):
             thrownAway += bytes.readableBytes
             // The kernel holds a little more of it until the time is over: reading costs more than that.
             if thrownAway > Self.maxThrownAway { _ = context.channel.setOption(.autoRead, value: false) }
         default: break
         }
+    }
+
+    private func waitForService(_ context: ChannelHandlerContext) {
+        _ = context.channel.setOption(.autoRead, value: false)
+        arm(body.isStreamed ? limits.uploadMilliseconds : limits.answerMilliseconds, context)
     }
 
     private func begin(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
@@ -187,10 +196,10 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             call.body = .whole(body.take())
         } else {
             let length = head.headers.first(name: "content-length").flatMap { Int($0) }
-            call.body = .awaited(length: length) { limit in
+            call.body = .awaited(length: length) { wanted in
                 eventLoop.flatSubmit {
                     let (handler, context) = bound.value
-                    return handler.readBody(atMost: limit, context)
+                    return handler.readBody(wanted, context)
                 }
             }
         }
@@ -204,14 +213,21 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         }
     }
 
-    private func readBody(atMost limit: Int, _ context: ChannelHandlerContext) -> EventLoopFuture<ByteBuffer> {
+    private func readBody(_ wanted: HTTPBody.Wanted, _ context: ChannelHandlerContext) -> EventLoopFuture<ByteBuffer> {
         let promise = context.eventLoop.makePromise(of: ByteBuffer.self)
-        body.read(atMost: limit, promise)
-        guard case .answering(let head) = state, body.isAwaited else {
+        let isFirst = !body.isStreamed
+        body.read(wanted, promise)
+        guard case .answering(let head) = state else {
             body.fail(.unavailable("the connection was closed"))
             return promise.futureResult
         }
-        if head.version == .http1_1, head.headers["expect"].contains(where: { $0.lowercased() == "100-continue" }) {
+        guard body.isAwaited else {
+            waitForService(context)
+            return promise.futureResult
+        }
+        if isFirst, head.version == .http1_1,
+            head.headers["expect"].contains(where: { $0.lowercased() == "100-continue" })
+        {
             let proceed = HTTPResponseHead(version: head.version, status: .continue)
             context.writeAndFlush(wrapOutboundOut(.head(proceed)), promise: nil)
         }
@@ -251,16 +267,14 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     ) {
         var headers = reply.headers
         origins?.add(to: &headers, for: head)
-        headers.replaceOrAdd(name: "content-length", value: String(reply.body.readableBytes))
+        let length = reply.body.readableBytes + (reply.rest?.range.count ?? 0)
+        headers.replaceOrAdd(name: "content-length", value: String(length))
         if closes, reply.status != .switchingProtocols { headers.replaceOrAdd(name: "connection", value: "close") }
         if !closes, head?.version == .http1_0 { headers.replaceOrAdd(name: "connection", value: "keep-alive") }
         let version = head?.version ?? .http1_1
         context.write(
             wrapOutboundOut(.head(HTTPResponseHead(version: version, status: reply.status, headers: headers))),
             promise: nil)
-        if head?.method != .HEAD, reply.body.readableBytes > 0 {
-            context.write(wrapOutboundOut(.body(.byteBuffer(reply.body))), promise: nil)
-        }
         unwritten += 1
         let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
         let written = context.eventLoop.makePromise(of: Void.self)
@@ -274,7 +288,36 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             case .waitingForHead, .gathering, .answering, .lingering, .upgraded, .closed: break
             }
         }
-        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: written)
+        guard head?.method != .HEAD, length > 0 else {
+            return context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: written)
+        }
+        write(reply.body, then: reply.rest, written, context)
+    }
+
+    /// The next part is read only once the kernel has taken this one, and each has its own deadline.
+    private func write(
+        _ part: ByteBuffer, then rest: StreamedBody?, _ written: EventLoopPromise<Void>,
+        _ context: ChannelHandlerContext
+    ) {
+        guard let rest, !rest.range.isEmpty else {
+            context.write(wrapOutboundOut(.body(.byteBuffer(part))), promise: nil)
+            return context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: written)
+        }
+        let eventLoop = context.eventLoop
+        let bound = NIOLoopBound((handler: self, context: context), eventLoop: eventLoop)
+        let next = context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(part))))
+            .flatMap { eventLoop.makeFutureWithTask { try await rest.read(rest.range) } }
+        next.whenComplete { result in
+            let (handler, context) = bound.value
+            guard case .success(let part) = result, context.channel.isActive else {
+                handler.state = .closed
+                context.close(promise: nil)
+                return written.fail(ChannelError.ioOnClosedChannel)
+            }
+            handler.arm(handler.limits.writeMilliseconds, context)
+            let rest = StreamedBody(range: rest.range.dropFirst(part.readableBytes), read: rest.read)
+            handler.write(part, then: rest, written, context)
+        }
     }
 
     private func next(_ context: ChannelHandlerContext) {

@@ -4,8 +4,10 @@ internal import NIOCore
 struct IncomingBody {
     private var bytes = ByteBuffer()
     private(set) var isWhole = false
+    /// It is read in parts.
+    private(set) var isStreamed = false
     private var failure: Problem?
-    private var reader: (limit: Int, promise: EventLoopPromise<ByteBuffer>)?
+    private var reader: (wanted: HTTPBody.Wanted, promise: EventLoopPromise<ByteBuffer>)?
 
     /// Somebody waits for what is not there yet.
     var isAwaited: Bool { reader != nil }
@@ -29,8 +31,9 @@ struct IncomingBody {
         settle()
     }
 
-    mutating func read(atMost limit: Int, _ promise: EventLoopPromise<ByteBuffer>) {
-        reader = (limit, promise)
+    mutating func read(_ wanted: HTTPBody.Wanted, _ promise: EventLoopPromise<ByteBuffer>) {
+        reader = (wanted, promise)
+        if case .part = wanted { isStreamed = true }
         settle()
     }
 
@@ -40,14 +43,18 @@ struct IncomingBody {
     }
 
     private mutating func settle() {
-        guard let (limit, promise) = reader else { return }
-        if failure == nil, bytes.readableBytes > limit {
+        guard let (wanted, promise) = reader else { return }
+        if failure == nil, case .whole(let limit) = wanted, bytes.readableBytes > limit {
             failure = .tooLarge
             bytes = ByteBuffer()
         }
         if let failure {
             reader = nil
             promise.fail(failure)
+        } else if case .part(let count) = wanted, let part = bytes.readSlice(length: count) {
+            reader = nil
+            bytes = ByteBuffer(buffer: bytes)
+            promise.succeed(part)
         } else if isWhole {
             reader = nil
             promise.succeed(take())

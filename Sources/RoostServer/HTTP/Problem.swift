@@ -84,6 +84,7 @@ extension Problem {
         case .unavailable, .outOfOrder:
             self = .unavailable("no answer from a majority of the replicas; the outcome is unknown, try again")
         case .unknownMessage: self.init(.notFound, "unknown_message", "there is no such message")
+        case .unknownFile: self.init(.notFound, "unknown_file", "there is no such file, or it is not yours to read")
         case .unknownDevice: self.init(.notFound, "unknown_device", "there is no such device")
         case .unknownKey: self.init(.notFound, "unknown_key", "there is no such key")
         case .blocked: self.init(.forbidden, "not_allowed", "you have blocked this user")

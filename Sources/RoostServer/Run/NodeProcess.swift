@@ -17,6 +17,7 @@ final class NodeProcess: Sendable {
     private let transport: NIOTransport
     private let passwords: PasswordHasher
     private let monitor: LoopMonitor
+    private let files: FileStore
     private let certificates: NodeCertificates
     private let admin: HTTPListener
     private let client: HTTPListener
@@ -24,6 +25,7 @@ final class NodeProcess: Sendable {
     private init(
         node: Node, own: ClusterConfig.Node, config: ClusterConfig, group: MultiThreadedEventLoopGroup,
         storage: ThreadedStorage, transport: NIOTransport, passwords: PasswordHasher, monitor: LoopMonitor,
+        files: FileStore,
         certificates: NodeCertificates, admin: HTTPListener, client: HTTPListener
     ) {
         self.node = node
@@ -34,6 +36,7 @@ final class NodeProcess: Sendable {
         self.transport = transport
         self.passwords = passwords
         self.monitor = monitor
+        self.files = files
         self.certificates = certificates
         self.admin = admin
         self.client = client
@@ -172,19 +175,24 @@ final class NodeProcess: Sendable {
                 \(config.limits.maxConnections), needs a higher limit of open files (ulimit -Hn)
                 """)
         }
+        let files = FileStore(node: node, dataDirectory: own.dataDirectory, core: loop, logger: logger)
+        files.start()
+        await node.keepFiles(in: files)
         let client = try await listen(
             own.host, own.clientPort, key: "client_port", loop, config, tls: certificates.client,
             connections: connections, proxies: TrustedProxies(security.trustedProxies) ?? TrustedProxies(),
             origins: CrossOrigin(security.allowedOrigins),
             ClientAPI(
-                node: node, tokens: TokenAuthority(node: node), passwords: passwords, core: loop, web: web,
+                node: node, tokens: TokenAuthority(node: node), passwords: passwords, core: loop, files: files,
+                web: web,
                 logger: logger))
         let status = NodeStatus(node: node, loop: monitor, certificates: certificates)
         await node.tellStatus(by: status.writer(on: loop))
         await node.start()
         return NodeProcess(
             node: node, own: own, config: config, group: group, storage: storage, transport: transport,
-            passwords: passwords, monitor: monitor, certificates: certificates, admin: admin, client: client)
+            passwords: passwords, monitor: monitor, files: files, certificates: certificates, admin: admin,
+            client: client)
     }
 
     private static func listen(
@@ -234,6 +242,7 @@ final class NodeProcess: Sendable {
     func stop() async -> Bool {
         await node.drain()
         await client.stop()
+        files.stop()
         await node.stop()
         let isRemoved = await node.isRemoved
         await transport.stop()

@@ -6,6 +6,7 @@ import RoostProtocol
 struct StateTables {
     private var accounts: [UserID: AccountRecord] = [:]
     private var devices: [String: DeviceRecord] = [:]
+    private var files: [FileID: FileRecord] = [:]
     private var conversations: [ConversationID: ConversationRow] = [:]
     private var members: [String: (conversation: ConversationID, member: MemberRow)] = [:]
     private var cursors: [String: CursorAdvance] = [:]
@@ -24,10 +25,12 @@ struct StateTables {
             case .account(let row): accounts[row.user] = row
             case .device(let row): devices["\(row.user) \(row.device)"] = row
             case .deviceForgotten(let user, let device): devices["\(user) \(device)"] = nil
+            case .file(let row): files[row.id] = row
+            case .fileForgotten(let id): files[id] = nil
             case .cursorDropped(let user, let device, let id): cursors["\(id) \(user) \(device)"] = nil
             case .conversation(let row): conversations[row.id] = row
             case .member(let conversation, let row): members["\(conversation) \(row.user)"] = (conversation, row)
-            case .message, .changed, .stripped, .sendStripped, .idsForgotten: break
+            case .message, .changed, .stripped, .sendStripped, .announcementStripped, .idsForgotten: break
             case .cursor(let row): cursors["\(row.conversation) \(row.user) \(row.device)"] = row
             case .feed(let row): feeds[row.name] = row
             case .sendOrder(let row): sendOrders["\(row.session) \(row.conversation)"] = row
@@ -50,6 +53,7 @@ struct StateTables {
     func snapshot(appliedIndex: UInt64, lastStamp: Int64) -> StateSnapshot {
         StateSnapshot(
             appliedIndex: appliedIndex, accounts: Array(accounts.values), devices: Array(devices.values),
+            files: Array(files.values),
             conversations: Array(conversations.values), members: Array(members.values),
             cursors: Array(cursors.values), feeds: Array(feeds.values), sendOrders: Array(sendOrders.values),
             calls: Array(calls.values), apiKeys: apiKeys, signingKeys: Array(signingKeys.values), ring: ring,

@@ -228,6 +228,7 @@ final class FakeNode: NodeService {
         case .reactions(let read): return read.answer([])
         case .unacknowledged(let read): return read.answer([])
         case .backlogSizes(let read): return read.answer([])
+        case .file, .files, .fileUses, .fileCopy, .fileBlock: return .failure(.unknownFile)
         case .outlines(let read):
             return read.answer(state.messages.filter { $0.seq < read.before }.map(MessageOutline.init))
         case .reports(let read): return read.answer(isFirst ? state.reports : [])
@@ -235,6 +236,10 @@ final class FakeNode: NodeService {
             return .failure(.invalid)
         }
     }
+
+    func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer { .failure(.unavailable) }
+
+    func filePlacement() async -> FilePlacement { FilePlacement(ringVersion: 0, holders: [], peers: [], led: []) }
 
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus? {
         state.withLockedValue { $0.replicas[node] }

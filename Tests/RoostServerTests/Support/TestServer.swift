@@ -44,7 +44,9 @@ struct TestServer {
             proxies: TrustedProxies(node.configuration.security.trustedProxies) ?? TrustedProxies(),
             origins: CrossOrigin(node.configuration.security.allowedOrigins), tls: tls,
             service: ClientAPI(
-                node: node, tokens: tokens, passwords: passwords, core: core, web: web, outbound: outbound,
+                node: node, tokens: tokens, passwords: passwords, core: core,
+                files: FileStore(node: node, dataDirectory: "/nonexistent", core: core, logger: logger), web: web,
+                outbound: outbound,
                 logger: logger))
         let log = RecentLog()
         let admin = try await HTTPListener.start(

@@ -13,6 +13,6 @@ struct Attack: Sendable {
 
     static let all: [Attack] = [
         .calls, .history, .deaf, .sync, .groups, .members, .sends, .contents, .fanout, .frames, .openings, .backlog,
-        .watchers, .logins, .tokens, .bodies, .silence, .pages,
+        .watchers, .logins, .tokens, .bodies, .silence, .pages, .uploads, .downloads,
     ]
 }

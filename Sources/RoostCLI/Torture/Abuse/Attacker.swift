@@ -53,7 +53,7 @@ final class Attacker: Sendable {
             .map { "\($0.key) × \($0.value)" }.joined(separator: ", ")
     }
 
-    private func note(_ outcome: String) { outcomes.withLock { $0[outcome, default: 0] += 1 } }
+    func note(_ outcome: String) { outcomes.withLock { $0[outcome, default: 0] += 1 } }
 
     // MARK: At work
 

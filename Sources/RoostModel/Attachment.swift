@@ -1,0 +1,42 @@
+public enum FileKind {}
+
+/// An uploaded file. The server chooses the id so that it falls into the uploader's partition.
+public typealias FileID = Identifier<FileKind>
+
+/// A file as a message names it. A sender gives only `file`; the server fills in the rest from the upload.
+public struct Attachment: Sendable, Equatable {
+    public static let maxPerMessage = 10
+    /// In bytes of UTF-8.
+    public static let maxName = 255
+    public static let maxType = 255
+    public static let maxPreview = 2_048
+
+    public var file: FileID
+    public var name: String
+    /// The media type that the uploader declared.
+    public var type: String
+    /// In bytes.
+    public var size: UInt64
+    /// In pixels.
+    public var width: UInt32?
+    public var height: UInt32?
+    /// What a client shows until the file is loaded, such as a ThumbHash or a tiny `data:` URL.
+    public var preview: String?
+
+    public init(
+        file: FileID, name: String = "", type: String = "", size: UInt64 = 0, width: UInt32? = nil,
+        height: UInt32? = nil, preview: String? = nil
+    ) {
+        self.file = file
+        self.name = name
+        self.type = type
+        self.size = size
+        self.width = width
+        self.height = height
+        self.preview = preview
+    }
+}
+
+extension Message {
+    public var attachments: [Attachment] { details?.attachments ?? [] }
+}

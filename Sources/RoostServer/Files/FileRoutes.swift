@@ -1,0 +1,111 @@
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// `/api/files`: hands out the signed addresses at which `TransferRoutes` take and give the bytes.
+struct FileRoutes {
+    let node: any NodeService
+
+    /// However small they are.
+    private static let filesPerDay = 10_000.0
+
+    func add(to table: RouteTable) {
+        table.post("/api/files") { request, context in try await announce(request, context.caller().user) }
+        table.get("/api/files/:id") { request, context in
+            try await locate(context.id("id"), request, context.caller().user)
+        }
+    }
+
+    private struct Body: Decodable {
+        var name: String
+        var type: String
+        var size: UInt64
+        var width: UInt32?
+        var height: UInt32?
+        var preview: String?
+
+        func check(maxSize: Int) throws(Problem) {
+            guard name.utf8.count <= Attachment.maxName, DisplayName.isAllowed(name) else {
+                throw .invalid("name must have 1 to \(Attachment.maxName) bytes, and no control characters")
+            }
+            // No comma, because a browser goes by the last type of a list.
+            guard type.utf8.count <= Attachment.maxType, type.utf8.allSatisfy({ $0 < 0x7f }),
+                type.wholeMatch(of: /[\w.+-]+\/[\w.+-]+( *; *[\w-]+=([\w.+-]+|"[\w ,.+-]*"))*/) != nil
+            else { throw .invalid("type must be a media type such as image/png or application/octet-stream") }
+            guard size > 0 else { throw .invalid("size must be at least 1") }
+            guard size <= maxSize else {
+                throw Problem(.payloadTooLarge, "too_large", "size: a file may have at most \(maxSize) bytes")
+            }
+            guard preview?.utf8.count ?? 0 <= Attachment.maxPreview else {
+                throw .invalid("preview must have at most \(Attachment.maxPreview) bytes")
+            }
+        }
+    }
+
+    private func announce(_ request: Request, _ user: UserID) async throws -> Response {
+        let body = try request.json(Body.self)
+        let settings = node.configuration.files
+        guard settings.maxFileBytes > 0 else { throw Problem.forbidden("uploads are turned off on this server") }
+        let allowance = settings.bytesPerDayUser
+        try body.check(maxSize: allowance > 0 ? min(settings.maxFileBytes, allowance) : settings.maxFileBytes)
+        let share = allowance > 0 ? max(Double(body.size) / Double(allowance), 1 / Self.filesPerDay) : 0
+        let cost = Int64(share * Double(FileRecord.day))
+
+        let file = makeID(for: user)
+        let attachment = Attachment(
+            file: file, name: body.name, type: body.type, size: body.size, width: body.width, height: body.height,
+            preview: body.preview)
+        switch await node.propose(.file(FileCommand(file, .announce(attachment, owner: user, cost: cost)))) {
+        case .rejected(.rateLimited):
+            throw Problem.rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)
+        case .rejected(let rejection): throw Problem(rejection)
+        default: break
+        }
+        let url = try await FileTicket(purpose: .upload, file: file, user: user).url(for: request, at: node)
+        return .json { json in
+            json.object {
+                $0.field("file_id", file.description)
+                $0.key("upload")
+                $0.object {
+                    $0.field("method", "PUT")
+                    $0.field("url", url)
+                    $0.key("headers")
+                    $0.object { $0.field("content-type", body.type) }
+                }
+            }
+        }
+    }
+
+    /// In the user's partition, so that one log sees all their uploads and can hold them to their allowance.
+    private func makeID(for user: UserID) -> FileID {
+        let count = node.configuration.partitions
+        var generator = SystemRandomNumberGenerator()
+        while true {
+            let id = UUID128.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator)
+            if PartitionID(of: id, count: count) == PartitionID(of: user.uuid, count: count) { return FileID(id) }
+        }
+    }
+
+    private func locate(_ file: FileID, _ request: Request, _ user: UserID) async throws -> Response {
+        guard let redirects = Bool(request.query("redirect") ?? "true") else {
+            throw Problem.invalid("redirect must be true or false")
+        }
+        let attachment = try await node.ask(FileRead(file, for: user))
+        let url = try await FileTicket(purpose: .download, file: file, user: user).url(for: request, at: node)
+        var response = Response.json { json in
+            json.object {
+                $0.raw { attachment.writeFields(into: &$0) }
+                $0.field("url", url)
+                $0.field("expires_in", FileTicket.Purpose.download.seconds)
+            }
+        }
+        response.headers.add(name: "cache-control", value: "no-store")
+        if redirects {
+            response.status = .found
+            response.headers.add(name: "location", value: url)
+        }
+        return response
+    }
+}

@@ -1,0 +1,123 @@
+internal import Logging
+internal import NIOConcurrencyHelpers
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// `/files`: the bytes, streamed in both directions. A signed address takes the place of a token.
+struct TransferRoutes {
+    let node: any NodeService
+    let store: FileStore
+    let limits: CallLimits
+    /// A transfer holds one part of its file at a time.
+    let memory = CallMemory(256 * S3Bucket.readSize)
+
+    func add(to table: RouteTable) {
+        table.put("/files/:id") { request, context in
+            try await explainingFailures { try await upload(admit(request, .upload, context), context.body) }
+        }
+        table.get("/files/:id") { request, context in
+            try await explainingFailures { try await download(admit(request, .download, context), request) }
+        }
+    }
+
+    private func admit(
+        _ request: Request, _ purpose: FileTicket.Purpose, _ context: APIContext
+    ) async throws -> FileTicket {
+        let ticket = try await FileTicket.verify(request, purpose, of: context.id("id"), at: node)
+        try await limits.admitCall(of: ticket.user)
+        context.held.set(try memory.take(S3Bucket.readSize, for: ticket.user))
+        return ticket
+    }
+
+    private func explainingFailures(_ body: () async throws -> Response) async throws -> Response {
+        do {
+            return try await body()
+        } catch FileDirectory.Failure.full {
+            store.state.withLockedValue { $0.counts.refusedAsFull += 1 }
+            throw Problem(.insufficientStorage, "storage_full", "the server has no space left for files")
+        } catch let error where error is FileDirectory.Failure || error is S3Bucket.Failure {
+            store.logger.warning("the storage for files failed: \(error)")
+            throw Problem.unavailable("the storage for files failed; try again")
+        }
+    }
+
+    private func upload(_ ticket: FileTicket, _ body: HTTPBody) async throws -> Response {
+        let records = try await node.withinHTTPTimeout { try await node.ask(FilesRead(among: [ticket.file])) }
+        guard let record = records.first, record.stage != .removed else { throw Problem(.unknownFile) }
+        let detail = "the body must have exactly the \(record.size) bytes that were announced"
+        let (tooLong, tooShort) = (Problem(.payloadTooLarge, "too_large", detail), Problem.invalid(detail))
+        var left = Int(record.size)
+        if let length = body.length, length != left { throw length > left ? tooLong : tooShort }
+        var body = body
+        try await store.upload(record) { count in
+            left -= count
+            // One byte more at the end shows whether a chunked body goes on.
+            let bytes = try await body.readPart(left == 0 ? count + 1 : count)
+            guard bytes.readableBytes == count else { throw bytes.readableBytes > count ? tooLong : tooShort }
+            return bytes
+        }
+        return .json { $0.object { $0.field("file_id", record.id.description) } }
+    }
+
+    private func download(_ ticket: FileTicket, _ request: Request) async throws -> Response {
+        // Asked again, so that an address does not outlive the deletion of its message.
+        let file = try await node.withinHTTPTimeout { try await node.ask(FileRead(ticket.file, for: ticket.user)) }
+        let (size, tag) = (Int(file.size), "\"\(file.file)\"")
+        var response = Response(status: .ok, headers: Self.headers(of: file))
+        response.headers.add(name: "etag", value: tag)
+        var range = 0..<size
+        let headers = request.head.headers
+        if headers["if-range"].allSatisfy({ $0 == tag }),
+            let part = try Self.range(headers.first(name: "range"), of: size)
+        {
+            (range, response.status) = (part, .partialContent)
+            response.headers.add(
+                name: "content-range", value: "bytes \(part.lowerBound)-\(part.upperBound - 1)/\(size)")
+        }
+        // The first part is read now, while a failure can still be told by the status.
+        if request.method != .HEAD { response.body = try await store.read(range, of: ticket.file, for: ticket.user) }
+        response.rest = StreamedBody(range: range.dropFirst(response.body.readableBytes)) { [store] in
+            try await store.read($0, of: ticket.file, for: ticket.user)
+        }
+        return response
+    }
+
+    /// Files come from the same origin as the web client, so none of them may ever run as a page.
+    static func headers(of file: Attachment) -> HTTPHeaders {
+        let type = file.type.lowercased()
+        // SVG is an image that can hold scripts.
+        let isShown = ["image/", "audio/", "video/"].contains { type.hasPrefix($0) } && !type.contains("xml")
+        // Nor as a script or style sheet of one, which `'self'` in its policy would allow.
+        let isCode = type.contains("script") || type.hasPrefix("text/css")
+        return [
+            "content-type": isCode ? "application/octet-stream" : file.type,
+            "content-disposition":
+                "\(isShown ? "inline" : "attachment"); filename*=UTF-8''\(percentEncoded(file.name))",
+            "x-content-type-options": "nosniff",
+            "content-security-policy": "sandbox; default-src 'none'; media-src 'self'",
+            "cross-origin-resource-policy": "cross-origin",
+            "cache-control": "private, max-age=\(FileTicket.Purpose.download.seconds)",
+            "accept-ranges": "bytes",
+        ]
+    }
+
+    /// A single range (RFC 9110, section 14). Nil for anything else, which is answered with the whole file.
+    static func range(_ header: String?, of size: Int) throws(Problem) -> Range<Int>? {
+        guard let match = header?.wholeMatch(of: /bytes=([0-9]{0,18})-([0-9]{0,18})/) else { return nil }
+        let wanted: Range<Int>
+        switch (Int(match.1), Int(match.2)) {
+        case (let first?, let last?) where first <= last: wanted = first..<last + 1
+        case (let first?, nil): wanted = first..<Int.max
+        case (nil, let count?): wanted = size - count..<size
+        default: return nil
+        }
+        let range = wanted.clamped(to: 0..<size)
+        guard range.isEmpty else { return range }
+        var problem = Problem(.rangeNotSatisfiable, "invalid_range", "the file has \(size) bytes")
+        problem.headers = [("content-range", "bytes */\(size)")]
+        throw problem
+    }
+}

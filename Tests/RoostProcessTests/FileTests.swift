@@ -1,0 +1,177 @@
+import Foundation
+import RoostClient
+import RoostModel
+import Testing
+
+@testable import RoostCLI
+
+extension ProcessSuite {
+    @Suite("Files") struct FileTests {
+        /// Three blocks, no two alike.
+        private let text = (0..<60_000).map(String.init).joined()
+
+        private static let rclone = ProcessInfo.processInfo.environment["ROOST_RCLONE"]
+
+        private func settings(_ files: String) -> String {
+            ProcessCluster.defaults + #","partitions":2,"files":{"sweep_seconds":1,\#(files)}"#
+        }
+
+        @Test("A file outlives a lost disk and damage, and goes with its message", .timeLimit(.minutes(6)))
+        func onDisks() async throws {
+            try await ProcessCluster.run(settings: settings(#""min_free_bytes":0"#)) { cluster in
+                let (ada, bob) = (try await cluster.account("ada"), try await cluster.account("bob"))
+                let talk = try await cluster.conversation("group", ada, with: [bob])
+                let (id, upload) = try await cluster.announce(text.utf8.count, by: ada)
+                #expect(try await cluster.transfer(0, "PUT", upload, body: "short").status == 400)
+                #expect(try await cluster.transfer(0, "PUT", upload, body: text).status == 200)
+                #expect((0..<3).count { cluster.copy(of: id, at: $0) != nil } >= 2)
+                #expect(try await cluster.transfer(1, "PUT", upload, body: String(text.reversed())).status == 409)
+                #expect(try await cluster.transfer(0, "GET", upload).status == 403)
+                #expect(try await cluster.locate(id, for: bob).status == 404)
+                try await cluster.say(
+                    #""op":"send","content":"","attachments":[{"file_id":"\#(id)"}]"#, in: talk, by: ada)
+                let address = try #require(try await cluster.locate(id, for: bob).headers["location"])
+                #expect(try await cluster.transfer(0, "GET", address.replacing("exp=", with: "exp=1")).status == 403)
+
+                try await cluster.kill(0)
+                try FileManager.default.removeItem(atPath: cluster.data(of: 0))
+                #expect(try await cluster.transfer(2, "GET", address).body == Array(text.utf8))
+                try cluster.start(0)
+                try await cluster.ready()
+                try await eventually("all have a copy") { (0..<3).allSatisfy { cluster.copy(of: id, at: $0) != nil } }
+
+                // A download finds the damage at one node, and the scrub at another.
+                let paths = try (1...2).map { try #require(cluster.copy(of: id, at: $0)) }
+                let whole = try Data(contentsOf: paths[0])
+                var damaged = whole
+                damaged[140_000] ^= 1
+                for path in paths { try damaged.write(to: path, options: .atomic) }
+                try FileManager.default.setAttributes(
+                    [.modificationDate: Date(timeIntervalSince1970: 1)], ofItemAtPath: paths[1].path)
+                let part = try await cluster.transfer(1, "GET", address, headers: ["range": "bytes=131000-270000"])
+                #expect(part.status == 206 && part.body == Array(Array(text.utf8)[131_000...270_000]))
+                try await eventually("both are repaired") { paths.allSatisfy { (try? Data(contentsOf: $0)) == whole } }
+
+                try await cluster.say(#""op":"delete","seq":1"#, in: talk, by: ada)
+                #expect(try await cluster.transfer(2, "GET", address).status == 404)
+                try await eventually("the bytes are gone") {
+                    (0..<3).allSatisfy { cluster.copy(of: id, at: $0) == nil }
+                }
+            }
+        }
+
+        @Test("A node that leaves hands over the only copy", .timeLimit(.minutes(6)))
+        func leaving() async throws {
+            let cluster = try ProcessCluster(nodes: 2, replication: 1, settings: settings(#""min_free_bytes":0"#))
+            defer { cluster.remove() }
+            try await cluster.startAll()
+            let ada = try await cluster.account("ada")
+            let client = try RoostClient(servers: cluster.nodes.map { "http://127.0.0.1:\($0.clientPort)" })
+            let file = try await client.upload(Array(text.utf8), name: "digits", token: ada.token)
+            let holders = { @Sendable in (0..<2).filter { cluster.copy(of: "\(file.file)", at: $0) != nil } }
+            try await eventually("one copy is left") { holders().count == 1 }
+            let holder = try #require(holders().first)
+            #expect(
+                try await cluster.served {
+                    try await cluster.admin(
+                        holder, "/admin/leave", post: #"{"node_id":"\#(cluster.nodes[holder].id)"}"#)
+                }.status < 300)
+            _ = try await cluster.child(holder).exited(within: .seconds(60))
+            #expect(try await client.download(file, token: ada.token) == Array(text.utf8))
+            await client.shutdown()
+        }
+
+        @Test("/save writes neither elsewhere nor a hidden file") func names() {
+            #expect(["../x", ".profile", "a b.png"].map(TerminalFiles.localName) == ["_.._x", "_.profile", "a b.png"])
+        }
+
+        @Test("Limits", .timeLimit(.minutes(6)))
+        func limits() async throws {
+            let files = #""max_file_bytes":4,"bytes_per_day_user":6,"min_free_bytes":1125899906842624"#
+            try await ProcessCluster.run(nodes: 1, settings: settings(files)) { cluster in
+                let ada = try await cluster.account("ada")
+                let (_, upload) = try await cluster.announce(4, by: ada)
+                #expect(try await cluster.transfer(0, "PUT", upload, body: "full").status == 507)
+                for (size, type, status) in [(5, "a/b", 413), (3, "a/b", 429), (1, "image/png;a=b,text/html", 400)] {
+                    let body = #"{"name":"n","type":"\#(type)","size":\#(size)}"#
+                    #expect(try await cluster.api(0, "POST", "files", body: body, token: ada.token).status == status)
+                }
+            }
+        }
+
+        @Test(
+            "In an S3 bucket", .timeLimit(.minutes(6)),
+            .enabled(if: rclone != nil, "ROOST_RCLONE is not set to the path of rclone 1.65 or later"))
+        func inABucket() async throws {
+            let (port, root) = (try FreePorts.take(1)[0], NSTemporaryDirectory() + "roost-s3-\(newID())")
+            try FileManager.default.createDirectory(atPath: root + "/chat", withIntermediateDirectories: true)
+            let server = try ChildProcess(
+                try #require(Self.rclone),
+                ["serve", "s3", root, "--addr", "127.0.0.1:\(port)", "--auth-key", "roost,secret"],
+                log: root + "/log")
+            defer {
+                ChildProcess.killAndWait([server])
+                try? FileManager.default.removeItem(atPath: root)
+            }
+            try await eventually("rclone refuses what is not signed") {
+                ((try? await HTTP.call(port: port, "GET", "/chat"))?.status ?? 0) >= 400
+            }
+            let s3 =
+                #""endpoint":"http://127.0.0.1:\#(port)","bucket":"chat","access_key":"roost","secret_key":"secret""#
+            try await ProcessCluster.run(nodes: 1, settings: settings(#""min_free_bytes":0,"s3":{\#(s3)}"#)) {
+                cluster in
+                let ada = try await cluster.account("ada")
+                // In one request, and in two parts.
+                for body in [text, String(repeating: text, count: 19)] {
+                    let (id, upload) = try await cluster.announce(body.utf8.count, by: ada)
+                    #expect(try await cluster.transfer(0, "PUT", upload, body: body).status == 200)
+                    #expect(FileManager.default.contents(atPath: "\(root)/chat/\(id)") == Data(body.utf8))
+                    #expect(cluster.copy(of: id, at: 0) == nil)
+                    let address = try #require(try await cluster.locate(id, for: ada).headers["location"])
+                    let end = try await cluster.transfer(0, "GET", address, headers: ["range": "bytes=-100"])
+                    #expect(end.body == Array(body.utf8.suffix(100)))
+                    let talk = try await cluster.conversation("group", ada, with: [])
+                    try await cluster.say(#""content":"","attachments":[{"file_id":"\#(id)"}]"#, in: talk, by: ada)
+                    try await cluster.say(#""op":"delete","seq":1"#, in: talk, by: ada)
+                    try await eventually("it is gone") { !FileManager.default.fileExists(atPath: "\(root)/chat/\(id)") }
+                }
+            }
+        }
+    }
+}
+
+extension ProcessCluster {
+    fileprivate func data(of node: Int) -> String { "\(directory)/data/\(nodes[node].id)" }
+
+    fileprivate func copy(of id: String, at node: Int) -> URL? {
+        (0..<2).map { URL(fileURLWithPath: "\(data(of: node))/files/\($0)/\(id)") }
+            .first { FileManager.default.fileExists(atPath: $0.path) }
+    }
+
+    fileprivate func announce(_ size: Int, by account: Account) async throws -> (id: String, url: String) {
+        let body = #"{"name":"digits.txt","type":"text/plain","size":\#(size)}"#
+        let json = try await served { try await api(0, "POST", "files", body: body, token: account.token) }.json
+        return (try #require(json["file_id"].string), try #require(json["upload"]["url"].string))
+    }
+
+    fileprivate func locate(_ id: String, for account: Account) async throws -> HTTPResult {
+        try await served { try await api(0, "GET", "files/\(id)", token: account.token) }
+    }
+
+    /// A signed address, at any node.
+    fileprivate func transfer(
+        _ node: Int, _ method: String, _ url: String, body: String? = nil, headers: [String: String] = [:]
+    ) async throws -> HTTPResult {
+        let target = String(url.trimmingPrefix(/http:..[^\/]+/))
+        return try await served {
+            try await HTTP.call(port: nodes[node].clientPort, method, target, body: body, headers: headers)
+        }
+    }
+
+    fileprivate func say(_ fields: String, in conversation: String, by account: Account) async throws {
+        let (session, id) = (try await live(account, "phone", at: 0), newID())
+        defer { session.drop() }
+        try session.text(#"{"id":"\#(id)","conversation_id":"\#(conversation)",\#(fields)}"#)
+        #expect(try await session.answer(to: id)["op"].string == "accepted")
+    }
+}
