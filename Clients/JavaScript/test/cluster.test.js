@@ -118,6 +118,15 @@ suite('with a real cluster', { skip }, () => {
     assert.deepEqual([bob.status, bob.me], ['signedOut', null])
   })
 
+  test('a file arrives with its message', async () => {
+    const { bob, hers, his } = await pair()
+    await hers.send({ files: [new File(['tea, milk'], 'list.txt', { type: 'text/plain' })] })
+    await until(his, ({ messages }) => messages.length === 1)
+    const [file] = his.messages[0].attachments
+    assert.deepEqual([file.name, file.type, file.size], ['list.txt', 'text/plain', 9])
+    assert.equal(await (await fetch(await bob.fileURL(file))).text(), 'tea, milk')
+  })
+
   test('each message arrives once and in order, wherever the socket is cut', async () => {
     const cutters = [new Cutter(), new Cutter()]
     const [ann, bob] = await Promise.all(cutters.map((cutter, index) => join(`cut${index}`, { world: cutter.world() })))

@@ -95,6 +95,23 @@ def test_what_others_do_is_told(cluster: Cluster) -> None:
     run(test())
 
 
+def test_a_file_arrives_with_its_message(cluster: Cluster, tmp_path: Path) -> None:
+    path = tmp_path / "invoice.pdf"
+    path.write_bytes(bytes(range(256)) * 1_000)
+
+    async def test() -> None:
+        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
+            chat = await talk(ann, bob)
+            file = await ann.files.upload(path)
+            assert (file.name, file.type) == ("invoice.pdf", "application/pdf")
+            sent = await ann.send(chat.id, "", attachments=[file])
+            received = await anext(message async for message in bob.messages() if message.id == sent.id)
+            assert received.attachments == sent.attachments == [file]
+            assert await bob.files.download(file) == path.read_bytes()
+
+    run(test())
+
+
 def test_each_call_of_the_interface(cluster: Cluster) -> None:
     async def test() -> None:
         name = somebody("Ann")

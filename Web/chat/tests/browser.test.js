@@ -24,6 +24,7 @@ describe('two people', { skip, timeout: 600_000 }, () => {
   })
 
   test('load less than 100 kB', async () => {
+    await alice.run(async () => void await navigator.serviceWorker.ready) // it is registered last
     const bytes = await alice.loadedBytes()
     assert.ok(bytes > 10_000 && bytes < 100_000, `${bytes} bytes`)
   })
@@ -68,6 +69,28 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     assert.deepEqual([await direction('مرحبا'), await direction('hi alice')], ['rtl', 'ltr'])
   })
 
+  test('pictures come by drop, paste and camera, and have their size before they load', async () => {
+    await bob.run(() => {
+      window.heights = new Set()
+      new MutationObserver(() => document.querySelectorAll('message-file').forEach(file => heights.add(file.offsetHeight)))
+        .observe(document.body, { subtree: true, childList: true, attributes: true })
+    })
+    await alice.run(givePicture, 'drop')
+    await say(alice, 'dropped')
+    await bob.see('message-file.loaded [style*="data:image/"]')
+    assert.deepEqual(await bob.run(() => [...heights]), [146])
+
+    await alice.run(givePicture, 'paste')
+    await alice.click('[aria-label=Attach]')
+    await alice.click('.menu button', 'Camera')
+    await alice.click('dialog button:enabled', 'Take photo')
+    await alice.see('file-tray [alt="Photo.jpg"]')
+    await alice.click('.send')
+    await bob.see('conversation-row', '2 photos')
+    await bob.see('.loaded [alt="paste.png"]')
+    await bob.see('.loaded [alt="Photo.jpg"]')
+  })
+
   test('axe finds no barrier', { skip: noAxe }, async () => assert.deepEqual(await barriers(bob), []))
 
   test('reading goes on where it was while others write', async () => {
@@ -94,6 +117,15 @@ async function signUp(page, name) {
   await browser.type('[name=password]', 'correct horse battery' + Key.Enter)
   await browser.see('#sidebar')
   return browser
+}
+
+/** In the page: drops or pastes a picture that is twice as wide as high. */
+async function givePicture(how) {
+  const blob = await new Promise(resolve => document.createElement('canvas').toBlob(resolve))
+  const data = new DataTransfer()
+  data.items.add(new File([blob], `${how}.png`, { type: blob.type }))
+  const options = { bubbles: true, dataTransfer: data, clipboardData: data }
+  document.querySelector('textarea').dispatchEvent(new (how === 'drop' ? DragEvent : ClipboardEvent)(how, options))
 }
 
 const say = (browser, text) => browser.type('textarea', text + Key.Enter)

@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict'
+import { suite, test } from 'node:test'
+import { memoryStore } from '../client/memory-store.js'
+import { Roost } from '../client/roost.js'
+import { until } from './support/clients.js'
+import { FakeCluster } from './support/fake-cluster.js'
+
+const files = [new File(['four'], 'a.txt', { type: 'text/plain' })]
+const stored = async () => Response.json({})
+const refused = (status, code) => Response.json({ code }, { status })
+const endless = (url, { signal, onProgress }) => new Promise((_, reject) => {
+  signal.onabort = reject
+  onProgress(1)
+})
+
+/** A device whose uploads go to the function that `start` is given. Files are numbered from 1. */
+function device(context) {
+  const cluster = new FakeCluster()
+  const ann = cluster.user('ann')
+  const id = cluster.conversation('group', [ann.id])
+  const options = { ...ann.options, nodes: ['http://a', 'http://b'], store: memoryStore() }
+  let count = 0
+  const fetch = async (url, request) => url.endsWith('/api/files')
+    ? Response.json({ file_id: `${++count}`, upload: { method: 'PUT', url: `http://a/files/${count}`, headers: {} } })
+    : cluster.fetch(url, request)
+  return {
+    sent: () => cluster.conversations.get(id).log.map(({ content }) => content),
+    async start(upload) {
+      const roost = new Roost(options, cluster.world({ fetch, upload }))
+      context.after(() => roost.close())
+      await roost.connect()
+      return { roost, chat: await roost.open(id) }
+    },
+  }
+}
+
+suite('an upload', () => {
+  test('goes to one node after the other, as the same file', async context => {
+    const tried = []
+    const { chat } = await device(context).start(async url => tried.push(url) < 4 ? refused(503) : stored())
+    assert.equal((await chat.send({ files })).attachments[0].id, '1')
+    assert.deepEqual(new Set(tried), new Set(['http://a/files/1', 'http://b/files/1']))
+  })
+
+  test('gets a new address when the old one has expired meanwhile', async context => {
+    const answers = [refused(503), refused(503), refused(403), stored()]
+    const { chat } = await device(context).start(async () => answers.shift())
+    assert.equal((await chat.send({ files })).attachments[0].id, '2')
+  })
+
+  test('holds up no text, and goes on after a restart', async context => {
+    const { start, sent } = device(context)
+    const before = await start(endless)
+    before.chat.send({ text: 'file', files })
+    await until(before.chat, ({ messages }) => messages[0]?.progress === 0.25)
+    await before.chat.send('text')
+    await before.roost.close()
+    await until((await start(stored)).chat, ({ messages }) => messages[1]?.state === 'sent')
+    assert.deepEqual(sent(), ['text', 'file'])
+  })
+
+  test('can be cancelled', async context => {
+    const { start, sent } = device(context)
+    const { chat } = await start((url, upload) => url.endsWith('/1') ? endless(url, upload) : stored())
+    const first = chat.send({ text: 'first', files })
+    const second = chat.send({ text: 'second', files })
+    await until(chat, ({ messages }) => messages[0]?.progress > 0)
+    chat.discard(chat.messages[0])
+    await assert.rejects(first, { code: 'discarded' })
+    await second
+    assert.deepEqual(sent(), ['second'])
+  })
+
+  test('that is refused fails its message, which can be sent again', async context => {
+    const answers = [refused(507, 'disk_full'), stored()]
+    const { chat } = await device(context).start(async () => answers.shift())
+    await assert.rejects(chat.send({ files }), { code: 'disk_full' })
+    assert.equal(chat.messages[0].state, 'failed')
+    assert.equal((await chat.retry(chat.messages[0])).state, 'sent')
+  })
+})
