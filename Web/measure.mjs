@@ -78,8 +78,8 @@ async function killedNode() {
     await browser.run(() => document.querySelectorAll('.happened li').forEach(line => { line.isOld = true }))
     const killed = Date.now()
     cluster.kill(index)
-    await browser.until(name => [...document.querySelectorAll('.happened .bad')]
-      .some(line => !line.isOld && line.textContent.includes(name)), `node-${index + 1}`)
+    await browser.until(news => [...document.querySelectorAll('.happened li')]
+      .some(line => !line.isOld && line.textContent.match(news)), `node-${index + 1} (does not|is down|has started)`)
     console.log(`kill -9: on the dashboard after ${Date.now() - killed} ms`)
   }
 }

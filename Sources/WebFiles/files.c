@@ -268,6 +268,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/file-tray.js"
+        };
+        return (struct web_file){"Web/chat/attachments/file-tray.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/message-file.js"
+        };
+        return (struct web_file){"Web/chat/attachments/message-file.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/attention.js"
         };
         return (struct web_file){"Web/chat/attention.js", bytes, sizeof bytes};
@@ -433,18 +445,6 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/errors.js"
         };
         return (struct web_file){"Web/chat/errors.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Web/chat/files/file-tray.js"
-        };
-        return (struct web_file){"Web/chat/files/file-tray.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Web/chat/files/message-file.js"
-        };
-        return (struct web_file){"Web/chat/files/message-file.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

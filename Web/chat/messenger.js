@@ -16,5 +16,4 @@ roost.subscribe(state => state.me && me.show(state.me))
 
 document.getElementById('open-settings').addEventListener('click', () => show('settings'))
 document.getElementById('new-group').addEventListener('click', () => show('new-group'))
-document.querySelector('chat-view').addEventListener('input', preload, { once: true })
-keepPage().catch(() => {})
+preload().then(keepPage).catch(() => {})

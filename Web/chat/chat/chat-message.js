@@ -1,4 +1,4 @@
-import '../files/message-file.js'
+import '../attachments/message-file.js'
 import { arrange, copy, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { isEmoji } from '../text/parse.js'

@@ -1,4 +1,4 @@
-import '../files/file-tray.js'
+import '../attachments/file-tray.js'
 import { show } from '../dialogs/show.js'
 import { parts, write } from '../dom.js'
 import { attempt } from '../errors.js'

@@ -42,6 +42,8 @@ export class ScrollAnchor {
     this.#held = element
     this.#offset = -this.#view.clientHeight * part
     this.hold()
+    // If nothing had to move, no scroll event tells that this is the end.
+    this.#take()
   }
 
   #take() {
