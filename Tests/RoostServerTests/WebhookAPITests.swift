@@ -50,8 +50,13 @@ import Testing
     }
 
     @Test func aPullWaitsForAnEventThatItWants() async throws {
-        try await TestServer.run { server in
-            let key = try await server.apiKey("read")
+        let node = FakeNode()
+        var key = ""
+        try await TestServer.run(node: node) { key = try await $0.apiKey("read") }
+        // Less than one round of polling: the wait must not count against it.
+        var limits = HTTPLimits.patient()
+        limits.answerMilliseconds = 100
+        try await TestServer.run(node: node, limits: limits) { server in
             server.node.state.withLockedValue {
                 $0.onReadAll = { partition, request in
                     guard case .events(let read) = request else { return nil }
@@ -65,7 +70,7 @@ import Testing
             let event = #"{"id":"e","type":"message.created","timestamp":"1970-01-01T00:00:00.000000Z","data":{}}"#
             #expect(answer.text == #"{"events":[\#(event)],"next_cursor":"5.5.7.5","has_more":false}"#)
             #expect(try await server.once("GET", "/api/events?after=5.5", key).status == 400)
-            #expect(try await server.once("GET", "/api/events", server.user("ada").token).status == 401)
+            #expect(try await server.once("GET", "/api/events?wait=0", server.user("ada").token).status == 401)
         }
     }
 

@@ -1,5 +1,6 @@
 package import Logging
 package import NIOCore
+package import NIOHTTP1
 package import RoostNode
 
 /// The client port: the HTTP API, under one path the WebSocket, and beside them the web client.
@@ -55,6 +56,10 @@ package struct ClientAPI: HTTPService {
         routes = table.service(logger)
         admission = WebSocketAdmission(node: node, authenticator: authenticator, core: core, logger: logger)
         chat = .chat(web)
+    }
+
+    package func waitMilliseconds(for head: HTTPRequestHead) -> Int {
+        head.uri.hasPrefix("/api/events?") ? Int(EventRoutes.maxWaitSeconds) * 1_000 : 0
     }
 
     package func answer(_ call: HTTPCall) async -> HTTPAnswer {

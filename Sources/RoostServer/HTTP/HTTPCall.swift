@@ -134,4 +134,10 @@ package struct HTTPUpgrade: Sendable {
 /// Answers calls; called from any thread, many at once.
 package protocol HTTPService: Sendable {
     func answer(_ call: HTTPCall) async -> HTTPAnswer
+    /// How long a long poll may wait, on top of the time that every call has.
+    func waitMilliseconds(for head: HTTPRequestHead) -> Int
+}
+
+extension HTTPService {
+    package func waitMilliseconds(for head: HTTPRequestHead) -> Int { 0 }
 }

@@ -186,7 +186,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     /// The service sees the head at once, and says whether the rest is worth reading.
     private func answer(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
         state = .answering(head)
-        arm(limits.answerMilliseconds, context)
+        arm(limits.answerMilliseconds + self.service.waitMilliseconds(for: head), context)
         _ = context.channel.setOption(.autoRead, value: false)
         let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
         let service = service

@@ -8,6 +8,7 @@ internal import RoostProtocol
 
 /// `GET /api/events`: what webhooks get, for servers that would rather ask. The cursor is an index for each partition.
 struct EventRoutes {
+    static let maxWaitSeconds: UInt64 = 60
     private static let pollInterval = Duration.milliseconds(200)
     private static let maxAnswerBytes = 1 << 20
     private static let badCursor = Problem.invalid("after must be \"now\", or a next_cursor from this cluster")
@@ -37,7 +38,7 @@ struct EventRoutes {
     }
 
     private func answer(_ request: Request) async throws -> Response {
-        let wait = try request.query("wait", in: UInt64(0)...60) ?? 0
+        let wait = try request.query("wait", in: 0...Self.maxWaitSeconds) ?? 0
         let patterns = (request.query("events") ?? "*").split(separator: ",").map(String.init)
         guard !patterns.isEmpty, patterns.allSatisfy(EventFilter.isPattern) else {
             throw Problem.invalid("events must list types or groups, such as message.created,member.*")
