@@ -14,6 +14,8 @@ final class HookWatch {
     }
 
     var isHealed = false
+    /// In some runs it takes nothing until the faults end, which is longer than retention would wait.
+    private let isDown: Bool
     private let changes: ChangeWatch
     private let history: HistoryWatch
     private var generator: SeededGenerator
@@ -27,11 +29,12 @@ final class HookWatch {
         self.changes = changes
         self.history = history
         generator = SeededGenerator(seed: seed)
+        isDown = seed % 3 == 0
         cluster.webhooks.answer = { [weak self] in self?.answer($0) }
     }
 
     private func answer(_ call: SimulationWebhooks.Call) -> WebhookResponse? {
-        let roll = isHealed ? 9 : Int.random(in: 0...9, using: &generator)
+        let roll = isHealed ? 9 : isDown ? 0 : Int.random(in: 0...9, using: &generator)
         let fails = roll < 2
         let before = gone[call.node] ?? [:]
         for event in call.events {
