@@ -104,7 +104,11 @@ extension FeedStatus: WireRecord {
 /// Asked before the `before_send` hook is: is the outcome of this send settled already, and where does it go?
 public struct SendPreviewRead: Sendable, Equatable {
     public var send: SendCommand
-    public init(_ send: SendCommand) { self.send = send }
+    public init(_ send: SendCommand) {
+        self.send = send
+        // A decoded send shares the buffer that the socket read, and this read outlives its turn.
+        self.send.content = ByteBuffer(buffer: send.content)
+    }
 }
 
 extension SendPreviewRead: DeclaredRead, WireRecord {
