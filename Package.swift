@@ -117,7 +117,7 @@ let package = Package(
             name: "RoostProtocolTests", dependencies: ["RoostModel", "RoostProtocol", nioCore], exclude: ["Vectors"],
             swiftSettings: settings),
         .testTarget(
-            name: "RoostClusterTests", dependencies: ["RoostModel", "RoostProtocol", "RoostCluster", "RoostTesting"],
+            name: "RoostClusterTests", dependencies: ["RoostModel", "RoostProtocol", "RoostCluster", "RoostTesting", nioCore],
             swiftSettings: hot),
         .testTarget(
             name: "RoostConsensusTests",

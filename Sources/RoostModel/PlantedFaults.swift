@@ -83,6 +83,12 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     /// Retention removes what a feed has not read yet.
     package static let retentionIgnoresFeeds = Self(bit: 57)
 
+    // Push notifications.
+    /// A new leader does not look for pushes that its predecessor still owed.
+    package static let pushesNotResumed = Self(bit: 60)
+    /// A leader does not look at what has been pushed already.
+    package static let pushMarksIgnored = Self(bit: 61)
+
     // Nodes.
     /// A node that lost its disk keeps its store id, and votes.
     package static let wipedVotes = Self(bit: 23)

@@ -232,6 +232,7 @@ package struct ClusterConfig: Sendable, Equatable {
     package var beforeSend: BeforeSendConfig?
     /// Whether messages can be searched: every node then keeps an index of those it has.
     package var searches = true
+    package var push = PushConfig()
     /// For simulations; nothing reads it from a file.
     package var planted: PlantedFaults = []
     /// The highest version of the peer protocol that this node speaks; in simulations some are of other builds.

@@ -9,9 +9,10 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
     case hardState, applied, accounts, devices, signingKeys, apiKeys
     case conversationKeys, conversations, members, cursors, sendOrders, messages, messageChanges, reactions, mentions,
         expiring
+    case pushMarks
     case messageIDs
     case calls, commits, feeds
-    case ring, names, reports, receiptsHidden, files
+    case ring, names, reports, receiptsHidden, files, pushSetup
 
     var name: String { layout.name }
     var columns: [String] { layout.columns }
@@ -28,7 +29,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .accounts: ("accounts", 2, ["partition", "user", "record"])
         case .files: ("files", 2, ["partition", "id", "record"])
         case .names: ("names", 3, ["partition", "key", "user"])
-        case .devices: ("devices", 3, ["partition", "user", "device", "start_at", "created_at", "seen_at", "tokens"])
+        case .devices: ("devices", 3, ["partition", "user", "device", "start_at", "created_at", "seen_at", "tokens", "push"])
         case .signingKeys: ("signing_keys", 2, ["partition", "id", "secret", "created_at", "active_at"])
         case .apiKeys: ("api_keys", 1, ["partition", "list"])
         case .conversationKeys: ("conversation_keys", 1, ["key", "partition", "id"])
@@ -42,6 +43,8 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
             )
         case .members: ("members", 2, ["conversation", "user", "role", "ranges", "has_written", "settings"])
         case .cursors: ("cursors", 3, ["conversation", "user", "device", "seq"])
+        case .pushSetup: ("push_setup", 1, ["partition", "key", "is_on"])
+        case .pushMarks: ("push_marks", 3, ["conversation", "user", "device", "settled", "shown", "cleared"])
         case .sendOrders: ("send_orders", 2, ["conversation", "session", "run", "counter", "idx"])
         case .messages:
             (

@@ -61,7 +61,7 @@ enum Schema {
         CREATE INDEX names_users ON names (partition, user);
         CREATE TABLE devices (
             partition INTEGER NOT NULL, user BLOB NOT NULL, device TEXT NOT NULL, start_at INTEGER NOT NULL,
-            created_at INTEGER NOT NULL, seen_at INTEGER NOT NULL, tokens BLOB, crc INTEGER NOT NULL,
+            created_at INTEGER NOT NULL, seen_at INTEGER NOT NULL, tokens BLOB, push BLOB, crc INTEGER NOT NULL,
             PRIMARY KEY (partition, user, device)) WITHOUT ROWID;
         CREATE TABLE signing_keys (
             partition INTEGER NOT NULL, id TEXT NOT NULL, secret BLOB, created_at INTEGER NOT NULL,
@@ -101,6 +101,12 @@ enum Schema {
         CREATE TABLE cursors (
             conversation INTEGER NOT NULL, user BLOB NOT NULL, device TEXT NOT NULL, seq INTEGER NOT NULL,
             crc INTEGER NOT NULL, PRIMARY KEY (conversation, user, device)) WITHOUT ROWID;
+        CREATE TABLE push_setup (
+            partition INTEGER PRIMARY KEY, key BLOB, is_on INTEGER NOT NULL, crc INTEGER NOT NULL);
+        CREATE TABLE push_marks (
+            conversation INTEGER NOT NULL, user BLOB NOT NULL, device TEXT NOT NULL, settled INTEGER NOT NULL,
+            shown INTEGER NOT NULL, cleared INTEGER NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (conversation, user, device)) WITHOUT ROWID;
         CREATE TABLE send_orders (
             conversation INTEGER NOT NULL, session INTEGER NOT NULL, run INTEGER NOT NULL, counter INTEGER NOT NULL,
             idx INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (conversation, session)) WITHOUT ROWID;
@@ -138,12 +144,11 @@ enum Schema {
     /// The tables with a column `partition` that hold state derived from the log.
     static let partitionedStateTables = [
         "applied", "accounts", "names", "devices", "signing_keys", "calls", "ring", "reports", "receipts_hidden",
-        "files",
-        "api_keys", "feeds",
+        "api_keys", "feeds", "push_setup", "files",
     ]
     /// The tables with a column `conversation`.
     static let conversationTables = [
         "conversations", "members", "cursors", "send_orders", "messages", "message_changes", "reactions", "mentions",
-        "expiring", "message_ids",
+        "expiring", "message_ids", "push_marks",
     ]
 }

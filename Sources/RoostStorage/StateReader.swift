@@ -19,6 +19,7 @@ struct StateReader {
         let applied = try applied()
         return StateSnapshot(
             appliedIndex: applied.index, accounts: try accounts(), devices: try devices(), files: try files(),
+            pushSetup: try pushSetup(), pushMarks: try pushMarks(),
             conversations: try conversations(), members: try members(), cursors: try cursors(), feeds: try feeds(),
             sendOrders: try sendOrders(), calls: try calls(), apiKeys: try apiKeys(),
             signingKeys: try signingKeys(), ring: try ring(),
@@ -45,6 +46,7 @@ struct StateReader {
                 user: UserID(try row.uuid(1)), device: DeviceID(validated: try row.text(2)),
                 startAt: try row.integer(3), createdAt: try row.integer(4), seenAt: try row.integer(5))
             record.tokens = try row.decodedIfPresent(6) ?? DeviceTokens()
+            record.push = try row.decodedIfPresent(7)
             return record
         }
     }
@@ -140,6 +142,23 @@ struct StateReader {
     private func feeds() throws -> [FeedCursor] {
         try partitioned(.feeds, by: "name") {
             FeedCursor(name: try $0.text(1), index: try $0.bits(2), pauseReason: try $0.optionalText(3))
+        }
+    }
+
+    private func pushSetup() throws -> PushSetup? {
+        try partitioned(.pushSetup, by: "partition") { row in
+            PushSetup(in: partition, key: try row.buffer(1), isOn: try row.integer(2) != 0)
+        }.first
+    }
+
+    private func pushMarks() throws -> [PushMark] {
+        try keyed(.pushMarks, by: "t.user, t.device") { id, row, first in
+            let target = PushTarget(
+                conversation: id, user: UserID(try row.uuid(first + 1)),
+                device: DeviceID(validated: try row.text(first + 2)))
+            return PushMark(
+                target, settled: try row.bits(first + 3), shown: try row.bits(first + 4),
+                cleared: try row.bits(first + 5))
         }
     }
 

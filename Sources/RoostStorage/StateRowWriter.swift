@@ -52,6 +52,9 @@ struct StateRowWriter {
         case .account(let record): try write(record, partition)
         case .device(let record): try write(record, partition)
         case .deviceForgotten(let user, let device): try forget(device, of: user, partition)
+        case .pushSetup(let setup): try write(setup, partition)
+        case .pushMark(let mark): try write(mark, partition)
+        case .pushMarkDropped(let target): try dropPushMark(of: target, partition)
         case .cursorDropped(let user, let device, let conversation):
             try dropCursor(of: user, device, in: conversation, partition)
         case .signingKey(let key): try write(key, partition)
@@ -191,6 +194,7 @@ struct StateRowWriter {
         var tokens = ByteBuffer()
         if !record.tokens.isEmpty { record.tokens.encode(into: &tokens) }
         try statement.bind(tokens)
+        try statement.bind(record.push?.encoded ?? ByteBuffer())
         try statement.bindChecksum()
         try statement.run()
     }

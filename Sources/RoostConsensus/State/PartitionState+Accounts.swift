@@ -71,6 +71,8 @@ extension PartitionState {
             record.reachability = .nobody
             output.revoked.append(user)
         }
+        // All devices are signed out.
+        if record.revocations.floor > former.revocations.floor { endPush(of: user, into: &output) }
         guard record != former else { return .done }
         accountsByUser[user] = record
         cleanups[user] = record.cleanup

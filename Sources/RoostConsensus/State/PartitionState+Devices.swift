@@ -100,6 +100,7 @@ extension PartitionState {
     // MARK: What they leave in conversations
 
     mutating func dropCursors(of sightings: [DeviceSighting], into output: inout ApplyOutput) {
+        dropPushMarks(of: sightings, into: &output)
         for sighting in sightings {
             guard let device = deviceNames.number(of: sighting.device) else { continue }
             for position in memberships[sighting.user]?.all ?? [] {

@@ -11,6 +11,8 @@ extension PartitionState {
             accounts: accounts,
             devices: devicesByUser.keys.sorted().flatMap { devices(of: $0) },
             files: files.records,
+            pushSetup: pushSetup,
+            pushMarks: pushMarks.all.sorted { $0.target < $1.target },
             conversations: byID.map { conversations[$0].row },
             members: byID.flatMap { position in
                 let conversation = conversations[position]
@@ -71,6 +73,8 @@ extension PartitionState {
             _ = conversations[position].cursors.advance(user: cursor.user, device: device, to: cursor.seq)
         }
         files = FileTable(snapshot.files)
+        pushSetup = snapshot.pushSetup
+        for mark in snapshot.pushMarks { pushMarks.merge(mark) }
         sendOrders.restore(snapshot.sendOrders)
         calls.restore(snapshot.calls)
         feeds = Dictionary(snapshot.feeds.map { ($0.name, $0) }) { first, _ in first }
@@ -82,6 +86,7 @@ extension StateSnapshot: Equatable {
         a.appliedIndex == b.appliedIndex && a.lastStamp == b.lastStamp && a.accounts == b.accounts
             && a.devices == b.devices && a.files == b.files && a.conversations == b.conversations
             && a.apiKeys == b.apiKeys
+            && a.pushSetup == b.pushSetup && a.pushMarks == b.pushMarks
             && a.members.elementsEqual(b.members, by: ==) && a.cursors == b.cursors && a.sendOrders == b.sendOrders
             && a.calls == b.calls && a.signingKeys == b.signingKeys && a.ring == b.ring && a.feeds == b.feeds
             && a.reports == b.reports && a.hidingReceipts == b.hidingReceipts

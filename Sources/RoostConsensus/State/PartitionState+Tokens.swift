@@ -25,6 +25,12 @@ extension PartitionState {
             account.revocations.remove(device, record.tokens, keeping: kept, now: now)
             forget(position, of: user, into: &output)
         }
+        // A device that is signed out must not go on showing messages.
+        endPush(of: user, into: &output) { record in
+            if case .token(let token) = command.revocation, record.tokens.contains(token.id) { return true }
+            let isSignedIn = record.tokens.recent.last.map { account.revocations.permits($0, on: record.device) }
+            return command.revocation == .all || isSignedIn == false
+        }
         accountsByUser[user] = account
         output.changes.append(.account(account))
         output.tokensRevoked.append(UserRevocations(user: user, revocations: account.revocations))

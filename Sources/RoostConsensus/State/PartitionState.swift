@@ -46,6 +46,8 @@ package struct PartitionState: Sendable {
     /// When the newest message here was sent: every later one is sent later.
     package internal(set) var lastSentAt: Int64 = 0
     var deviceNames = DeviceNames()
+    package internal(set) var pushSetup: PushSetup?
+    var pushMarks = PushMarkTable()
     var sendOrders = SendOrderTable()
     var calls = AnsweredCalls()
     var feeds: [String: FeedCursor] = [:]
@@ -92,6 +94,10 @@ package struct PartitionState: Sendable {
         case .seeDevices(let command): seeDevices(command.devices, at: stamp, into: &output)
         case .forgetDevices(let command): forgetDevices(command.devices, into: &output)
         case .dropCursors(let command): dropCursors(of: command.devices, into: &output)
+        case .setUpPush(let setup): setUpPush(setup, into: &output)
+        case .subscribePush(let command): return subscribePush(command, at: stamp, into: &output)
+        case .unsubscribePush(let command): unsubscribePush(command, into: &output)
+        case .advancePushMarks(let command): advancePushMarks(command.marks, into: &output)
         case .createConversation(let command): return createConversation(command, stamp: stamp, into: &output)
         case .changeMembers(let command): return changeMembers(command, at: stamp, into: &output)
         case .changeConversation(let command): return changeConversation(command, at: stamp, into: &output)

@@ -7,6 +7,7 @@ extension StateChange {
         case member(ConversationID, UserID)
         case cursor(ConversationID, UserID, DeviceID)
         case feed(String)
+        case pushMark(PushTarget)
         case sendOrder(ConversationID, SessionID)
         case account(UserID)
         case device(UserID, DeviceID)
@@ -54,6 +55,9 @@ extension StateChange {
         case .sendOrder(let row): .sendOrder(row.conversation, row.session)
         case .sendOrderExpired(let session, let conversation): .sendOrder(conversation, session)
         case .cursorDropped(let user, let device, let conversation): .cursor(conversation, user, device)
+        case .pushMark(let mark): .pushMark(mark.target)
+        case .pushMarkDropped(let target): .pushMark(target)
+        case .pushSetup: nil
         case .device(let record): .device(record.user, record.device)
         case .deviceForgotten(let user, let device): .device(user, device)
         case .call(let row): .call(row.caller, row.id)

@@ -16,6 +16,9 @@ package enum StateChange: Sendable, Equatable {
     case cursor(CursorAdvance)
     case cursorDropped(user: UserID, device: DeviceID, conversation: ConversationID)
     case feed(FeedCursor)
+    case pushSetup(PushSetup)
+    case pushMark(PushMark)
+    case pushMarkDropped(PushTarget)
     /// Type and content of these messages go from the log.
     case stripped(conversation: ConversationID, SeqRange)
     /// Type and content of this entry go from the log: a send that made no message, and no floor will ever reach it. The
@@ -213,6 +216,8 @@ package struct StateSnapshot: Sendable {
     package var members: [(conversation: ConversationID, member: MemberRow)]
     package var cursors: [CursorAdvance]
     package var feeds: [FeedCursor]
+    package var pushSetup: PushSetup?
+    package var pushMarks: [PushMark]
     package var sendOrders: [SendOrderRow]
     package var calls: [CallRow]
     package var signingKeys: [SigningKey]
@@ -225,6 +230,7 @@ package struct StateSnapshot: Sendable {
     package init(
         appliedIndex: UInt64 = 0, accounts: [AccountRecord] = [], devices: [DeviceRecord] = [],
         files: [FileRecord] = [],
+        pushSetup: PushSetup? = nil, pushMarks: [PushMark] = [],
         conversations: [ConversationRow] = [], members: [(conversation: ConversationID, member: MemberRow)] = [],
         cursors: [CursorAdvance] = [], feeds: [FeedCursor] = [], sendOrders: [SendOrderRow] = [], calls: [CallRow] = [],
         apiKeys: [APIKey] = [],
@@ -239,6 +245,8 @@ package struct StateSnapshot: Sendable {
         self.members = members
         self.cursors = cursors
         self.feeds = feeds
+        self.pushSetup = pushSetup
+        self.pushMarks = pushMarks
         self.sendOrders = sendOrders
         self.calls = calls
         self.signingKeys = signingKeys

@@ -82,6 +82,7 @@ package actor Node: CoreActor {
     var openings: StreamOpenings
     var acks = AckBuffer()
     var ackAlarm = Alarm()
+    var push = PushState()
 
     // The turn.
     private var turn = Turn()
@@ -168,6 +169,7 @@ package actor Node: CoreActor {
         statusWriter = nil
         fileHost = nil
         emptyEntrance()
+        push.sender = nil
         for partition in partitions.values { partition.onCore { $0.stop() } }
         partitions.removeAll()
         swimAlarm.cancel()
@@ -325,6 +327,7 @@ package actor Node: CoreActor {
             leaveOn()
         }
         sweepDevices(tick: ticks)
+        tickPush(ticks)
         if ticks % 5 == 0 { tickRepairs() }
         if ticks % 10 == 0 {
             scrubOn()

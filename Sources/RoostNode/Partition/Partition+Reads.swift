@@ -129,6 +129,9 @@ extension Partition {
         case .devices(let read):
             answer(read, state.account(read.user) == nil ? nil : state.devices(of: read.user))
         case .knownDevices(let read): answer(read, read.users.flatMap { state.devices(of: $0) })
+        case .pushSetup(let read): answer(read, state.pushSetup)
+        case .pushRecipients(let read): answer(read, read.users.compactMap { state.pushRecipient($0) })
+        case .badges(let read): badges(read, finish)
         case .lastSeen(let read): answer(read, read.users.compactMap { state.lastSeen(of: $0) })
         case .contacts(let read): answer(read, state.contacts(of: read.user, among: read.among))
         case .session(let read):
@@ -181,7 +184,7 @@ extension Partition {
         case .ring(let read): answer(read, state.ring)
         case .voters(let read): answer(read, raft.configuration.voters.map(\.node))
         // Answered without a proof.
-        case .replica, .keysHeld, .nodeStatus, .fileCopy, .fileBlock: finish(self, .failure(.invalid))
+        case .replica, .keysHeld, .nodeStatus, .activeDevices, .fileCopy, .fileBlock: finish(self, .failure(.invalid))
         }
     }
 

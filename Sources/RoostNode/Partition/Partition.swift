@@ -301,6 +301,7 @@ actor Partition: CoreActor {
         if role == .candidate { context.counters.elections.increment() }
         subscriptions = SubscriptionTable()
         if role == .leader { generations = 0 } else { failWaiting() }
+        if role == .leader { resumePushes() }
         openings.removeAll()
         retentionSweep = nil
         resetFeeds()

@@ -8,9 +8,10 @@ extension Session {
     func handle(_ frame: ByteBuffer) {
         context.counters.framesReceived.increment()
         do throws(ClientFrameError) {
-            switch try ClientFrame(
+            let frame = try ClientFrame(
                 parsing: frame, contentLimit: context.configuration.limits.maxContent, userID: context.userID)
-            {
+            noteActivity(frame)
+            switch frame {
             case .ack(let n):
                 if !acknowledge(n) {
                     refuse(.invalidField, "n: \(n) is above the last delivery sent, \(window.lastNumber)", id: nil)

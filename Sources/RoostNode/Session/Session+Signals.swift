@@ -35,6 +35,19 @@ extension Session {
         node.onCore { $0.signal(signal) }
     }
 
+    /// Pushes to the user's other devices wait while they are busy here. What a client sends by itself does not count, or
+    /// an idle desktop would delay every push.
+    func noteActivity(_ frame: ClientFrame) {
+        switch frame {
+        case .send, .change, .typing, .read: break
+        default: return
+        }
+        let now = context.clock.now()
+        guard now >= activityNotedUntil else { return }
+        activityNotedUntil = now + 10_000_000_000
+        node.onCore { $0.push.activity.note(self.request.user, self.request.device, now: now) }
+    }
+
     func tell(_ news: TypingNews) {
         guard request.signals, let socket, socket.isWritable else { return }
         let others = news.users.filter { $0 != request.user }

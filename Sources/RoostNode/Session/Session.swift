@@ -55,6 +55,8 @@ actor Session: CoreActor {
     var typists: Set<ConversationID> = []
     /// What the client shows just now.
     var focus: ConversationID?
+    /// Until then the node need not be told again that the user is active.
+    var activityNotedUntil: UInt64 = 0
     var news = ConversationNewsQueue()
 
     // Presence.

@@ -14,6 +14,10 @@ public enum Command: Sendable, Equatable {
     case seeDevices(SeeDevicesCommand)
     case forgetDevices(ForgetDevicesCommand)
     case dropCursors(DropCursorsCommand)
+    case setUpPush(PushSetup)
+    case subscribePush(SubscribePushCommand)
+    case unsubscribePush(UnsubscribePushCommand)
+    case advancePushMarks(AdvancePushMarksCommand)
     case createConversation(CreateConversationCommand)
     case changeMembers(ChangeMembersCommand)
     case changeConversation(ChangeConversationCommand)
@@ -69,6 +73,10 @@ enum CommandTag: UInt8 {
     case advanceFeed = 35
     case pauseFeed = 36
     case replacedSend = 37
+    case setUpPush = 40
+    case subscribePush = 41
+    case unsubscribePush = 42
+    case advancePushMarks = 43
     case file = 45
     case later = 255
 }
@@ -127,6 +135,10 @@ extension Command {
         case .seeDevices(let command): command
         case .forgetDevices(let command): command
         case .dropCursors(let command): command
+        case .setUpPush(let command): command
+        case .subscribePush(let command): command
+        case .unsubscribePush(let command): command
+        case .advancePushMarks(let command): command
         case .createConversation(let command): command
         case .changeMembers(let command): command
         case .changeConversation(let command): command
@@ -191,6 +203,10 @@ extension Command: WireValue, BinaryCodable {
         case .seeDevices: self = .seeDevices(try buffer.read())
         case .forgetDevices: self = .forgetDevices(try buffer.read())
         case .dropCursors: self = .dropCursors(try buffer.read())
+        case .setUpPush: self = .setUpPush(try buffer.read())
+        case .subscribePush: self = .subscribePush(try buffer.read())
+        case .unsubscribePush: self = .unsubscribePush(try buffer.read())
+        case .advancePushMarks: self = .advancePushMarks(try buffer.read())
         case .createConversation: self = .createConversation(try buffer.read())
         case .changeMembers: self = .changeMembers(try buffer.read())
         case .changeConversation: self = .changeConversation(try buffer.read())

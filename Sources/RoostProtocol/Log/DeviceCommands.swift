@@ -11,6 +11,8 @@ public struct DeviceRecord: Sendable, Equatable {
     public var seenAt: Int64
     /// Known to the replicas of the user's partition only: not on the wire.
     public var tokens: DeviceTokens
+    /// Not on the wire either.
+    public var push: PushSubscription?
     /// `seenAt` is `createdAt` where it is not given.
     public init(
         user: UserID, device: DeviceID, startAt: Int64, createdAt: Int64, seenAt: Int64? = nil,

@@ -50,6 +50,10 @@ public enum ReadRequest: Sendable, Equatable {
     case reports(ReportsRead)
     case devices(DevicesRead)
     case knownDevices(KnownDevicesRead)
+    case pushSetup(PushSetupRead)
+    case pushRecipients(PushRecipientsRead)
+    case activeDevices(ActiveDevicesRead)
+    case badges(BadgesRead)
     case lastSeen(LastSeenRead)
     case contacts(ContactsRead)
     case session(SessionRead)
@@ -125,6 +129,10 @@ enum ReadTag: UInt8 {
     case events = 96
     case feeds = 97
     case sendPreview = 98
+    case pushSetup = 104
+    case pushRecipients = 105
+    case activeDevices = 106
+    case badges = 107
     case file = 112
     case files = 113
     case fileUses = 114
@@ -143,6 +151,10 @@ extension ReadTag {
         case .reports: ReportsRead.self
         case .devices: DevicesRead.self
         case .knownDevices: KnownDevicesRead.self
+        case .pushSetup: PushSetupRead.self
+        case .pushRecipients: PushRecipientsRead.self
+        case .activeDevices: ActiveDevicesRead.self
+        case .badges: BadgesRead.self
         case .lastSeen: LastSeenRead.self
         case .contacts: ContactsRead.self
         case .session: SessionRead.self
@@ -192,6 +204,10 @@ extension ReadRequest {
         case .reports(let read): read
         case .devices(let read): read
         case .knownDevices(let read): read
+        case .pushSetup(let read): read
+        case .pushRecipients(let read): read
+        case .activeDevices(let read): read
+        case .badges(let read): read
         case .lastSeen(let read): read
         case .contacts(let read): read
         case .session(let read): read

@@ -11,6 +11,8 @@ struct StateTables {
     private var members: [String: (conversation: ConversationID, member: MemberRow)] = [:]
     private var cursors: [String: CursorAdvance] = [:]
     private var feeds: [String: FeedCursor] = [:]
+    private var pushSetup: PushSetup?
+    private var pushMarks: [PushTarget: PushMark] = [:]
     private var sendOrders: [String: SendOrderRow] = [:]
     private var calls: [String: CallRow] = [:]
     private var signingKeys: [String: SigningKey] = [:]
@@ -28,6 +30,9 @@ struct StateTables {
             case .file(let row): files[row.id] = row
             case .fileForgotten(let id): files[id] = nil
             case .cursorDropped(let user, let device, let id): cursors["\(id) \(user) \(device)"] = nil
+            case .pushSetup(let setup): pushSetup = setup
+            case .pushMark(let mark): pushMarks[mark.target] = mark
+            case .pushMarkDropped(let target): pushMarks[target] = nil
             case .conversation(let row): conversations[row.id] = row
             case .member(let conversation, let row): members["\(conversation) \(row.user)"] = (conversation, row)
             case .message, .changed, .stripped, .sendStripped, .announcementStripped, .idsForgotten: break
@@ -54,6 +59,7 @@ struct StateTables {
         StateSnapshot(
             appliedIndex: appliedIndex, accounts: Array(accounts.values), devices: Array(devices.values),
             files: Array(files.values),
+            pushSetup: pushSetup, pushMarks: Array(pushMarks.values),
             conversations: Array(conversations.values), members: Array(members.values),
             cursors: Array(cursors.values), feeds: Array(feeds.values), sendOrders: Array(sendOrders.values),
             calls: Array(calls.values), apiKeys: apiKeys, signingKeys: Array(signingKeys.values), ring: ring,

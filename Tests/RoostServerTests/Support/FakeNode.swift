@@ -10,6 +10,7 @@ final class FakeNode: NodeService {
     struct State: Sendable {
         var accounts: [UserID: AccountRecord] = [:]
         var devices: [UserID: [DeviceRecord]] = [:]
+        var pushSetup: PushSetup?
         var conversations: [ConversationID: ConversationSnapshot] = [:]
         /// Of each user those who may see their presence.
         var contacts: [UserID: Set<UserID>] = [:]
@@ -117,6 +118,9 @@ final class FakeNode: NodeService {
                 state.conversations[command.id] = snapshot
                 return .conversation(snapshot)
             case .changeMembers: return .done
+            case .setUpPush(let setup):
+                state.pushSetup = setup
+                return .done
             default: return Self.decide(command, &state)
             }
         }
@@ -232,6 +236,9 @@ final class FakeNode: NodeService {
         case .outlines(let read):
             return read.answer(state.messages.filter { $0.seq < read.before }.map(MessageOutline.init))
         case .reports(let read): return read.answer(isFirst ? state.reports : [])
+        case .pushSetup(let read): return read.answer(state.pushSetup)
+        case .badges(let read): return read.answer(read.users.map { _ in 1 })
+        case .activeDevices, .pushRecipients: return .failure(.invalid)
         case .knownDevices, .session, .backlog, .signingKeys, .keysHeld, .nodeStatus, .ring, .voters, .replica:
             return .failure(.invalid)
         }

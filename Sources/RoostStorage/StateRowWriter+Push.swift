@@ -1,0 +1,38 @@
+import NIOCore
+import RoostModel
+import RoostProtocol
+
+extension StateRowWriter {
+    func write(_ setup: PushSetup, _ partition: PartitionID) throws {
+        var statement = try BoundStatement(db, CheckedTable.pushSetup.insert)
+        statement.reset(.pushSetup)
+        try statement.bind(Int64(partition.value))
+        try statement.bind(setup.key)
+        try statement.bind(Int64(setup.isOn ? 1 : 0))
+        try statement.bindChecksum()
+        try statement.run()
+    }
+
+    mutating func write(_ mark: PushMark, _ partition: PartitionID) throws {
+        let key = try known(mark.target.conversation, partition).key
+        var statement = try BoundStatement(db, CheckedTable.pushMarks.insert)
+        statement.reset(.pushMarks)
+        try statement.bind(key)
+        try statement.bind(mark.target.user.uuid)
+        try statement.bind(mark.target.device.text)
+        for seq in [mark.settled, mark.shown, mark.cleared] { try statement.bind(bits: seq) }
+        try statement.bindChecksum()
+        try statement.run()
+    }
+
+    mutating func dropPushMark(of target: PushTarget, _ partition: PartitionID) throws {
+        let key = try known(target.conversation, partition).key
+        var statement = try BoundStatement(
+            db, "DELETE FROM push_marks WHERE conversation = ? AND user = ? AND device = ?")
+        statement.reset()
+        try statement.bind(key)
+        try statement.bind(target.user.uuid)
+        try statement.bind(target.device.text)
+        try statement.run()
+    }
+}

@@ -1,0 +1,193 @@
+import NIOCore
+import RoostCluster
+import RoostModel
+import RoostNode
+import RoostProtocol
+import RoostSimulation
+import RoostTesting
+import Testing
+
+/// A group of ada and bob, whose phone has subscribed, and the service that takes its pushes.
+/// Only the simulation's one thread touches it.
+private final class PushWorld: @unchecked Sendable {
+    let world: World
+    let group: ConversationID
+    let bob: UserID
+    /// What the service has taken, in order.
+    private(set) var taken: [String] = []
+    var outcome: (Push) -> Push.Outcome = { _ in .sent }
+
+    init(seed: UInt64, planted: PlantedFaults = []) throws {
+        world = try World(seed: seed) { $0.planted = planted }
+        group = try world.conversation(.group, "ada", "bob")
+        bob = try world.user("bob")
+        for id in world.cluster.nodeIDs { try serve(id) }
+        for number in UInt16(0)..<4 {
+            let setup = PushSetup(in: PartitionID(number), key: ByteBuffer(string: "key"), isOn: true)
+            #expect(world.propose(.setUpPush(setup)) == .done)
+        }
+        subscribe("phone")
+        // Leaderships are still being balanced, and a new leader pushes later.
+        world.run(8_000)
+    }
+
+    func subscribe(_ device: String) {
+        let registration = RegisterDeviceCommand(user: bob, device: DeviceID(validated: device), startAt: 0)
+        #expect(world.propose(.subscribePush(.init(registration, PushSubscription(.webhook, token: device)))) == .done)
+    }
+
+    func write() throws { try world.write(in: group, by: "ada") }
+
+    func read(_ seq: UInt64) throws {
+        let desk = try world.device("bob", "desk")
+        desk.session?.markRead(group, seq)
+    }
+
+    func leader() throws -> NodeID { try #require(world.cluster.leader(of: world.cluster.partition(of: group))) }
+
+    func restart(_ ids: [NodeID]) throws {
+        for id in ids { world.cluster.kill(id) }
+        world.run(6_000)
+        for id in ids {
+            try world.cluster.start(id)
+            try serve(id)
+        }
+        world.run(12_000)
+    }
+
+    private func serve(_ id: NodeID) throws {
+        let clock = try #require(world.cluster.running[id]?.clock)
+        let sender: PushSender = { [weak self] pushes, _, done in
+            for push in pushes {
+                let outcome = self?.take(push) ?? .dropped
+                _ = clock.schedule(after: 40_000_000) { done(push, outcome) }
+            }
+        }
+        _ = world.cluster.onNode(id) { $0.sendPushes(by: sender) }
+    }
+
+    private func take(_ push: Push) -> Push.Outcome {
+        let outcome = outcome(push)
+        guard outcome == .sent else { return outcome }
+        switch push.notice {
+        case .message(let message, _): taken.append("\(push.target.device) \(message.seq)")
+        case .read(let seq): taken.append("\(push.target.device) read \(seq)")
+        }
+        return outcome
+    }
+}
+
+@Suite(.simulated) struct PushTests {
+    @Test func pushesTheNewestClearsItAndWaitsForAnActiveUser() throws {
+        let push = try PushWorld(seed: 1)
+        push.subscribe("tablet")
+        try push.world.device("bob", "tablet")
+        for _ in 1...3 { try push.write() }
+        push.world.run(1_200)
+        #expect(push.taken.isEmpty)
+        push.world.run(700)
+        #expect(push.taken == ["phone 3"])
+        try push.read(3)
+        push.world.run(3_000)
+        try push.write()
+        push.world.run(29_000)
+        #expect(push.taken == ["phone 3", "phone read 3"])
+        push.world.run(2_000)
+        #expect(push.taken.dropFirst(2) == ["phone 4"])
+    }
+
+    @Test func whatWasMutedIsNeitherCountedNorPushedLater() throws {
+        let push = try PushWorld(seed: 2)
+        let (world, bob) = (push.world, push.bob)
+        func badge(mutedUntil time: Int64) throws -> [UInt64]? {
+            let settings = SetMemberSettingsCommand(push.group, of: bob, mutedUntil: time)
+            #expect(world.propose(.setMemberSettings(settings)) == .done)
+            let node = try #require(world.cluster.running[world.node(1)]?.node)
+            let partition = world.cluster.partition(of: push.group)
+            return try world.cluster.await { await node.read(BadgesRead(of: [bob]), of: partition) }?.get()
+        }
+        for _ in 1...2 { try push.write() }
+        #expect(try badge(mutedUntil: .max) == [0])
+        world.run(3_000)
+        #expect(try badge(mutedUntil: 0) == [2])
+        try push.restart([push.leader()])
+        #expect(push.taken.isEmpty)
+    }
+
+    @Test func aFailingServiceHoldsUpNoOtherAndGetsOnlyTheNewest() throws {
+        let push = try PushWorld(seed: 3)
+        for device in ["gone", "tablet"] { push.subscribe(device) }
+        push.outcome = { ["gone": .rejected, "phone": .failed(retryAfterSeconds: nil)][$0.subscription.token] ?? .sent }
+        for _ in 1...2 {
+            try push.write()
+            push.world.run(2_500)
+        }
+        #expect(push.taken == ["tablet 1", "tablet 2"])
+        push.outcome = { _ in .sent }
+        push.world.run(10_000)
+        #expect(push.taken.dropFirst(2) == ["phone 2"])
+        try push.write()
+        push.world.run(2_500)
+        #expect(push.taken.dropFirst(3) == ["phone 3", "tablet 3"])
+    }
+
+    // MARK: Failover
+
+    private static let eachOnce = ["phone 1", "phone 2", "phone 3", "phone read 3"]
+
+    /// The leader dies after a push and before one, is frozen while one falls due, and all nodes die with one owed.
+    private func failovers(seed: UInt64, planted: PlantedFaults = []) throws -> [String] {
+        let push = try PushWorld(seed: seed, planted: planted)
+        let world = push.world
+        try push.write()
+        world.run(world.random(2_000...3_000))
+        try push.restart([push.leader()])
+
+        try push.write()
+        world.run(world.random(500...1_400))
+        try push.restart([push.leader()])
+
+        try push.write()
+        world.run(world.random(0...1_400))
+        let frozen = try push.leader()
+        world.cluster.pause(frozen)
+        world.run(12_000)
+        world.cluster.resume(frozen)
+        world.run(8_000)
+
+        push.outcome = { _ in .failed(retryAfterSeconds: nil) }
+        try push.read(3)
+        world.run(3_000)
+        push.outcome = { _ in .sent }
+        try push.restart(world.cluster.nodeIDs)
+        world.expectAgreement()
+        return push.taken
+    }
+
+    @Test(arguments: World.seeds(3)) func failoversRepeatNothingAndForgetNothing(seed: UInt64) throws {
+        #expect(try failovers(seed: seed) == Self.eachOnce, "seed \(seed)")
+    }
+
+    @Test func plantedFaultsShow() throws {
+        #expect(try !failovers(seed: 1, planted: .pushesNotResumed).contains("phone 2"))
+        #expect(try failovers(seed: 1, planted: .pushMarksIgnored).count { $0 == "phone 1" } > 1)
+    }
+
+    /// The limit of the promise: no successor can know whether the service got it.
+    @Test func aPushThatIsUnderWayWhenItsNodeDiesIsRepeated() throws {
+        let push = try PushWorld(seed: 4)
+        try push.write()
+        #expect(push.world.run(3_000) { !push.taken.isEmpty })
+        try push.restart([push.leader()])
+        #expect(push.taken == ["phone 1", "phone 1"])
+    }
+
+    @Test func withoutSubscribersAMessageSchedulesNothing() throws {
+        let world = try World(seed: 5)
+        try world.write(in: world.conversation(.group, "ada", "bob"), by: "ada")
+        for node in world.cluster.running.values.map(\.node) {
+            let families = world.cluster.await { await node.metrics() }?.families
+            #expect(families?.first { $0.name == "roost_push_conversations_waiting" }?.samples.first?.value == 0)
+        }
+    }
+}
