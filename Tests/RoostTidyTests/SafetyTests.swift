@@ -70,6 +70,9 @@ import Testing
                     "Sources/RoostServer/Files/FileStore+Copies.swift", "Task {",
                     because: "a fetch outlives the question that began it; they are bounded, and cancelled at the end"),
                 Allowed(
+                    "Sources/RoostServer/Push/PushDispatcher.swift", "Task {",
+                    because: "one for the process, which cancels it and waits for it when it stops"),
+                Allowed(
                     "Sources/RoostServer/Run/NodeRunner.swift", "Task {",
                     because: "a node that never comes to serve must not keep the process from ending"),
                 Allowed(

@@ -42,6 +42,7 @@ package struct ClientAPI: HTTPService {
         FileRoutes(node: node).add(to: table)
         SyncRoutes(node: node).add(to: table)
         PresenceRoutes(node: node).add(to: table)
+        PushRoutes(node: node).add(to: table)
         SettingsRoutes(node: node).add(to: table)
         DeviceRoutes(node: node, accounts: accounts).add(to: table)
         table.seal(behind: [

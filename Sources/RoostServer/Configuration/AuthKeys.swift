@@ -8,9 +8,7 @@ enum AuthKeys {
     static func read(_ value: ConfigValue) throws(ConfigError) -> AuthConfig {
         var section = try ConfigSection(value, path: "auth")
         var auth = AuthConfig()
-        guard case .bool(let passwords) = section.take("passwords") ?? .bool(true) else {
-            throw section.failure("passwords", "must be true or false")
-        }
+        let passwords = try section.optionalBool("passwords") ?? true
         auth.allowsPasswords = passwords
         switch try section.optionalString("registration") {
         case nil, "open": auth.isRegistrationOpen = passwords

@@ -54,6 +54,7 @@ package enum ConfigFile {
         try knobs(&root, "files", ConfigKnobs.files, &config.files) { section, files throws(ConfigError) in
             files.s3 = try S3Keys.read(&section)
         }
+        try knobs(&root, "push", [], &config.push, rest: PushKeys.read)
         try knobs(&root, "durability", ConfigKnobs.durability, &config.durability)
         try knobs(&root, "security", ConfigKnobs.security, &config.security) { section, security throws(ConfigError) in
             try SecurityKeys.read(&section, &security, directory: directory)

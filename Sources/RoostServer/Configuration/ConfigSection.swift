@@ -39,6 +39,12 @@ struct ConfigSection {
         return text
     }
 
+    mutating func optionalBool(_ key: String) throws(ConfigError) -> Bool? {
+        guard let value = take(key) else { return nil }
+        guard case .bool(let flag) = value else { throw failure(key, "must be true or false") }
+        return flag
+    }
+
     mutating func optionalSwitch(_ key: String) throws(ConfigError) -> Bool? {
         guard let mode = try optionalString(key) else { return nil }
         guard mode == "on" || mode == "off" else { throw failure(key, "must be \"on\" or \"off\"") }

@@ -77,9 +77,7 @@ enum HookKeys {
                 "secret",
                 "must be whsec_ and 16 or more bytes in base64; make one with: echo whsec_$(openssl rand -base64 32)")
         }
-        guard case .bool(let allowPrivate) = section.take("allow_private") ?? .bool(false) else {
-            throw section.failure("allow_private", "must be true or false")
-        }
+        let allowPrivate = try section.optionalBool("allow_private") ?? false
         return WebhookEndpoint(url: url, secrets: secrets, allowPrivate: allowPrivate)
     }
 

@@ -21,12 +21,13 @@ final class NodeProcess: Sendable {
     private let certificates: NodeCertificates
     private let admin: HTTPListener
     private let client: HTTPListener
+    private let pushes: Task<Void, Never>
 
     private init(
         node: Node, own: ClusterConfig.Node, config: ClusterConfig, group: MultiThreadedEventLoopGroup,
         storage: ThreadedStorage, transport: NIOTransport, passwords: PasswordHasher, monitor: LoopMonitor,
         files: FileStore,
-        certificates: NodeCertificates, admin: HTTPListener, client: HTTPListener
+        certificates: NodeCertificates, admin: HTTPListener, client: HTTPListener, pushes: Task<Void, Never>
     ) {
         self.node = node
         self.own = own
@@ -40,6 +41,7 @@ final class NodeProcess: Sendable {
         self.certificates = certificates
         self.admin = admin
         self.client = client
+        self.pushes = pushes
     }
 
     /// Waits while the disk has no space to begin with.
@@ -188,11 +190,13 @@ final class NodeProcess: Sendable {
                 logger: logger))
         let status = NodeStatus(node: node, loop: monitor, certificates: certificates)
         await node.tellStatus(by: status.writer(on: loop))
+        let pushes = PushDispatcher(node: node, core: loop, logger: logger).start()
+        await node.sendPushes(by: pushes.sender)
         await node.start()
         return NodeProcess(
             node: node, own: own, config: config, group: group, storage: storage, transport: transport,
             passwords: passwords, monitor: monitor, files: files, certificates: certificates, admin: admin,
-            client: client)
+            client: client, pushes: pushes.task)
     }
 
     private static func listen(
@@ -240,6 +244,9 @@ final class NodeProcess: Sendable {
     /// Drains, then lets go of everything in the order in which it depends on each other. Returns whether the node was
     /// removed meanwhile: nobody can ask it any more.
     func stop() async -> Bool {
+        await node.finishPushes()
+        pushes.cancel()
+        await pushes.value
         await node.drain()
         await client.stop()
         files.stop()

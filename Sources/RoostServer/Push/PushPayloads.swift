@@ -1,0 +1,105 @@
+internal import Foundation
+internal import NIOCore
+internal import RoostCluster
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// Writes the JSON of pushes.
+struct PushPayloads: Sendable {
+    /// Senders whose partition did not answer are missing.
+    var senders: [UserID: Person] = [:]
+    /// Empty if any partition did not answer: no badge is better than a wrong one.
+    var badges: [UserID: UInt64] = [:]
+
+    /// The `data` of a webhook. All pushes have the same subject, and those of a user stand together.
+    func webhook(_ users: [[Push]], about subject: Push) -> ByteBuffer {
+        JSONText { json in
+            json.object { json in
+                write(subject: subject, isShort: false, into: &json)
+                json.key("to")
+                json.array(users) { json, pushes in
+                    json.object { json in
+                        write(recipientOf: pushes, into: &json)
+                        json.key("devices")
+                        json.array(pushes) { json, push in
+                            json.object {
+                                $0.field("device_id", push.target.device.text)
+                                $0.field("provider", "\(push.subscription.provider)")
+                                $0.field("token", push.subscription.token)
+                            }
+                        }
+                    }
+                }
+            }
+        }.bytes
+    }
+
+    /// What a service worker gets. It is shortened if it does not fit.
+    func webPush(_ push: Push) -> ByteBuffer {
+        func text(isShort: Bool) -> ByteBuffer {
+            JSONText { json in
+                json.object {
+                    $0.field("type", push.type)
+                    write(recipientOf: [push], into: &$0)
+                    write(subject: push, isShort: isShort, into: &$0)
+                    if isShort { $0.field("truncated", true) }
+                }
+            }.bytes
+        }
+        let whole = text(isShort: false)
+        return whole.readableBytes <= WebPushKeys.maxPlaintext ? whole : text(isShort: true)
+    }
+
+    private func write(recipientOf pushes: [Push], into json: inout JSONText) {
+        guard let first = pushes.first else { return }
+        json.field("user_id", first.target.user.description)
+        if let badge = badges[first.target.user] { json.field("badge", badge) }
+        if first.message != nil { json.field("mention", pushes.contains(where: \.isMention)) }
+    }
+
+    private func write(subject push: Push, isShort: Bool, into json: inout JSONText) {
+        guard var message = push.message else {
+            json.field("conversation_id", push.target.conversation.description)
+            return json.field("read", push.seq)
+        }
+        // A scalar takes at most 6 bytes of JSON, so the four names and the text take at most 3,000.
+        func cut(_ text: String, _ scalars: Int = 50) -> String {
+            isShort ? String(String.UnicodeScalarView(text.unicodeScalars.prefix(scalars))) : text
+        }
+        json.key("conversation")
+        json.object {
+            $0.field("id", push.target.conversation.description)
+            $0.field("type", push.conversation.type.name)
+            $0.field("name", push.conversation.name.map { cut($0) })
+        }
+        let sender = senders[message.sender]
+        json.key("sender")
+        json.object {
+            $0.field("id", message.sender.description)
+            $0.field("username", sender.map { cut($0.username) })
+            $0.field("name", sender.map { cut($0.name ?? $0.username) })
+        }
+        if isShort {
+            let text = try? JSONDecoder().decode(String.self, from: Data(message.content.readableBytesView))
+            let start = text.map { cut($0, 300) }
+            message.content = JSONText { $0.value(start) }.bytes
+            (message.type, message.details, message.state) = (cut(message.type), nil, nil)
+        }
+        json.key("message")
+        json.message(message)
+    }
+}
+
+extension Push {
+    var message: Message? { if case .message(let message, _) = notice { message } else { nil } }
+    var isMention: Bool { if case .message(_, let mention) = notice { mention } else { false } }
+    var type: String { message == nil ? "push.read" : "push.message" }
+
+    var seq: UInt64 {
+        switch notice {
+        case .message(let message, _): message.seq
+        case .read(let seq): seq
+        }
+    }
+}

@@ -1,0 +1,136 @@
+internal import Foundation
+internal import NIOCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+internal import Synchronization
+
+/// `/push` and `/devices/{id}/push`: subscribing to push notifications.
+final class PushRoutes: Sendable {
+    static let noHook = "no hook takes push.message: add \"push.*\" to the events of one in cluster.json"
+    private static let maxTokenBytes = 2_048
+
+    private let node: any NodeService
+    /// All partitions are known to push. That never changes back.
+    private let isOn = Atomic(false)
+
+    init(node: any NodeService) { self.node = node }
+
+    func add(to table: RouteTable) {
+        table.get("/api/push") { [self] _, context in
+            _ = try context.caller()
+            let key = try await VAPIDKey(stored: key())
+            return .json { $0.object { $0.field("vapid_public_key", key.publicKey) } }
+        }
+        table.put("/api/devices/:id/push") { [self] request, context in
+            try await subscribe(device(context), subscription(request.json(Body.self)), context.caller())
+        }
+        table.delete("/api/devices/:id/push") { [self] _, context in
+            try await node.apply(.unsubscribePush(.init(user: context.caller().user, device: device(context))))
+            return .json { $0.object { $0.field("status", "unsubscribed") } }
+        }
+    }
+
+    private func device(_ context: APIContext) throws -> DeviceID {
+        guard let device = context.parameters["id"].flatMap({ DeviceID(String($0)) }) else { throw Problem.wrongDevice }
+        return device
+    }
+
+    private func subscribe(_ device: DeviceID, _ subscription: PushSubscription, _ caller: Caller) async throws -> Response {
+        // Or a stolen device could leave a subscription behind that outlives its removal.
+        guard caller.device == nil || caller.device == device else {
+            throw Problem.forbidden("the token belongs to another device")
+        }
+        try await turnOn()
+        let registration = RegisterDeviceCommand(user: caller.user, device: device, startAt: 0, token: caller.token)
+        let result = await node.propose(.subscribePush(.init(registration, subscription)))
+        if case .rejected(let rejection) = result {
+            var problem = Problem(rejection)
+            if rejection == .limitExceeded { problem.detail = "too many devices: remove one, or connect this one first" }
+            throw problem
+        }
+        let isServed = subscription.provider == .webpush || node.configuration.hooks.contains { $0.wants("push.message") }
+        return .json {
+            $0.object {
+                $0.field("status", "subscribed")
+                if !isServed { $0.field("warning", Self.noHook) }
+            }
+        }
+    }
+
+    // MARK: Setting up
+
+    /// Made when it is first asked for. If two nodes make one at once, the log keeps the first.
+    private func key() async throws -> ByteBuffer {
+        if let setup = try await node.ask(PushSetupRead(), of: 0) { return setup.key }
+        try await node.apply(.setUpPush(PushSetup(in: 0, key: VAPIDKey().stored, isOn: false)))
+        guard let setup = try await node.ask(PushSetupRead(), of: 0) else { throw Problem(Rejection.unavailable) }
+        return setup.key
+    }
+
+    /// Partition 0 comes last, so it tells whether all are done.
+    private func turnOn() async throws {
+        if isOn.load(ordering: .relaxed) { return }
+        if try await node.ask(PushSetupRead(), of: 0)?.isOn != true {
+            let key = try await key()
+            let setups = (0..<node.configuration.partitions).map { PushSetup(in: PartitionID(UInt16($0)), key: key, isOn: true) }
+            _ = try await concurrently(Array(setups.dropFirst())) { [node] in try await node.apply(.setUpPush($0)) }
+            try await node.apply(.setUpPush(setups[0]))
+        }
+        isOn.store(true, ordering: .relaxed)
+    }
+
+    // MARK: The body
+
+    private struct Body: Decodable {
+        var provider: String
+        var token: Token
+        var clear: Bool?
+    }
+
+    private enum Token: Decodable {
+        case text(String)
+        case browser(BrowserSubscription)
+
+        init(from decoder: any Decoder) throws {
+            self = if let text = try? String(from: decoder) { .text(text) } else { .browser(try .init(from: decoder)) }
+        }
+    }
+
+    /// What `PushSubscription.toJSON()` gives in a browser.
+    private struct BrowserSubscription: Decodable {
+        struct Keys: Decodable {
+            var p256dh: String
+            var auth: String
+        }
+        var endpoint: String
+        var keys: Keys
+    }
+
+    private func subscription(_ body: Body) throws -> PushSubscription {
+        switch (body.provider, body.token) {
+        case ("webhook", .text(let token)) where (1...Self.maxTokenBytes).contains(token.utf8.count):
+            return PushSubscription(.webhook, token: token, clears: body.clear ?? true)
+        case ("webhook", _): throw Problem.invalid("token must be a string of 1 to \(Self.maxTokenBytes) bytes")
+        case ("webpush", .browser(let browser)): return try subscription(browser, clears: body.clear)
+        case ("webpush", _): throw Problem.invalid("token must be the browser's subscription: {endpoint, keys}")
+        default: throw Problem.invalid("provider must be webpush or webhook")
+        }
+    }
+
+    private func subscription(_ browser: BrowserSubscription, clears: Bool?) throws -> PushSubscription {
+        guard browser.endpoint.utf8.count <= Self.maxTokenBytes,
+            let endpoint = WebPushEndpoint(browser.endpoint, allowPrivate: node.configuration.push.allowsPrivate)
+        else {
+            throw Problem.invalid(
+                "token.endpoint must be a public https:// URL of at most \(Self.maxTokenBytes) bytes "
+                    + "(a private one needs push.allow_private in cluster.json)")
+        }
+        func bytes(_ text: String) -> Data { Base64URL.decode(text.utf8.prefix { $0 != UInt8(ascii: "=") }) ?? Data() }
+        guard let keys = WebPushKeys(p256dh: bytes(browser.keys.p256dh), auth: bytes(browser.keys.auth)) else {
+            throw Problem.invalid("token.keys must be base64url: p256dh an uncompressed P-256 point, auth 16 bytes")
+        }
+        return PushSubscription(
+            .webpush, token: browser.endpoint, keys: keys.stored, clears: clears ?? endpoint.toleratesSilentPushes)
+    }
+}

@@ -1,0 +1,68 @@
+internal import Foundation
+internal import NIOCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// One call of the `push.message` or `push.read` webhook: one subject, for up to 100 users.
+struct PushWebhook: Sendable {
+    private static let maxUsers = 100
+
+    let subject: Push
+    /// The pushes of each user.
+    let users: [[Push]]
+
+    static func calls(for pushes: [Push]) -> [PushWebhook] {
+        Dictionary(grouping: pushes) { "\($0.type) \($0.target.conversation) \($0.seq)" }.values.flatMap { alike in
+            let users = Dictionary(grouping: alike, by: \.target.user).sorted { $0.key < $1.key }.map(\.value)
+            return stride(from: 0, to: users.count, by: maxUsers).map {
+                PushWebhook(subject: alike[0], users: Array(users[$0...].prefix(maxUsers)))
+            }
+        }
+    }
+
+    /// The same for the same subject and devices, whichever node makes the call.
+    var id: String {
+        let devices = users.joined().map { "\($0.target.user) \($0.target.device)\n" }.sorted().joined()
+        let hash = String(StableHash.of(subject.type + devices), radix: 16)
+        return "push-\(subject.target.conversation)-\(subject.seq)-\(hash)"
+    }
+
+    func request(to hook: HookConfig, _ payloads: PushPayloads, now: Int64) -> WebhookRequest {
+        let event = WebhookEvent(id: id, type: subject.type, time: now, data: payloads.webhook(users, about: subject))
+        return WebhookRequest(
+            to: hook.endpoint, id: event.id, body: event.json, timeoutMilliseconds: hook.timeoutMilliseconds)
+    }
+
+    /// Only `rejected` ends a subscription. A status speaks of the application's server, not of a device.
+    func outcomes(_ response: WebhookResponse?) -> [(Push, Push.Outcome)] {
+        guard let response, response.isSuccess else {
+            let seconds = response?.retryAfterSeconds.map { Int($0) }
+            return users.joined().map { ($0, .failed(retryAfterSeconds: seconds)) }
+        }
+        let answer = try? JSONDecoder().decode(Answer.self, from: Data(response.body.readableBytesView))
+        let rejected = Set(answer?.rejected ?? [])
+        return users.joined().map { push in
+            let device = Rejected.device(push.target.user, push.target.device.text)
+            return (push, rejected.contains(device) || rejected.contains(.token(push.subscription.token)) ? .rejected : .sent)
+        }
+    }
+
+    private struct Answer: Decodable {
+        var rejected: [Rejected]
+    }
+
+    private enum Rejected: Hashable, Decodable {
+        case token(String)
+        case device(UserID?, String?)
+
+        init(from decoder: any Decoder) throws {
+            if let token = try? String(from: decoder) {
+                self = .token(token)
+            } else {
+                let fields = try [String: String](from: decoder)
+                self = fields["token"].map { .token($0) } ?? .device(fields["user_id"].flatMap { UserID($0) }, fields["device_id"])
+            }
+        }
+    }
+}

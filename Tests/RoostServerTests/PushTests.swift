@@ -1,0 +1,112 @@
+import Crypto
+import Foundation
+import NIOConcurrencyHelpers
+import NIOCore
+import NIOHTTP1
+import RoostCluster
+import RoostModel
+import RoostNode
+import RoostProtocol
+import Testing
+
+@testable import RoostServer
+
+@Suite(.timeLimit(.minutes(5))) struct PushTests {
+    // The example of RFC 8291, section 5.
+    private let p256dh = "BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4"
+    private let auth = "BTBZMqHH6r4Tts7J_aSIgg"
+
+    private func bytes(_ text: String) -> Data { Base64URL.decode(text.utf8) ?? Data() }
+    private func keys() throws -> WebPushKeys { try #require(WebPushKeys(p256dh: bytes(p256dh), auth: bytes(auth))) }
+    private func user(_ number: Int) -> UserID { UserID(UUID128(high: 1, low: UInt64(number))) }
+
+    private func push(to token: String, of number: Int = 1, text: String = "hi") throws -> Push {
+        let target = PushTarget(conversation: .init(.zero), user: user(number), device: DeviceID(validated: "phone"))
+        let message = Message(
+            id: MessageID(.zero), conversation: target.conversation, seq: .max, number: .max, sender: user(0),
+            originDevice: DeviceID(validated: String(repeating: "d", count: 64)), type: text,
+            content: JSONText { $0.value(text) }.bytes, sentAt: 1_800_000_000_000_001)
+        return Push(
+            .message(message, mention: false), in: .init(type: .group, name: text),
+            to: PushSubscription(.webpush, token: token, keys: try keys().stored), mark: PushMark(target))
+    }
+
+    @Test func encryptsTheExampleOfRFC8291() throws {
+        let body = try keys().encrypt(
+            ByteBuffer(string: "When I grow up, I want to be a watermelon"),
+            key: .init(rawRepresentation: bytes("yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw")),
+            salt: bytes("DGv6ra1nlYgDCS1FRnbzlw"))
+        let expected = """
+            DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6Tlz\
+            AC8wEqKK6PBru3jl7A_yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN
+            """
+        #expect(Base64URL.encode(Array(body.readableBytesView)) == expected)
+    }
+
+    @Test func theLargestMessageFitsAPushService() throws {
+        let text = String(repeating: "\u{1}", count: 5_000)
+        let payloads = PushPayloads(senders: [user(0): Person(user: user(0), username: text)], badges: [user(1): .max])
+        let payload = payloads.webPush(try push(to: "", text: text))
+        #expect(String(buffer: payload).hasSuffix(#""truncated":true}"#))
+        #expect(try keys().encrypt(payload).readableBytes <= 4_096)
+    }
+
+    @Test func aServicesAnswerDecidesAndOneUserNamesFewServices() async throws {
+        let outbound = FakeOutbound { OutboundResponse(status: Int($0.url.suffix(3)) ?? 0, headers: ["retry-after": "7"]) }
+        let client = WebPushClient(PushConfig(), outbound: outbound) { _ in }
+        let key = VAPIDKey().stored
+        func send(_ url: String, of number: Int = 1) async throws -> Push.Outcome {
+            await client.send(try push(to: url, of: number), payload: ByteBuffer(), key: key, now: 0)
+        }
+        let later = Push.Outcome.failed(retryAfterSeconds: 7)
+        let expected = [201: .sent, 202: .sent, 404: .rejected, 410: .rejected, 413: .dropped, 302: later, 429: later, 503: later]
+        for (status, outcome) in expected { #expect(try await send("https://s\(status).example/\(status)") == outcome) }
+        #expect(try await send("https://ninth.example/201") == .dropped)
+        #expect(try await send("https://fcm.googleapis.com/201") == .sent)
+        #expect(try await send("https://ninth.example/201", of: 2) == .sent)
+        #expect(outbound.requests.allSatisfy { !$0.allowPrivate })
+    }
+
+    @Test func aWebhookTakesAHundredUsersAndMayRejectSome() throws {
+        let pushes = try (1...103).map { try push(to: "token \($0)", of: $0) }
+        let calls = PushWebhook.calls(for: pushes)
+        #expect(calls.map(\.users.count) == [100, 3] && calls[0].id != calls[1].id)
+        #expect(PushWebhook.calls(for: pushes.reversed()).map(\.id) == calls.map(\.id))
+        func outcomes(_ status: Int, _ body: String) -> [Push.Outcome] {
+            calls[1].outcomes(WebhookResponse(status: status, body: ByteBuffer(string: body))).map(\.1)
+        }
+        let answer = #"{"rejected":["token 101",{"user_id":"\#(user(103))","device_id":"phone"}]}"#
+        #expect(outcomes(200, answer) == [.rejected, .sent, .rejected])
+        #expect(outcomes(204, "") == [.sent, .sent, .sent])
+        #expect(outcomes(410, answer).allSatisfy { $0 == .failed(retryAfterSeconds: nil) })
+    }
+
+    @Test func onlyPublicEndpointsWithRealKeysAreTaken() async throws {
+        try await TestServer.run { server in
+            let alice = try await server.user("alice").id
+            let token = try await server.token(of: alice, device: DeviceID("phone"))
+            func put(_ url: String, key: String? = nil, device: String = "phone") async throws -> Int {
+                let keys = #"{"p256dh":"\#(key ?? p256dh)","auth":"\#(auth)"}"#
+                let body = #"{"provider":"webpush","token":{"endpoint":"\#(url)","keys":\#(keys)}}"#
+                return try await server.connect().call("PUT", "/api/devices/\(device)/push", token: token, body: body).status
+            }
+            func stored() -> PushSubscription? { server.node.state.withLockedValue { $0.devices[alice]?.first?.push } }
+            for url in [
+                "http://push.example/a", "https://127.0.0.1/a", "https://[::1]/a", "https://169.254.169.254/",
+                "https://me@push.example/", "file:///etc/passwd", #"https://push.example/a\r\nb: c"#,
+            ] {
+                #expect(try await put(url) == 400, "\(url)")
+            }
+            #expect(try await put("https://push.example/a", key: p256dh.replacing("xsr", with: "AAA")) == 400)
+            #expect(try await put("https://push.example/a", device: "other") == 403)
+            #expect(server.node.state.withLockedValue { $0.proposals.isEmpty })
+
+            #expect(try await put("https://push.example/a") == 200)
+            #expect(stored()?.clears == true)
+            #expect(try await put("https://web.push.apple.com/a") == 200)
+            #expect(stored()?.clears == false)
+            #expect(try await server.connect().call("DELETE", "/api/devices/phone/push", token: token).status == 200)
+            #expect(stored() == nil)
+        }
+    }
+}
