@@ -117,7 +117,8 @@ let package = Package(
             name: "RoostProtocolTests", dependencies: ["RoostModel", "RoostProtocol", nioCore], exclude: ["Vectors"],
             swiftSettings: settings),
         .testTarget(
-            name: "RoostClusterTests", dependencies: ["RoostModel", "RoostProtocol", "RoostCluster", "RoostTesting", nioCore],
+            name: "RoostClusterTests",
+            dependencies: ["RoostModel", "RoostProtocol", "RoostCluster", "RoostTesting", nioCore],
             swiftSettings: hot),
         .testTarget(
             name: "RoostConsensusTests",

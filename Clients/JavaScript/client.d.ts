@@ -135,6 +135,12 @@ export class Roost implements Live<RoostState> {
   changePassword(old: string, fresh: string): Promise<void>
   settings(): Promise<Settings>
   updateSettings(settings: Partial<Settings>): Promise<Settings>
+  /**
+   * Has messages pushed to this device while it is not connected, until it signs out. Call it at each start, after
+   * `connect`. With `clear: false` the device is not told when a pushed message has been read.
+   */
+  enablePush(address: PushAddress, options?: { clear?: boolean }): Promise<void>
+  disablePush(): Promise<void>
   devices(): Promise<Device[]>
   /** Signs a device out; to connect again it needs a new login. */
   removeDevice(deviceId: string): Promise<void>
@@ -424,6 +430,12 @@ export interface Settings {
   /** Who may begin a direct conversation or add one to a group. `contacts`: those whom one has written to. */
   reachableBy: 'everyone' | 'contacts' | 'nobody'
 }
+
+/** A service worker's registration, a Web Push subscription made elsewhere, or a token for the `push.message` webhook. */
+export type PushAddress =
+  | { pushManager: any }
+  | { provider: 'webpush'; token: { endpoint: string; keys: { p256dh: string; auth: string } } }
+  | { provider: 'webhook'; token: string }
 
 export interface Device {
   readonly id: string

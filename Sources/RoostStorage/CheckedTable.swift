@@ -29,7 +29,8 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .accounts: ("accounts", 2, ["partition", "user", "record"])
         case .files: ("files", 2, ["partition", "id", "record"])
         case .names: ("names", 3, ["partition", "key", "user"])
-        case .devices: ("devices", 3, ["partition", "user", "device", "start_at", "created_at", "seen_at", "tokens", "push"])
+        case .devices:
+            ("devices", 3, ["partition", "user", "device", "start_at", "created_at", "seen_at", "tokens", "push"])
         case .signingKeys: ("signing_keys", 2, ["partition", "id", "secret", "created_at", "active_at"])
         case .apiKeys: ("api_keys", 1, ["partition", "list"])
         case .conversationKeys: ("conversation_keys", 1, ["key", "partition", "id"])

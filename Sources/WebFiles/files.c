@@ -178,6 +178,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/push.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/push.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/records.js"
         };
         return (struct web_file){"Clients/JavaScript/client/records.js", bytes, sizeof bytes};
@@ -481,6 +487,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/notes.js"
         };
         return (struct web_file){"Web/chat/notes.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/notifications.js"
+        };
+        return (struct web_file){"Web/chat/notifications.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

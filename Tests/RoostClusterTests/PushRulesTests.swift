@@ -16,7 +16,8 @@ private func target(_ conversation: Int = 1, of user: UserID = bob) -> PushTarge
 @Suite struct PushRulesTests {
     private let now: Int64 = 1_000_000_000_000
 
-    private func message(_ seq: UInt64, age seconds: Int64 = 2, _ change: (inout Message) -> Void = { _ in }) -> Message {
+    private func message(_ seq: UInt64, age seconds: Int64 = 2, _ change: (inout Message) -> Void = { _ in }) -> Message
+    {
         var message = Message(
             id: MessageID(.zero), conversation: target().conversation, seq: seq, sender: ada, originDevice: desk,
             type: "text", content: ByteBuffer(), sentAt: now - seconds * 1_000_000)
@@ -32,7 +33,9 @@ private func target(_ conversation: Int = 1, of user: UserID = bob) -> PushTarge
     }
 
     private func push(_ message: Message, mention: Bool = false, head: UInt64? = nil) -> PushRules.Decision {
-        .push(.message(message, mention: mention), then: PushMark(target(), settled: head ?? message.seq, shown: message.seq))
+        .push(
+            .message(message, mention: mention),
+            then: PushMark(target(), settled: head ?? message.seq, shown: message.seq))
     }
 
     @Test func waitsLongerWhileAnotherDeviceIsInUse() {

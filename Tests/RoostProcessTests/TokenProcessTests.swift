@@ -1,3 +1,4 @@
+import RoostClient
 import RoostModel
 import Testing
 
@@ -25,6 +26,24 @@ extension ProcessSuite {
                     try await self.cluster.api(node, "GET", "conversations", token: token).status == 401
                 }
             }
+        }
+
+        @Test("Nodes agree on one key for push, and take the subscriptions of the Swift client")
+        func pushSubscriptions() async throws {
+            let token = try await cluster.account("alice-push", at: 0).token
+            let client = try RoostClient(servers: ["http://127.0.0.1:\(cluster.nodes[0].clientPort)"])
+            await #expect(throws: Never.self) {
+                let key = try await client.pushKey(token: token)
+                let other = try await cluster.api(1, "GET", "push", token: token).json["vapid_public_key"].string
+                #expect(other == key)
+                let phone = DeviceID(validated: "phone")
+                let secret = String(repeating: "A", count: 22)
+                let browser = PushAddress.webPush(endpoint: "https://push.example/1", p256dh: key, auth: secret)
+                try await client.enablePush(on: phone, at: browser, token: token)
+                try await client.enablePush(on: phone, at: .webhook(token: "apns:1"), clear: false, token: token)
+                try await client.disablePush(on: phone, token: token)
+            }
+            await client.shutdown()
         }
 
         @Test("A logout at one node ends the token and its sessions on every node within a second")

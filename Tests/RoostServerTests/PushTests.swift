@@ -52,14 +52,18 @@ import Testing
     }
 
     @Test func aServicesAnswerDecidesAndOneUserNamesFewServices() async throws {
-        let outbound = FakeOutbound { OutboundResponse(status: Int($0.url.suffix(3)) ?? 0, headers: ["retry-after": "7"]) }
+        let outbound = FakeOutbound {
+            OutboundResponse(status: Int($0.url.suffix(3)) ?? 0, headers: ["retry-after": "7"])
+        }
         let client = WebPushClient(PushConfig(), outbound: outbound) { _ in }
         let key = VAPIDKey().stored
         func send(_ url: String, of number: Int = 1) async throws -> Push.Outcome {
             await client.send(try push(to: url, of: number), payload: ByteBuffer(), key: key, now: 0)
         }
         let later = Push.Outcome.failed(retryAfterSeconds: 7)
-        let expected = [201: .sent, 202: .sent, 404: .rejected, 410: .rejected, 413: .dropped, 302: later, 429: later, 503: later]
+        let expected = [
+            201: .sent, 202: .sent, 404: .rejected, 410: .rejected, 413: .dropped, 302: later, 429: later, 503: later,
+        ]
         for (status, outcome) in expected { #expect(try await send("https://s\(status).example/\(status)") == outcome) }
         #expect(try await send("https://ninth.example/201") == .dropped)
         #expect(try await send("https://fcm.googleapis.com/201") == .sent)
@@ -88,7 +92,8 @@ import Testing
             func put(_ url: String, key: String? = nil, device: String = "phone") async throws -> Int {
                 let keys = #"{"p256dh":"\#(key ?? p256dh)","auth":"\#(auth)"}"#
                 let body = #"{"provider":"webpush","token":{"endpoint":"\#(url)","keys":\#(keys)}}"#
-                return try await server.connect().call("PUT", "/api/devices/\(device)/push", token: token, body: body).status
+                return try await server.connect().call("PUT", "/api/devices/\(device)/push", token: token, body: body)
+                    .status
             }
             func stored() -> PushSubscription? { server.node.state.withLockedValue { $0.devices[alice]?.first?.push } }
             for url in [

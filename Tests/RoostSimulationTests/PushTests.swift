@@ -117,7 +117,9 @@ private final class PushWorld: @unchecked Sendable {
     @Test func aFailingServiceHoldsUpNoOtherAndGetsOnlyTheNewest() throws {
         let push = try PushWorld(seed: 3)
         for device in ["gone", "tablet"] { push.subscribe(device) }
-        push.outcome = { ["gone": .rejected, "phone": .failed(retryAfterSeconds: nil)][$0.subscription.token] ?? .sent }
+        push.outcome = {
+            ["gone": .rejected, "phone": .failed(retryAfterSeconds: nil)][$0.subscription.token] ?? .sent
+        }
         for _ in 1...2 {
             try push.write()
             push.world.run(2_500)

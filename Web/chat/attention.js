@@ -1,10 +1,15 @@
+import * as notifications from './notifications.js'
 import { roost } from './roost.js'
 import { current, go } from './route.js'
 import { summary } from './text/summary.js'
 
 // Tells of new messages as quietly as the place allows: by title and badge, a screen reader, a notification.
 
-roost.conversations().subscribe(({ unread }) => {
+let unreadBefore = 0
+
+roost.conversations().subscribe(({ unread, items }) => {
+  if (unread < unreadBefore) notifications.close(id => items.some(item => item.id === id && !item.unread))
+  unreadBefore = unread
   document.title = unread ? `(${unread}) Roost` : 'Roost'
   if (unread) navigator.setAppBadge?.(unread).catch(() => {})
   else navigator.clearAppBadge?.().catch(() => {})
@@ -17,19 +22,8 @@ roost.on('message', (message, conversation) => {
   if (watching || conversation.id === current()) {
     document.getElementById('announcer').textContent = `${message.sender.name}${where}: ${summary(message)}`
   }
-  if (!watching) notify(`${message.sender.name}${where}`, message, conversation)
+  if (!watching) notifications.show(`${message.sender.name}${where}`, summary(message), message)
 })
 
-function notify(title, message, conversation) {
-  if (globalThis.Notification?.permission !== 'granted') return
-  try {
-    const notification = new Notification(title, { body: summary(message), tag: conversation.id, icon: 'icon.svg' })
-    notification.onclick = () => {
-      window.focus()
-      go(conversation.id)
-      notification.close()
-    }
-  } catch {
-    // Phones allow notifications only from a service worker: there Web Push does this.
-  }
-}
+navigator.serviceWorker?.addEventListener('message', ({ data }) => go(data.open))
+notifications.subscribe()

@@ -23,3 +23,44 @@ async function newest(request) {
     throw error
   }
 }
+
+// Notifications: one for each conversation, tagged with its id. docs/guide/push.md describes what arrives here.
+
+addEventListener('push', event => {
+  const push = event.data.json()
+  if ('badge' in push) event.waitUntil(navigator.setAppBadge?.(push.badge).catch(() => {}))
+  event.waitUntil(push.type === 'push.read' ? clear(push) : notify(push))
+})
+
+addEventListener('notificationclick', event => {
+  event.notification.close()
+  event.waitUntil(openConversation(event.notification.tag))
+})
+
+async function notify({ conversation, sender, message }) {
+  const [shown] = await registration.getNotifications({ tag: conversation.id })
+  const shownSeq = shown?.data.seq ?? 0
+  if (message.seq < shownSeq) return
+  const where = conversation.name ? ` in ${conversation.name}` : ''
+  const text = message.type === 'text' && typeof message.content === 'string' && message.content.slice(0, 200)
+  await registration.showNotification(`${sender.name ?? 'Somebody'}${where}`, {
+    body: text || message.attachments?.[0]?.name || 'New message',
+    tag: conversation.id,
+    // A push that is repeated makes no second sound.
+    renotify: message.seq > shownSeq,
+    icon: 'icon.svg',
+    data: { seq: message.seq },
+  })
+}
+
+async function clear({ conversation_id, read }) {
+  const [shown] = await registration.getNotifications({ tag: conversation_id })
+  if (shown?.data.seq <= read) shown.close()
+}
+
+async function openConversation(id) {
+  const [page] = await clients.matchAll({ type: 'window' })
+  if (!page) return clients.openWindow(`./#${id}`)
+  page.postMessage({ open: id })
+  return page.focus()
+}

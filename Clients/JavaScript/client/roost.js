@@ -7,6 +7,7 @@ import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
 import { Live } from './live.js'
 import { memoryStore } from './memory-store.js'
+import { disablePush, enablePush } from './push.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
@@ -221,6 +222,10 @@ export class Roost extends Live {
     await this.#core.http.put('/settings', { hide_last_seen: hideLastSeen, reachable_by: reachableBy })
     return this.settings()
   }
+
+  /** @param {import('../client').PushAddress} address @param {{ clear?: boolean }} [options] */
+  enablePush(address, options) { return enablePush(this.#core, address, options) }
+  disablePush() { return disablePush(this.#core) }
 
   async devices() {
     const current = await this.#core.account.deviceId()

@@ -45,6 +45,19 @@ class Account:
         """Signs out all other devices."""
         await self._sign_in.change_password(old, new)
 
+    async def push_key(self) -> str:
+        """The cluster's VAPID key, which a Web Push subscription is made for."""
+        return str((await self._api.get("/push"))["vapid_public_key"])
+
+    async def enable_push(self, device_id: str, token: str | dict[str, Json], *, clear: bool | None = None) -> None:
+        """A string is a token for the `push.message` webhook, a dict a Web Push subscription."""
+        provider = "webhook" if isinstance(token, str) else "webpush"
+        path = f"/devices/{segment(device_id)}/push"
+        await self._api.call("PUT", path, {"provider": provider, "token": token, "clear": clear})
+
+    async def disable_push(self, device_id: str) -> None:
+        await self._api.delete(f"/devices/{segment(device_id)}/push")
+
     async def devices(self) -> list[Device]:
         return [Device.of(device) for device in await self._api.get("/devices")]
 

@@ -122,6 +122,9 @@ def test_each_call_of_the_interface(cluster: Cluster) -> None:
             assert (await ann.account.settings()).reachable_by == "everyone"
             (device,) = await ann.account.devices()
             assert device.status == "online"
+            assert len(await ann.account.push_key()) == 87
+            await ann.account.enable_push(device.device_id, "apns:1")
+            await ann.account.disable_push(device.device_id)
 
             his = await bob.account.me()
             chat = await talk(ann, bob)

@@ -21,5 +21,7 @@ package struct ActivityTable: Sendable {
         latest[user]?.filter { $0.at + Self.span > now }.map(\.device) ?? []
     }
 
-    package mutating func prune(now: UInt64) { latest = latest.filter { $0.value.contains { $0.at + Self.span > now } } }
+    package mutating func prune(now: UInt64) {
+        latest = latest.filter { $0.value.contains { $0.at + Self.span > now } }
+    }
 }

@@ -68,7 +68,8 @@ package struct PushRules: Sendable {
         let target = mark.target
         let owed = tail.messages.prefix { $0.seq > floor }.filter { wants($0, now: now) }
         guard let newest = owed.first, let oldest = owed.last else {
-            return clear(settled: tail.head) ?? (floor < tail.head ? .skip(PushMark(target, settled: tail.head)) : .nothing)
+            return clear(settled: tail.head)
+                ?? (floor < tail.head ? .skip(PushMark(target, settled: tail.head)) : .nothing)
         }
         let delay = activeDevices.contains { $0 != target.device } ? Self.delayWhileActive : Self.delay
         // The oldest message sets the time, or a busy conversation would put its push off for ever. So would messages

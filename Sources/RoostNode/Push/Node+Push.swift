@@ -105,7 +105,8 @@ extension Node {
     var pushFamilies: [MetricsView.Family] {
         let counts = push.counts
         let outcomes = [
-            ("sent", counts.sent), ("rejected", counts.rejected), ("dropped", counts.dropped), ("failed", counts.failed),
+            ("sent", counts.sent), ("rejected", counts.rejected), ("dropped", counts.dropped),
+            ("failed", counts.failed),
         ]
         return [
             .init(

@@ -132,7 +132,8 @@ extension Node {
     private func readTails(_ round: PushRound) {
         for id in round.candidates.keys {
             guard let partition = ledPartition(of: id), round.proven.contains(partition.id) else { continue }
-            let floor = partition.onCore { $0.pushRules(in: id, round) }.filter { mayPush($0) }.map(\.floor).min() ?? .max
+            let floor =
+                partition.onCore { $0.pushRules(in: id, round) }.filter { mayPush($0) }.map(\.floor).min() ?? .max
             push.round?.missing += 1
             partition.onCore {
                 $0.readTail(of: id, after: floor) { [weak self] tail in

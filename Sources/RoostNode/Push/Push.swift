@@ -32,7 +32,9 @@ package struct Push: Sendable {
     package var mark: PushMark
     package var target: PushTarget { mark.target }
 
-    package init(_ notice: PushRules.Notice, in conversation: Conversation, to subscription: PushSubscription, mark: PushMark) {
+    package init(
+        _ notice: PushRules.Notice, in conversation: Conversation, to subscription: PushSubscription, mark: PushMark
+    ) {
         self.notice = notice
         self.conversation = conversation
         self.subscription = subscription

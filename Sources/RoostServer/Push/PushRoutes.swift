@@ -36,7 +36,9 @@ final class PushRoutes: Sendable {
         return device
     }
 
-    private func subscribe(_ device: DeviceID, _ subscription: PushSubscription, _ caller: Caller) async throws -> Response {
+    private func subscribe(_ device: DeviceID, _ subscription: PushSubscription, _ caller: Caller) async throws
+        -> Response
+    {
         // Or a stolen device could leave a subscription behind that outlives its removal.
         guard caller.device == nil || caller.device == device else {
             throw Problem.forbidden("the token belongs to another device")
@@ -46,10 +48,13 @@ final class PushRoutes: Sendable {
         let result = await node.propose(.subscribePush(.init(registration, subscription)))
         if case .rejected(let rejection) = result {
             var problem = Problem(rejection)
-            if rejection == .limitExceeded { problem.detail = "too many devices: remove one, or connect this one first" }
+            if rejection == .limitExceeded {
+                problem.detail = "too many devices: remove one, or connect this one first"
+            }
             throw problem
         }
-        let isServed = subscription.provider == .webpush || node.configuration.hooks.contains { $0.wants("push.message") }
+        let isServed =
+            subscription.provider == .webpush || node.configuration.hooks.contains { $0.wants("push.message") }
         return .json {
             $0.object {
                 $0.field("status", "subscribed")
@@ -73,7 +78,9 @@ final class PushRoutes: Sendable {
         if isOn.load(ordering: .relaxed) { return }
         if try await node.ask(PushSetupRead(), of: 0)?.isOn != true {
             let key = try await key()
-            let setups = (0..<node.configuration.partitions).map { PushSetup(in: PartitionID(UInt16($0)), key: key, isOn: true) }
+            let setups = (0..<node.configuration.partitions).map {
+                PushSetup(in: PartitionID(UInt16($0)), key: key, isOn: true)
+            }
             _ = try await concurrently(Array(setups.dropFirst())) { [node] in try await node.apply(.setUpPush($0)) }
             try await node.apply(.setUpPush(setups[0]))
         }

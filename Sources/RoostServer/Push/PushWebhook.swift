@@ -44,7 +44,10 @@ struct PushWebhook: Sendable {
         let rejected = Set(answer?.rejected ?? [])
         return users.joined().map { push in
             let device = Rejected.device(push.target.user, push.target.device.text)
-            return (push, rejected.contains(device) || rejected.contains(.token(push.subscription.token)) ? .rejected : .sent)
+            return (
+                push,
+                rejected.contains(device) || rejected.contains(.token(push.subscription.token)) ? .rejected : .sent
+            )
         }
     }
 
@@ -61,7 +64,9 @@ struct PushWebhook: Sendable {
                 self = .token(token)
             } else {
                 let fields = try [String: String](from: decoder)
-                self = fields["token"].map { .token($0) } ?? .device(fields["user_id"].flatMap { UserID($0) }, fields["device_id"])
+                self =
+                    fields["token"].map { .token($0) }
+                    ?? .device(fields["user_id"].flatMap { UserID($0) }, fields["device_id"])
             }
         }
     }

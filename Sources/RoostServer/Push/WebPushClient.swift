@@ -80,7 +80,9 @@ final class WebPushClient: Sendable {
     ) throws -> String? {
         try origins.withLock { origins -> String? in
             if let known = origins.tokens[endpoint.origin] {
-                if (Self.tokenSeconds / 2...Self.tokenSeconds).contains(known.expires - now) { return known.authorization }
+                if (Self.tokenSeconds / 2...Self.tokenSeconds).contains(known.expires - now) {
+                    return known.authorization
+                }
             } else if !endpoint.isBrowserService {
                 guard origins.tokens.count < Self.maxOrigins, origins.introduced[user] ?? 0 < Self.maxOriginsPerUser
                 else { return nil }

@@ -13,7 +13,8 @@ struct WebPushEndpoint {
     /// Nil unless it is an HTTPS URL without credentials or a private address. Names are judged when they are connected.
     init?(_ text: String, allowPrivate: Bool) {
         guard (try? OutboundClient.check(text, allowPrivate: allowPrivate)) != nil,
-            text.utf8.allSatisfy({ (0x21...0x7e).contains($0) }), let url = URLComponents(string: text), url.user == nil,
+            text.utf8.allSatisfy({ (0x21...0x7e).contains($0) }), let url = URLComponents(string: text),
+            url.user == nil,
             let scheme = url.scheme?.lowercased(), scheme == "https" || allowPrivate,
             let host = url.encodedHost?.lowercased()
         else { return nil }

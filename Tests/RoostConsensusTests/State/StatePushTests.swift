@@ -61,7 +61,8 @@ import Testing
         machine.create(group(1), by: user(1), with: [user(2)])
         let target = PushTarget(conversation: group(1), user: user(1), device: device(1))
         machine.apply(
-            .advancePushMarks(.init([PushMark(target, settled: 5, shown: 4), PushMark(target, settled: 2, cleared: 1)])))
+            .advancePushMarks(
+                .init([PushMark(target, settled: 5, shown: 4), PushMark(target, settled: 2, cleared: 1)])))
         #expect(machine.state.pushMark(target) == PushMark(target, settled: 5, shown: 4, cleared: 1))
         machine.apply(.dropCursors(.init([DeviceSighting(user: user(1), device: device(1), seenAt: 0)])))
         #expect(machine.last.changes == [.pushMarkDropped(target)] && machine.state.snapshot().pushMarks.isEmpty)

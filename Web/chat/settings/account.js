@@ -3,6 +3,7 @@ import { field, form, option } from '../dialogs/dialog.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { note } from '../notes.js'
+import { subscribe, unsubscribe } from '../notifications.js'
 import { roost } from '../roost.js'
 
 export function password() {
@@ -13,12 +14,15 @@ export function password() {
   return form({}, [username, old, fresh], 'Change password', async (values, form) => {
     if (!await attempt(roost.changePassword(values.old, values.fresh).then(() => true), 'password')) return
     form.reset()
+    subscribe()
     note('Your password is changed')
   })
 }
 
 export const signOut = () =>
-  element('button', { type: 'button', onclick: () => leave(() => roost.logout()) }, 'Sign out')
+  element('button', { type: 'button', onclick: () => leave(logout) }, 'Sign out')
+
+const logout = () => unsubscribe().catch(() => {}).then(() => roost.logout())
 
 /** The password again: somebody else may sit at this device. */
 export function deletion() {

@@ -1,14 +1,20 @@
 import { option, personRow, select } from '../dialogs/dialog.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
+import { note } from '../notes.js'
+import { isOn, turnOff, turnOn } from '../notifications.js'
 import { roost } from '../roost.js'
 
 /** The browser asks once, and keeps the answer. */
 export function notifications() {
   const permission = globalThis.Notification?.permission ?? 'denied'
-  const box = option('Notify me of messages while Roost is in the background', {
-    checked: permission === 'granted', disabled: permission !== 'default',
-    onchange: async ({ target }) => target.checked = await Notification.requestPermission() === 'granted',
+  const box = option('Notify me of messages while Roost is in the background or closed', {
+    checked: isOn(), disabled: permission === 'denied',
+    onchange: async ({ target }) => {
+      if (!target.checked) return attempt(turnOff())
+      target.checked = await Notification.requestPermission() === 'granted'
+      if (target.checked && !await turnOn()) note('This browser can notify you only while Roost is open')
+    },
   })
   if (permission === 'denied') box.append(element('small', {}, 'Your browser does not allow it for this page.'))
   return box
