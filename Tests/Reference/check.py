@@ -47,7 +47,12 @@ def start_node(program, folder, cleanup):
     return [f"http://127.0.0.1:{port}" for port in ports[:2]]
 
 
-def check_frames(client, headers):
+def upload(client, headers):
+    file = call("POST", f"{client}/api/files", {"name": "a.json", "type": "application/json", "size": 2}, headers)
+    return call("PUT", file["upload"]["url"], {})
+
+
+def check_frames(client, headers, file):
     """Lets two users talk, and validates each frame in both directions. Returns their first message."""
     reference = call("GET", f"{client}/asyncapi.json")
     messages = reference["channels"]["session"]["messages"]
@@ -75,8 +80,8 @@ def check_frames(client, headers):
         send(bob, "ping", "caught_up")
         group = call("POST", f"{client}/api/conversations", {"type": "group", "user_ids": ["bob"]}, headers)
         there = {"conversation_id": group["id"]}
-        first = send(alice, "send", "accepted", **there, content="hello", mentions=["all"], meta={"a": 1}, ttl=9_999)
-        second = send(alice, "send", "accepted", **there, content={"text": "oops"}, reply_to=first["seq"])
+        first = send(alice, "send", "accepted", **there, content="hello", mentions=["all"], attachments=[file])
+        second = send(alice, "send", "accepted", **there, content={"text": "oops"}, reply_to=first["seq"], ttl=9_999)
         send(alice, "edit", "accepted", **there, seq=first["seq"], content="hello again")
         send(alice, "react", "accepted", **there, seq=first["seq"], emoji=["👍"])
         send(alice, "pin", "accepted", **there, seq=first["seq"])
@@ -103,7 +108,7 @@ def check_frames(client, headers):
 def check_calls(url, headers, known, skipped, folder):
     # Paths name things that exist. Random ids would hardly ever get beyond a 404.
     lines = [f'"path.{name}" = "{value}"' for name, value in known.items()]
-    (folder / "schemathesis.toml").write_text("\n".join(["[parameters]", *lines]))
+    (folder / "schemathesis.toml").write_text("\n".join(["[parameters]", '"query.wait" = 0', *lines]))
     command = [sys.executable, "-m", "schemathesis.cli", "run", f"{url}/openapi.json", "--checks", CHECKS]
     command += ["--phases=examples,fuzzing", "--max-examples=20", "--max-redirects=0", "--request-timeout=90"]
     command += ["--suppress-health-check=all", f"--exclude-operation-id-regex=^({skipped})$"]
@@ -120,10 +125,12 @@ def main():
         headers = {"Authorization": f"Bearer {key}", "Roost-As": "alice"}
         call("POST", f"{admin}/admin/users", {"username": "alice", "password": "long enough", "role": "admin"})
         bob = call("PUT", f"{client}/api/server/users/bob", {}, headers)
-        message = check_frames(client, headers)
+        file = upload(client, headers)
+        message = check_frames(client, headers, file)
         place = {"conversation_id": message["conversation_id"], "seq": message["seq"]}
         call("POST", f"{client}/api/reports", place, headers)
         known = {**place, "message_id": message["id"], "user": "bob", "user_id": bob["user_id"], "key": "reference"}
+        known |= {**file, "device_id": "phone"}
         # Each of the skipped calls would make all later ones fail.
         failed = check_calls(client, headers, known, "deleteAccount", folder)
         return failed | check_calls(admin, {}, known, "drain", folder)

@@ -62,6 +62,7 @@ extension PartitionState {
         case .cleanedUp: record.cleanup = nil
         case .deleted(let cleanup):
             record.cleanup = record.cleanup ?? cleanup
+            record.dateRevocations(lastStamp)
             if !record.disabled { record.revocations.revokeAll() }
             record.disabled = true
             // No password has it.
