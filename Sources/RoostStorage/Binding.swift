@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import GRDBSQLite
 import NIOCore
 import RoostModel
 
@@ -10,12 +11,16 @@ struct BoundStatement {
     /// Of what was bound since `reset(_:)`.
     private var checksum: RowChecksum?
 
-    init(_ db: Database, _ sql: String) throws { statement = try db.cachedStatement(sql: sql) }
+    init(_ db: Database, _ sql: String) throws {
+        statement = try db.cachedStatement(sql: sql)
+        // Tells GRDB to leave the bindings alone.
+        statement.setUncheckedArguments(StatementArguments())
+    }
 
     /// Starts a new row. All arguments must be bound, in their order, before `run`.
     @inline(__always)
     mutating func reset() {
-        statement.setUncheckedArguments(StatementArguments())
+        sqlite3_reset(statement.sqliteStatement)
         index = 0
         checksum = nil
     }
@@ -48,6 +53,7 @@ struct BoundStatement {
     mutating func bindNull() {
         checksum?.addNull()
         index += 1
+        sqlite3_bind_null(statement.sqliteStatement, index)
     }
 
     /// The 16 bytes in network order.
@@ -72,19 +78,29 @@ struct BoundStatement {
     private mutating func bind(_ bytes: UnsafeRawBufferPointer) throws {
         guard let base = bytes.baseAddress else { return bindNull() }
         checksum?.add(blob: bytes)
-        let data = Data(
-            bytesNoCopy: UnsafeMutableRawPointer(mutating: base), count: bytes.count, deallocator: .none)
-        try bindValue(data)
+        index += 1
+        let transient = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
+        let code = sqlite3_bind_blob64(statement.sqliteStatement, index, base, sqlite3_uint64(bytes.count), transient)
+        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
     }
 
     @inline(__always)
     private mutating func bindValue(_ value: some StatementBinding) throws {
         index += 1
         let code = value.bind(to: statement.sqliteStatement, at: index)
-        guard code == ResultCode.SQLITE_OK.rawValue else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
+        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
     }
 
-    func run() throws { try statement.execute() }
+    /// Runs a statement that returns no rows. GRDB's `execute` would also serve observers, which we do not have.
+    func run() throws {
+        let handle = statement.sqliteStatement
+        let code = sqlite3_step(handle)
+        defer { sqlite3_reset(handle) }
+        guard code == SQLITE_DONE else {
+            let message = String(cString: sqlite3_errmsg(sqlite3_db_handle(handle)))
+            throw DatabaseError(resultCode: ResultCode(rawValue: code), message: message)
+        }
+    }
 
     /// The rows, valid one at a time. Runs the statement.
     func rows() throws -> RowCursor { try Row.fetchCursor(statement) }
@@ -123,7 +139,9 @@ extension Row {
     /// Empty where the column is NULL.
     func buffer(_ index: Int) throws(StoreError) -> ByteBuffer {
         do {
-            return try withUnsafeData(atIndex: index) { data in data.map { ByteBuffer(bytes: $0) } ?? ByteBuffer() }
+            return try withUnsafeData(atIndex: index) { data in
+                data?.withUnsafeBytes { ByteBuffer(bytes: $0) } ?? ByteBuffer()
+            }
         } catch {
             throw .internalError("a column is not a blob")
         }
