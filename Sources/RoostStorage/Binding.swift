@@ -46,10 +46,6 @@ struct BoundStatement {
     @inline(__always)
     mutating func bind(bits value: UInt64) throws { try bind(Int64(bitPattern: value)) }
 
-    mutating func bind(optional value: Int64?) throws {
-        if let value { try bind(value) } else { bindNull() }
-    }
-
     mutating func bindNull() {
         checksum?.addNull()
         index += 1

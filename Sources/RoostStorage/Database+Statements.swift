@@ -14,6 +14,19 @@ extension Database {
         try bound(sql, repeat each values).firstInteger()
     }
 
+    func run<each Value: SQLValue>(_ sql: String, _ values: repeat each Value) throws {
+        try bound(sql, repeat each values).run()
+    }
+
+    /// Inserts or replaces a row with its checksum. Pass the columns in the order of `table.columns`.
+    func insert<each Value: SQLValue>(_ table: CheckedTable, _ values: repeat each Value) throws {
+        var statement = try BoundStatement(self, table.insert)
+        statement.reset(table)
+        repeat try (each values).bind(in: &statement)
+        try statement.bindChecksum()
+        try statement.run()
+    }
+
     private func bound<each Value: SQLValue>(_ sql: String, _ values: repeat each Value) throws -> BoundStatement {
         var statement = try BoundStatement(self, sql)
         statement.reset()
@@ -64,4 +77,14 @@ extension PartitionID: SQLValue {
 
 extension LogPosition: SQLValue {
     func bind(in statement: inout BoundStatement) throws { try statement.bind(rowID) }
+}
+
+extension ByteBuffer: SQLValue {
+    func bind(in statement: inout BoundStatement) throws { try statement.bind(self) }
+}
+
+extension Optional: SQLValue where Wrapped: SQLValue {
+    func bind(in statement: inout BoundStatement) throws {
+        if let self { try self.bind(in: &statement) } else { statement.bindNull() }
+    }
 }

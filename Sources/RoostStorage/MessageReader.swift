@@ -47,10 +47,7 @@ struct MessageReader {
         self.conversation = conversation
         self.key = key
         func isThere(_ sql: String) throws -> Bool {
-            var statement = try BoundStatement(db, sql)
-            statement.reset()
-            try statement.bind(key)
-            return try statement.firstInteger() != nil
+            return try db.firstInteger(sql, key) != nil
         }
         hasChanges = try isThere("SELECT 1 FROM message_changes WHERE conversation = ? LIMIT 1")
         hasExpiring = try isThere("SELECT 1 FROM expiring WHERE conversation = ? LIMIT 1")
@@ -88,14 +85,9 @@ struct MessageReader {
     }
 
     private func read(_ query: MessageQuery, _ low: UInt64, _ high: UInt64, into page: inout MessagePage) throws {
-        var statement = try BoundStatement(
-            db, Self.selects[(query.wanted.includesChanges ? 2 : 0) + (query.descending ? 1 : 0)])
-        statement.reset()
-        try statement.bind(LogPosition(partition, 0).rowID)
-        try statement.bind(key)
-        try statement.bind(bits: low)
-        try statement.bind(bits: high)
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            Self.selects[(query.wanted.includesChanges ? 2 : 0) + (query.descending ? 1 : 0)],
+            LogPosition(partition, 0), key, low, high)
         var bytes = 0
         while let row = try rows.next() {
             guard page.messages.count < query.limit else {
@@ -209,12 +201,9 @@ struct MessageReader {
 
     func changes(of target: UInt64) throws -> Changes {
         let table = CheckedTable.messageChanges
-        var statement = try BoundStatement(
-            db, "SELECT \(table.selected(as: "c")) FROM \(table.name) c WHERE c.conversation = ? AND c.target = ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: target)
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(table.selected(as: "c")) FROM \(table.name) c WHERE c.conversation = ? AND c.target = ?", key,
+            target)
         var found: Changes = [:]
         while let row = try rows.next() {
             try row.check(table, of: partition)
@@ -228,12 +217,8 @@ struct MessageReader {
     private func expiry(of seq: UInt64) throws -> Int64? {
         guard hasExpiring else { return nil }
         let table = CheckedTable.expiring
-        var statement = try BoundStatement(
-            db, "SELECT \(table.selected(as: "e")) FROM \(table.name) e WHERE e.conversation = ? AND e.seq = ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: seq)
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(table.selected(as: "e")) FROM \(table.name) e WHERE e.conversation = ? AND e.seq = ?", key, seq)
         guard let row = try rows.next() else { return nil }
         try row.check(table, of: partition)
         return try row.integer(3)
@@ -241,14 +226,9 @@ struct MessageReader {
 
     private func reactions(of user: UserID, _ target: UInt64) throws -> [String] {
         let table = CheckedTable.reactions
-        var statement = try BoundStatement(
-            db,
-            "SELECT \(table.selected(as: "r")) FROM \(table.name) r WHERE conversation = ? AND target = ? AND user = ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: target)
-        try statement.bind(user.uuid)
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(table.selected(as: "r")) FROM \(table.name) r WHERE conversation = ? AND target = ? AND user = ?",
+            key, target, user)
         guard let row = try rows.next() else { return [] }
         try row.check(table, of: partition)
         return ReactionText.split(try row.text(3))
@@ -257,12 +237,7 @@ struct MessageReader {
     /// An event by its seq, and when it was sent.
     private func command(_ seq: UInt64) throws -> (SendCommand, Int64) {
         // A statement of its own: the page's is still at its row.
-        var statement = try BoundStatement(db, Self.select + " AND m.seq = ?3")
-        statement.reset()
-        try statement.bind(LogPosition(partition, 0).rowID)
-        try statement.bind(key)
-        try statement.bind(bits: seq)
-        let rows = try statement.rows()
+        let rows = try db.rows(Self.select + " AND m.seq = ?3", LogPosition(partition, 0), key, seq)
         guard let row = try rows.next() else {
             throw try SeqSearch(db, partition, key).verdict(on: "seq \(seq) is not found")
         }

@@ -74,23 +74,9 @@ extension SQLiteStore {
     package func saveFacts(_ facts: NodeFacts) throws(StoreError) { try commit([], facts: facts) }
 
     private static func write(_ facts: NodeFacts, _ db: Database) throws {
-        var statement = try BoundStatement(db, CheckedTable.facts.insert)
-        statement.reset(.facts)
-        try statement.bind(1)
-        try statement.bind(bits: facts.store.value)
-        try statement.bind(bits: facts.epoch)
-        for record in [facts.promised, facts.founded] {
-            var buffer = ByteBuffer()
-            record?.encode(into: &buffer)
-            try statement.bind(buffer)
-        }
-        var ring = ByteBuffer()
-        facts.ring?.encode(into: &ring)
-        try statement.bind(ring)
-        try statement.bind(GivenBack.encode(facts.givenBack))
-        try statement.bind(facts.joinsOnly ? 1 : 0)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(
+            .facts, 1, facts.store.value, facts.epoch, facts.promised?.encoded, facts.founded?.encoded,
+            facts.ring?.encoded, GivenBack.encode(facts.givenBack), facts.joinsOnly ? 1 : 0)
     }
 
     /// Deletes what is derived from a partition's log. The log stays, and replaying it makes the same rows again.
@@ -173,12 +159,7 @@ extension SQLiteStore {
     }
 
     private static func writeCommitNumber(_ number: UInt64, _ db: Database) throws {
-        var statement = try BoundStatement(db, CheckedTable.commits.insert)
-        statement.reset(.commits)
-        try statement.bind(1)
-        try statement.bind(bits: number)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.commits, 1, number)
     }
 
     /// 0 before the first, nil where the row is damaged.
@@ -191,14 +172,7 @@ extension SQLiteStore {
     }
 
     static func writeHardState(_ state: RaftHardState, _ partition: PartitionID, _ db: Database) throws {
-        var statement = try BoundStatement(db, CheckedTable.hardState.insert)
-        statement.reset(.hardState)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(bits: state.term)
-        try statement.bind(state.vote?.node.name)
-        try statement.bind(optional: state.vote.map { Int64(bitPattern: $0.store.value) })
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.hardState, partition, state.term, state.vote?.node.name, state.vote?.store.value)
     }
 
     /// What is nil stays as it is.
@@ -210,22 +184,13 @@ extension SQLiteStore {
             index = index ?? former?.index
             stamp = stamp ?? former?.stamp
         }
-        var statement = try BoundStatement(db, CheckedTable.applied.insert)
-        statement.reset(.applied)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(index ?? 0)
-        try statement.bind(stamp ?? 0)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.applied, partition, index ?? 0, stamp ?? 0)
     }
 
     static func applied(_ partition: PartitionID, _ db: Database) throws -> (index: Int64, stamp: Int64)? {
         let table = CheckedTable.applied
-        var statement = try BoundStatement(
-            db, "SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE t.partition = ?")
-        statement.reset()
-        try statement.bind(Int64(partition.value))
-        let rows = try statement.rows()
+        let rows = try db.rows(
+            "SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE t.partition = ?", partition)
         guard let row = try rows.next() else { return nil }
         try row.check(table, of: partition)
         return (try row.integer(1), try row.integer(2))

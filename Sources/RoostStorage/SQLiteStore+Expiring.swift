@@ -26,18 +26,12 @@ extension SQLiteStore {
     ) throws(StoreError) -> ExpiringMessages {
         try readSnapshot { db in
             let table = CheckedTable.expiring
-            var statement = try BoundStatement(
-                db,
+            let rows = try db.rows(
                 """
                 SELECT \(table.selected(as: "e")), k.id
                 FROM \(table.name) e CROSS JOIN conversation_keys k ON k.key = e.conversation
                 WHERE e.partition = ? AND e.expires_at <= ? ORDER BY e.expires_at \(newestFirst ? "DESC" : "ASC") LIMIT ?
-                """)
-            statement.reset()
-            try statement.bind(Int64(partition.value))
-            try statement.bind(time)
-            try statement.bind(Int64(limit))
-            let rows = try statement.rows()
+                """, partition, time, limit)
             var found = ExpiringMessages()
             while let row = try rows.next() {
                 try row.check(table, of: partition)
@@ -46,10 +40,7 @@ extension SQLiteStore {
                         conversation: ConversationID(try row.uuid(table.columns.count + 1)), seq: try row.bits(1),
                         sender: UserID(try row.uuid(4))))
             }
-            var first = try BoundStatement(db, "SELECT min(expires_at) FROM expiring WHERE partition = ?")
-            first.reset()
-            try first.bind(Int64(partition.value))
-            found.next = try first.firstInteger()
+            found.next = try db.firstInteger("SELECT min(expires_at) FROM expiring WHERE partition = ?", partition)
             return found
         }
     }
@@ -58,14 +49,6 @@ extension SQLiteStore {
 extension StateRowWriter {
     /// It goes with the deletion, or with the retention.
     func writeExpiry(of row: MessageRow, _ key: Int64, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.expiring.insert)
-        statement.reset(.expiring)
-        try statement.bind(key)
-        try statement.bind(bits: row.seq)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(row.expiresAt)
-        try statement.bind(row.sender.uuid)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.expiring, key, row.seq, partition, row.expiresAt, row.sender)
     }
 }

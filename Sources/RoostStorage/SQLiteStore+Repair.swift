@@ -63,11 +63,7 @@ extension SQLiteStore {
     /// Up to which seq the retention has removed what was said.
     private static func floor(of key: Int64, _ partition: PartitionID, _ db: Database) throws -> UInt64 {
         let table = CheckedTable.conversations
-        var statement = try BoundStatement(
-            db, "SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE t.conversation = ?")
-        statement.reset()
-        try statement.bind(key)
-        let rows = try statement.rows()
+        let rows = try db.rows("SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE t.conversation = ?", key)
         guard let row = try rows.next() else { return 0 }
         try row.check(table, of: partition)
         return try row.bits(7)
@@ -98,20 +94,15 @@ enum LogRepair {
     }
 
     static func remove(from index: UInt64, _ partition: PartitionID, _ db: Database) throws {
-        var delete = try BoundStatement(db, "DELETE FROM log WHERE position BETWEEN ? AND ?")
-        delete.reset()
-        try delete.bind(LogPosition(partition, index).rowID)
-        try delete.bind(LogPosition(partition, .max).rowID)
-        try delete.run()
+        try db.run(
+            "DELETE FROM log WHERE position BETWEEN ? AND ?", LogPosition(partition, index),
+            LogPosition(partition, .max))
     }
 
     /// Nil where there is no whole row.
     private static func term(_ index: UInt64, _ partition: PartitionID, _ db: Database) throws -> UInt64? {
         let position = LogPosition(partition, index)
-        var statement = try BoundStatement(db, "SELECT \(LogRow.columns) FROM log WHERE position = ?")
-        statement.reset()
-        try statement.bind(position.rowID)
-        let rows = try statement.rows()
+        let rows = try db.rows("SELECT \(LogRow.columns) FROM log WHERE position = ?", position)
         guard let row = try rows.next() else { return nil }
         return try? LogRow.read(row, position: position).term
     }

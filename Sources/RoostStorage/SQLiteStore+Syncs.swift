@@ -16,21 +16,16 @@ struct SyncTimes: Sendable {
     mutating func write(_ write: PartitionWrite, _ db: Database) throws {
         let partition = write.partition
         if let first = write.truncateFrom {
-            var delete = try BoundStatement(db, "DELETE FROM syncs WHERE position BETWEEN ? AND ?")
-            delete.reset()
-            try delete.bind(LogPosition(partition, first).rowID)
-            try delete.bind(LogPosition(partition, .max).rowID)
-            try delete.run()
+            try db.run(
+                "DELETE FROM syncs WHERE position BETWEEN ? AND ?", LogPosition(partition, first),
+                LogPosition(partition, .max))
             begun[partition] = nil
         }
         guard let first = write.entries.first else { return }
         // A clock that was set back begins a row, too.
         if let last = begun[partition], abs(now - last) < Self.grain { return }
-        var insert = try BoundStatement(db, "INSERT OR REPLACE INTO syncs (position, at) VALUES (?, ?)")
-        insert.reset()
-        try insert.bind(LogPosition(partition, first.index).rowID)
-        try insert.bind(now)
-        try insert.run()
+        try db.run(
+            "INSERT OR REPLACE INTO syncs (position, at) VALUES (?, ?)", LogPosition(partition, first.index), now)
         begun[partition] = now
     }
 }
@@ -38,12 +33,9 @@ struct SyncTimes: Sendable {
 extension SQLiteStore {
     package func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64? {
         try read { db in
-            var statement = try BoundStatement(
-                db, "SELECT at FROM syncs WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1")
-            statement.reset()
-            try statement.bind(LogPosition(partition, 1).rowID)
-            try statement.bind(LogPosition(partition, index).rowID)
-            return try statement.firstInteger()
+            return try db.firstInteger(
+                "SELECT at FROM syncs WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1",
+                LogPosition(partition, 1), LogPosition(partition, index))
         }
     }
 }

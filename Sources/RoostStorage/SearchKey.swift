@@ -28,19 +28,9 @@ enum SearchKey {
 
 extension StateRowWriter {
     func writeNames(of account: AccountRecord, _ partition: PartitionID) throws {
-        var delete = try BoundStatement(db, "DELETE FROM names WHERE partition = ? AND user = ?")
-        delete.reset()
-        try delete.bind(Int64(partition.value))
-        try delete.bind(account.user.uuid)
-        try delete.run()
+        try db.run("DELETE FROM names WHERE partition = ? AND user = ?", partition, account.user)
         for key in SearchKey.keys(of: account).sorted() {
-            var statement = try BoundStatement(db, CheckedTable.names.insert)
-            statement.reset(.names)
-            try statement.bind(Int64(partition.value))
-            try statement.bind(key)
-            try statement.bind(account.user.uuid)
-            try statement.bindChecksum()
-            try statement.run()
+            try db.insert(.names, partition, key, account.user)
         }
     }
 }
@@ -50,14 +40,9 @@ extension SQLiteStore {
         let key = SearchKey.fold(beginning)
         return try readSnapshot { db in
             // One user may be found by several words.
-            var statement = try BoundStatement(
-                db, "SELECT key, user FROM names WHERE partition = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?")
-            statement.reset()
-            try statement.bind(Int64(partition.value))
-            try statement.bind(key)
-            try statement.bind(key + "\u{10ffff}")
-            try statement.bind(Int64(limit))
-            let rows = try statement.rows()
+            let rows = try db.rows(
+                "SELECT key, user FROM names WHERE partition = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?",
+                partition, key, key + "\u{10ffff}", limit)
             var users: [UserID] = []
             while let row = try rows.next() {
                 let user = UserID(try row.uuid(1))

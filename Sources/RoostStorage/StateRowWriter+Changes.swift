@@ -27,15 +27,7 @@ extension StateRowWriter {
         // Stored in the member's settings.
         case .hide: return
         }
-        var statement = try BoundStatement(db, CheckedTable.messageChanges.insert)
-        statement.reset(.messageChanges)
-        try statement.bind(key)
-        try statement.bind(bits: target)
-        try statement.bind(ChangeKind(row.change).rawValue)
-        try statement.bind(bits: row.seq)
-        try statement.bind(value)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.messageChanges, key, target, ChangeKind(row.change).rawValue, row.seq, value)
     }
 
     /// Of the message itself, and of the edit that has replaced it so far.
@@ -43,34 +35,21 @@ extension StateRowWriter {
         of target: UInt64, in conversation: ConversationID, _ key: Int64, _ partition: PartitionID
     ) throws {
         try strip(SeqRange(after: target - 1, through: target), of: conversation, partition)
-        var statement = try BoundStatement(
-            db, "SELECT seq FROM message_changes WHERE conversation = ? AND target = ? AND kind = ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: target)
-        try statement.bind(ChangeKind.edit.rawValue)
-        guard let edit = try statement.firstInteger().map({ UInt64(bitPattern: $0) }), edit > 0 else { return }
+        guard
+            let edit = try db.firstInteger(
+                "SELECT seq FROM message_changes WHERE conversation = ? AND target = ? AND kind = ?", key, target,
+                ChangeKind.edit.rawValue
+            ).map({ UInt64(bitPattern: $0) }), edit > 0
+        else { return }
         try strip(SeqRange(after: edit - 1, through: edit), of: conversation, partition)
     }
 
     private func write(_ set: UserReactions, target: UInt64, _ key: Int64) throws {
         guard !set.emoji.isEmpty else {
-            var statement = try BoundStatement(
-                db, "DELETE FROM reactions WHERE conversation = ? AND target = ? AND user = ?")
-            statement.reset()
-            try statement.bind(key)
-            try statement.bind(bits: target)
-            try statement.bind(set.user.uuid)
-            return try statement.run()
+            return try db.run(
+                "DELETE FROM reactions WHERE conversation = ? AND target = ? AND user = ?", key, target, set.user)
         }
-        var statement = try BoundStatement(db, CheckedTable.reactions.insert)
-        statement.reset(.reactions)
-        try statement.bind(key)
-        try statement.bind(bits: target)
-        try statement.bind(set.user.uuid)
-        try statement.bind(ReactionText.join(set.emoji))
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.reactions, key, target, set.user, ReactionText.join(set.emoji))
     }
 
     /// Of messages that are no more.
@@ -84,24 +63,12 @@ extension StateRowWriter {
     private func forget(
         _ table: String, _ column: String, through last: UInt64, from first: UInt64, _ key: Int64
     ) throws {
-        var statement = try BoundStatement(
-            db, "DELETE FROM \(table) WHERE conversation = ? AND \(column) BETWEEN ? AND ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: first)
-        try statement.bind(bits: last)
-        try statement.run()
+        try db.run("DELETE FROM \(table) WHERE conversation = ? AND \(column) BETWEEN ? AND ?", key, first, last)
     }
 
     func write(mentions: [UserID], _ key: Int64, seq: UInt64) throws {
         for user in mentions {
-            var statement = try BoundStatement(db, CheckedTable.mentions.insert)
-            statement.reset(.mentions)
-            try statement.bind(key)
-            try statement.bind(user.uuid)
-            try statement.bind(bits: seq)
-            try statement.bindChecksum()
-            try statement.run()
+            try db.insert(.mentions, key, user, seq)
         }
     }
 }

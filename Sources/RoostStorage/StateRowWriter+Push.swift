@@ -4,13 +4,7 @@ import RoostProtocol
 
 extension StateRowWriter {
     func write(_ setup: PushSetup, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.pushSetup.insert)
-        statement.reset(.pushSetup)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(setup.key)
-        try statement.bind(Int64(setup.isOn ? 1 : 0))
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.pushSetup, partition, setup.key, Int64(setup.isOn ? 1 : 0))
     }
 
     mutating func write(_ mark: PushMark, _ partition: PartitionID) throws {
@@ -27,12 +21,8 @@ extension StateRowWriter {
 
     mutating func dropPushMark(of target: PushTarget, _ partition: PartitionID) throws {
         let key = try known(target.conversation, partition).key
-        var statement = try BoundStatement(
-            db, "DELETE FROM push_marks WHERE conversation = ? AND user = ? AND device = ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(target.user.uuid)
-        try statement.bind(target.device.text)
-        try statement.run()
+        try db.run(
+            "DELETE FROM push_marks WHERE conversation = ? AND user = ? AND device = ?", key, target.user,
+            target.device.text)
     }
 }

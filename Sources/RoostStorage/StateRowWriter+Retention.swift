@@ -19,11 +19,8 @@ extension StateRowWriter {
 
     /// The same of one entry, a send that made no message.
     mutating func strip(_ index: UInt64, hash: UInt64, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, "SELECT \(LogRow.columns) FROM log WHERE position = ?")
-        statement.reset()
         let position = LogPosition(partition, index)
-        try statement.bind(position.rowID)
-        let rows = try statement.rows()
+        let rows = try db.rows("SELECT \(LogRow.columns) FROM log WHERE position = ?", position)
         var found: [RaftEntry] = []
         while let row = try rows.next() {
             if let entry = try? LogRow.read(row, position: position) { found.append(entry) }
@@ -35,13 +32,10 @@ extension StateRowWriter {
         hasRemoved = true
         var stripped: [RaftEntry] = []
         // Deleted first, and then written again: pages are merged where rows are deleted, never where they shrink.
-        var delete = try BoundStatement(db, "DELETE FROM log WHERE position = ?")
         for (entry, hash) in items {
             guard let entry = entry.stripped(hash: hash) else { continue }
             stripped.append(entry)
-            delete.reset()
-            try delete.bind(LogPosition(partition, entry.index).rowID)
-            try delete.run()
+            try db.run("DELETE FROM log WHERE position = ?", LogPosition(partition, entry.index))
         }
         var insert = try BoundStatement(db, LogRow.insert)
         for entry in stripped { try LogRow.write(entry, partition: partition, with: &insert) }
@@ -50,40 +44,25 @@ extension StateRowWriter {
     mutating func forgetIDs(_ range: SeqRange, of conversation: ConversationID, _ partition: PartitionID) throws {
         let key = try known(conversation, partition).key
         hasRemoved = true
-        var forget = try BoundStatement(
-            db, "DELETE FROM message_ids WHERE conversation = ? AND hash = ? AND seq = ?")
         for item in try entries(range, key, partition) {
             guard let send = item.entry.stamped?.command.sending else { continue }
-            forget.reset()
-            try forget.bind(key)
-            try forget.bind(bits: StableHash.of(send.id.uuid))
-            try forget.bind(bits: item.seq)
-            try forget.run()
+            let hash = StableHash.of(send.id.uuid)
+            try db.run("DELETE FROM message_ids WHERE conversation = ? AND hash = ? AND seq = ?", key, hash, item.seq)
         }
-        var delete = try BoundStatement(db, "DELETE FROM messages WHERE conversation = ? AND seq BETWEEN ? AND ?")
-        delete.reset()
-        try delete.bind(key)
-        try delete.bind(bits: range.after + 1)
-        try delete.bind(bits: range.through ?? range.after)
-        try delete.run()
+        try db.run(
+            "DELETE FROM messages WHERE conversation = ? AND seq BETWEEN ? AND ?", key, range.after + 1,
+            range.through ?? range.after)
     }
 
     private func entries(
         _ range: SeqRange, _ key: Int64, _ partition: PartitionID
     ) throws -> [(seq: UInt64, contentHash: UInt64, entry: RaftEntry)] {
-        var statement = try BoundStatement(
-            db,
+        let rows = try db.rows(
             """
             SELECT \(CheckedTable.messages.selected(as: "m")), l.position, l.term, l.kind, l.crc, l.body
             FROM messages m CROSS JOIN log l ON l.position = ?1 + m.idx
             WHERE m.conversation = ?2 AND m.seq BETWEEN ?3 AND ?4 ORDER BY m.seq
-            """)
-        statement.reset()
-        try statement.bind(LogPosition(partition, 0).rowID)
-        try statement.bind(key)
-        try statement.bind(bits: range.after + 1)
-        try statement.bind(bits: range.through ?? range.after)
-        let rows = try statement.rows()
+            """, LogPosition(partition, 0), key, range.after + 1, range.through ?? range.after)
         var found: [(seq: UInt64, contentHash: UInt64, entry: RaftEntry)] = []
         while let row = try rows.next() {
             // A damaged one would name another's entry.

@@ -51,21 +51,24 @@ struct StateRowWriter {
         case .member(let conversation, let row): try write(row, of: conversation, partition)
         case .account(let record): try write(record, partition)
         case .device(let record): try write(record, partition)
-        case .deviceForgotten(let user, let device): try forget(device, of: user, partition)
+        case .deviceForgotten(let user, let device):
+            try db.run(
+                "DELETE FROM devices WHERE partition = ? AND user = ? AND device = ?", partition, user, device.text)
         case .pushSetup(let setup): try write(setup, partition)
         case .pushMark(let mark): try write(mark, partition)
         case .pushMarkDropped(let target): try dropPushMark(of: target, partition)
         case .cursorDropped(let user, let device, let conversation):
             try dropCursor(of: user, device, in: conversation, partition)
         case .signingKey(let key): try write(key, partition)
-        case .signingKeyRemoved(let id): try remove(key: id, partition)
+        case .signingKeyRemoved(let id):
+            try db.run("DELETE FROM signing_keys WHERE partition = ? AND id = ?", partition, id)
         case .apiKeys(let keys): try write(keys, partition)
         case .call(let row): try write(row, partition)
         case .callForgotten(let caller, let id): try forget(id, of: caller, partition)
         case .file(let record): try write(record, partition)
         case .fileForgotten(let file): try forget(file, partition)
         case .announcementStripped(let index): try strip(index, hash: 0, partition)
-        case .ring(let ring): try write(ring, partition)
+        case .ring(let ring): try db.insert(.ring, partition, ring.encoded)
         case .report(let report): try write(report, partition)
         case .reportClosed(let report): try remove(report, partition)
         case .receiptsHidden(let user, let isHidden): try write(receiptsOf: user, isHidden, partition)
@@ -102,22 +105,10 @@ struct StateRowWriter {
         var known = try known(row.id, partition)
         let fingerprint = Self.fingerprint(row)
         guard known.fingerprint != fingerprint else { return }
-        var statement = try BoundStatement(db, CheckedTable.conversations.insert)
-        statement.reset(.conversations)
-        try statement.bind(known.key)
-        try statement.bind(Int64(row.type.rawValue))
-        try statement.bind(row.name)
-        try statement.bind(row.avatar)
-        try statement.bind(row.createdAt)
-        try statement.bind(row.creator.uuid)
-        try statement.bind(bits: row.parametersHash)
-        try statement.bind(bits: row.retention.floor)
-        try statement.bind(bits: row.retention.idFloor)
-        try statement.bind(bits: row.retention.markSeq)
-        try statement.bind(row.retention.markAt)
-        try statement.bind(Int64(row.ttl))
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(
+            .conversations, known.key, Int64(row.type.rawValue), row.name, row.avatar, row.createdAt, row.creator,
+            row.parametersHash, row.retention.floor, row.retention.idFloor, row.retention.markSeq, row.retention.markAt,
+            Int64(row.ttl))
         known.fingerprint = fingerprint
         remember(known, ConversationKey(partition: partition, id: row.id))
     }
@@ -138,147 +129,60 @@ struct StateRowWriter {
         _ session: SessionID, _ conversation: ConversationID, _ partition: PartitionID
     ) throws {
         let key = try known(conversation, partition).key
-        var statement = try BoundStatement(db, "DELETE FROM send_orders WHERE conversation = ? AND session = ?")
-        statement.reset()
-        try statement.bind(key)
-        try statement.bind(bits: session.value)
-        try statement.run()
+        try db.run("DELETE FROM send_orders WHERE conversation = ? AND session = ?", key, session.value)
     }
 
     private mutating func write(_ cursor: CursorAdvance, _ partition: PartitionID) throws {
         let key = try known(cursor.conversation, partition).key
-        var statement = try BoundStatement(db, CheckedTable.cursors.insert)
-        statement.reset(.cursors)
-        try statement.bind(key)
-        try statement.bind(cursor.user.uuid)
-        try statement.bind(cursor.device.text)
-        try statement.bind(bits: cursor.seq)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
     }
 
     private mutating func write(_ row: MemberRow, of conversation: ConversationID, _ partition: PartitionID) throws {
         let key = try known(conversation, partition).key
-        var statement = try BoundStatement(db, CheckedTable.members.insert)
-        statement.reset(.members)
-        try statement.bind(key)
-        try statement.bind(row.user.uuid)
-        try statement.bind(Int64(row.role.rawValue))
-        try statement.bind(SeqRange.encode(row.ranges))
-        try statement.bind(row.hasWritten ? 1 : 0)
-        try statement.bind(row.settings == MemberSettings() ? nil : row.settings.encoded)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(
+            .members, key, row.user, Int64(row.role.rawValue), SeqRange.encode(row.ranges), row.hasWritten ? 1 : 0,
+            row.settings == MemberSettings() ? nil : row.settings.encoded)
     }
 
     private func write(_ record: AccountRecord, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.accounts.insert)
-        statement.reset(.accounts)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(record.user.uuid)
-        try statement.bind(record.encoded)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.accounts, partition, record.user, record.encoded)
         try writeNames(of: record, partition)
     }
 
     private func write(_ record: DeviceRecord, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.devices.insert)
-        statement.reset(.devices)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(record.user.uuid)
-        try statement.bind(record.device.text)
-        try statement.bind(record.startAt)
-        try statement.bind(record.createdAt)
-        try statement.bind(record.seenAt)
-        var tokens = ByteBuffer()
-        if !record.tokens.isEmpty { record.tokens.encode(into: &tokens) }
-        try statement.bind(tokens)
-        try statement.bind(record.push?.encoded ?? ByteBuffer())
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(
+            .devices, partition, record.user, record.device.text, record.startAt, record.createdAt, record.seenAt,
+            record.tokens.isEmpty ? nil : record.tokens.encoded, record.push?.encoded ?? ByteBuffer())
     }
 
     private func write(_ row: CallRow, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.calls.insert)
-        statement.reset(.calls)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(row.caller.node.name)
-        try statement.bind(bits: row.caller.store.value)
-        try statement.bind(bits: row.id)
-        try statement.bind(bits: row.oldest)
-        try statement.bind(row.answer.code)
-        try statement.bind(bits: row.index)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(
+            .calls, partition, row.caller.node.name, row.caller.store.value, row.id, row.oldest, row.answer.code,
+            row.index)
     }
 
     private func write(_ key: SigningKey, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.signingKeys.insert)
-        statement.reset(.signingKeys)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(key.id)
-        try statement.bind(key.secret)
-        try statement.bind(key.createdAt)
-        try statement.bind(key.activeAt)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.signingKeys, partition, key.id, key.secret, key.createdAt, key.activeAt)
     }
 }
 
 extension StateRowWriter {
     private func write(_ keys: [APIKey], _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.apiKeys.insert)
-        statement.reset(.apiKeys)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(APIKey.encode(list: keys))
-        try statement.bindChecksum()
-        try statement.run()
-    }
-
-    private func write(_ ring: Ring, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.ring.insert)
-        statement.reset(.ring)
-        try statement.bind(Int64(partition.value))
-        var buffer = ByteBuffer()
-        ring.encode(into: &buffer)
-        try statement.bind(buffer)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.apiKeys, partition, APIKey.encode(list: keys))
     }
 
     private func write(receiptsOf user: UserID, _ isHidden: Bool, _ partition: PartitionID) throws {
-        let sql = "DELETE FROM receipts_hidden WHERE partition = ? AND user = ?"
-        var statement = try BoundStatement(db, isHidden ? CheckedTable.receiptsHidden.insert : sql)
-        if isHidden { statement.reset(.receiptsHidden) } else { statement.reset() }
-        try statement.bind(Int64(partition.value))
-        try statement.bind(user.uuid)
-        if isHidden { try statement.bindChecksum() }
-        try statement.run()
+        if isHidden { return try db.insert(.receiptsHidden, partition, user) }
+        try db.run("DELETE FROM receipts_hidden WHERE partition = ? AND user = ?", partition, user)
     }
 
     private func write(_ cursor: FeedCursor, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.feeds.insert)
-        statement.reset(.feeds)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(cursor.name)
-        try statement.bind(bits: cursor.index)
-        try statement.bind(cursor.pauseReason)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(.feeds, partition, cursor.name, cursor.index, cursor.pauseReason)
     }
 
     private func write(_ report: MessageReport, _ partition: PartitionID) throws {
-        var statement = try BoundStatement(db, CheckedTable.reports.insert)
-        statement.reset(.reports)
-        try statement.bind(Int64(partition.value))
-        try statement.bind(report.conversation.uuid)
-        try statement.bind(bits: report.seq)
-        try statement.bind(report.reporter.uuid)
-        try statement.bind(report.reason)
-        try statement.bind(report.reportedAt)
-        try statement.bindChecksum()
-        try statement.run()
+        try db.insert(
+            .reports, partition, report.conversation, report.seq, report.reporter, report.reason, report.reportedAt)
     }
 
     /// The conversation's key, made if there is none.
@@ -302,13 +206,7 @@ extension StateRowWriter {
             key =
                 try Int64.fetchOne(db.cachedStatement(sql: "SELECT max(key) FROM conversation_keys")).map { $0 + 1 }
                 ?? 1
-            var statement = try BoundStatement(db, CheckedTable.conversationKeys.insert)
-            statement.reset(.conversationKeys)
-            try statement.bind(key)
-            try statement.bind(Int64(partition.value))
-            try statement.bind(id.uuid)
-            try statement.bindChecksum()
-            try statement.run()
+            try db.insert(.conversationKeys, key, partition, id)
         }
         let known = ConversationKeys.Known(key: key, fingerprint: 0)
         remember(known, conversation)
