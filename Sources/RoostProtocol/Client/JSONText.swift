@@ -35,6 +35,30 @@ package struct JSONText: Sendable {
         needsComma = true
     }
 
+    package mutating func object(_ name: String, _ fields: (inout JSONText) -> Void) {
+        key(name)
+        object(fields)
+    }
+
+    package mutating func array<Item>(
+        _ name: String, _ items: some Sequence<Item>, _ value: (inout JSONText, Item) -> Void
+    ) {
+        key(name)
+        array(items, value)
+    }
+
+    /// An array with one object per item.
+    package mutating func objects<Item>(_ items: some Sequence<Item>, _ fields: (inout JSONText, Item) -> Void) {
+        array(items) { json, item in json.object { fields(&$0, item) } }
+    }
+
+    package mutating func objects<Item>(
+        _ name: String, _ items: some Sequence<Item>, _ fields: (inout JSONText, Item) -> Void
+    ) {
+        key(name)
+        objects(items, fields)
+    }
+
     package mutating func key(_ key: String) {
         separate()
         bytes.writeJSON(string: key)
@@ -85,9 +109,9 @@ package struct JSONText: Sendable {
         value(flag)
     }
     /// Microseconds as seconds.
-    package mutating func field(_ name: String, microseconds: Int64) {
+    package mutating func field(_ name: String, microseconds: Int64?) {
         key(name)
-        raw { $0.writeJSON(secondsOf: microseconds) }
+        if let microseconds { raw { $0.writeJSON(secondsOf: microseconds) } } else { value(nil) }
     }
 
     private mutating func separate() {

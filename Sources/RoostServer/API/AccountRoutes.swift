@@ -49,17 +49,12 @@ struct AccountRoutes {
 
     private func ways() -> Response {
         let auth = node.configuration.auth
-        return .json {
-            $0.object {
-                $0.field("passwords", auth.allowsPasswords)
-                $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
-                $0.key("issuers")
-                $0.array(auth.issuers) { json, issuer in
-                    json.object {
-                        $0.field("name", issuer.name)
-                        $0.field("issuer", issuer.issuer)
-                    }
-                }
+        return .object {
+            $0.field("passwords", auth.allowsPasswords)
+            $0.field("registration", auth.isRegistrationOpen ? "open" : "closed")
+            $0.objects("issuers", auth.issuers) { json, issuer in
+                json.field("name", issuer.name)
+                json.field("issuer", issuer.issuer)
             }
         }
     }
@@ -88,12 +83,10 @@ struct AccountRoutes {
         let account = try await Accounts(node: node, passwords: passwords)
             .create(
                 username: credentials.username, password: credentials.password, role: role, from: context.address)
-        return .json {
-            $0.object {
-                $0.field("message", "user \(account.username) is registered")
-                $0.field("user_id", account.user.description)
-                $0.field("created_at", Timestamps.rfc3339(account.createdAt))
-            }
+        return .object {
+            $0.field("message", "user \(account.username) is registered")
+            $0.field("user_id", account.user.description)
+            $0.field("created_at", Timestamps.rfc3339(account.createdAt))
         }
     }
 

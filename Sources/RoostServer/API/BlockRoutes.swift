@@ -25,6 +25,6 @@ struct BlockRoutes {
         if isBlocked, try await node.people([other]).isEmpty { throw Problem(.unknownUser) }
         try await node.apply(.changeAccount(.init(caller.user, isBlocked ? .block(other) : .unblock(other))))
         try await node.apply(.setBlocked(SetBlockedCommand(other, by: caller.user, isBlocked)))
-        return .json { $0.object { $0.field("status", isBlocked ? "blocked" : "unblocked") } }
+        return .object { $0.field("status", isBlocked ? "blocked" : "unblocked") }
     }
 }

@@ -110,12 +110,9 @@ struct ConversationRoutes {
         let page = try await node.conversationPage(request, of: caller.user)
         let conversations = try await node.conversations(page.places.map(\.conversation), for: caller.user)
         let people = try await node.people(in: conversations)
-        return .json {
-            $0.object {
-                $0.key("conversations")
-                $0.array(conversations) { $0.conversation($1, people) }
-                $0.field("next_cursor", page.next)
-            }
+        return .object {
+            $0.array("conversations", conversations) { $0.conversation($1, people) }
+            $0.field("next_cursor", page.next)
         }
     }
 
@@ -126,12 +123,9 @@ struct ConversationRoutes {
             throw Problem(.noConversation(id))
         }
         let people = try await node.people(members.lazy.map(\.user))
-        return .json {
-            $0.object {
-                $0.key("members")
-                $0.array(members) { $0.member($1, people) }
-                $0.field("next_cursor", members.count == Int(limit) ? members.last?.user.description : nil)
-            }
+        return .object {
+            $0.array("members", members) { $0.member($1, people) }
+            $0.field("next_cursor", members.count == Int(limit) ? members.last?.user.description : nil)
         }
     }
 
@@ -158,7 +152,7 @@ struct ConversationRoutes {
         }
         let command = ChangeMembersCommand(conversation: id, actor: caller.user, users: users, action: action)
         try await node.apply(.changeMembers(command))
-        return .json { $0.object { $0.field("status", "updated") } }
+        return .object { $0.field("status", "updated") }
     }
 }
 

@@ -21,26 +21,14 @@ struct DeviceRoutes {
 
     private func list(_ caller: Caller) async throws -> Response {
         guard let devices = try await node.ask(DevicesRead(of: caller.user)) else { throw Problem(.unknownUser) }
-        let online = await node.presence(of: [caller.user]).filter(\.online)
-        let now = node.wall()
-        var rows: [(record: DeviceRecord, node: NodeID?, last: Int64)] = []
-        for record in devices.sorted(by: { $0.device < $1.device }) {
-            if let view = online.first(where: { $0.device == record.device }) {
-                rows.append((record, view.node, now))
-            } else {
-                let last = await node.lastOnline(user: caller.user, device: record.device)
-                rows.append((record, nil, last ?? record.seenAt))
-            }
-        }
+        let rows = await node.whereabouts(of: devices, caller.user)
         return .json {
-            $0.array(rows) { json, row in
-                json.object {
-                    $0.field("device_id", row.record.device.text)
-                    $0.field("created_at", Timestamps.rfc3339(row.record.createdAt))
-                    $0.field("status", row.node == nil ? "offline" : "online")
-                    $0.field("node_id", row.node?.name)
-                    $0.field("last_online", Timestamps.rfc3339(row.last))
-                }
+            $0.objects(rows) { json, row in
+                json.field("device_id", row.record.device.text)
+                json.field("created_at", Timestamps.rfc3339(row.record.createdAt))
+                json.field("status", row.node == nil ? "offline" : "online")
+                json.field("node_id", row.node?.name)
+                json.field("last_online", Timestamps.rfc3339(row.last))
             }
         }
     }
@@ -49,7 +37,7 @@ struct DeviceRoutes {
         // A device that removes itself goes with its token.
         let kept = caller.device == device ? nil : caller.token.id
         try await revoke(.device(device, keeping: kept), caller.user)
-        return .json { $0.object { $0.field("status", "removed") } }
+        return .object { $0.field("status", "removed") }
     }
 
     private struct LogoutBody: Decodable {
@@ -59,11 +47,27 @@ struct DeviceRoutes {
     private func logout(_ request: Request, _ caller: Caller) async throws -> Response {
         let body = try request.optionalJSON(LogoutBody.self)
         try await revoke(body?.everywhere == true ? .all : .token(caller.token), caller.user)
-        return .json { $0.object { $0.field("status", "logged out") } }
+        return .object { $0.field("status", "logged out") }
     }
 
     private func revoke(_ revocation: TokenRevocation, _ user: UserID) async throws {
         try await node.apply(.revokeTokens(.init(user: user, revocation)))
         accounts.forget(user)
+    }
+}
+
+/// A device, the node it is connected to, if any, and when it was last online.
+typealias DeviceWhereabouts = (record: DeviceRecord, node: NodeID?, last: Int64)
+
+extension NodeService {
+    func whereabouts(of devices: [DeviceRecord], _ user: UserID) async -> [DeviceWhereabouts] {
+        let online = await presence(of: [user]).filter(\.online)
+        var rows: [DeviceWhereabouts] = []
+        for record in devices.sorted(by: { $0.device < $1.device }) {
+            let node = online.first { $0.device == record.device }?.node
+            let last = node == nil ? await lastOnline(user: user, device: record.device) : wall()
+            rows.append((record, node, last ?? record.seenAt))
+        }
+        return rows
     }
 }

@@ -40,7 +40,7 @@ struct HistoryRoutes {
                 .badRequest, "limit_exceeded",
                 "you have deleted too many single messages here; clear older ones with cleared_to")
         case .rejected(let rejection): throw Problem(rejection)
-        default: return .json { $0.object { $0.field("status", "deleted") } }
+        default: return .object { $0.field("status", "deleted") }
         }
     }
 
@@ -63,16 +63,10 @@ struct HistoryRoutes {
     private func reactions(_ seq: UInt64, _ id: ConversationID, _ caller: Caller) async throws -> Response {
         let reactions = try await node.ask(ReactionsRead(to: seq, in: id, for: caller.user))
         let people = try await node.people(reactions.lazy.map(\.user))
-        return .json {
-            $0.object {
-                $0.key("reactions")
-                $0.array(reactions) { json, set in
-                    json.object {
-                        $0.fields(of: people[set.user] ?? Person(user: set.user, username: ""))
-                        $0.key("emoji")
-                        $0.array(set.emoji) { $0.value($1) }
-                    }
-                }
+        return .object {
+            $0.objects("reactions", reactions) { json, set in
+                json.fields(of: people[set.user] ?? Person(user: set.user, username: ""))
+                json.array("emoji", set.emoji) { $0.value($1) }
             }
         }
     }
@@ -89,18 +83,13 @@ struct HistoryRoutes {
         guard let members = try await node.ask(read) else { throw Problem(.noConversation(id)) }
         let received = members.filter { max($0.delivered, $0.read) >= seq }
         let people = try await node.people(received.lazy.map(\.user))
-        return .json {
-            $0.object {
-                $0.key("receipts")
-                $0.array(received) { json, member in
-                    json.object {
-                        $0.fields(of: people[member.user] ?? Person(user: member.user, username: ""))
-                        $0.field("read", member.read >= seq)
-                    }
-                }
-                let isFull = members.count == Int(Self.maxMembers)
-                $0.field("next_cursor", isFull ? members.last?.user.description : nil)
+        return .object {
+            $0.objects("receipts", received) { json, member in
+                json.fields(of: people[member.user] ?? Person(user: member.user, username: ""))
+                json.field("read", member.read >= seq)
             }
+            let isFull = members.count == Int(Self.maxMembers)
+            $0.field("next_cursor", isFull ? members.last?.user.description : nil)
         }
     }
 

@@ -67,7 +67,7 @@ struct PasswordRoutes {
         if let password = body.password { _ = try await account(of: caller, with: password, as: "password", context) }
         try await node.apply(.changeAccount(.init(caller.user, .deleted(cleanup))))
         accounts.forget(caller.user)
-        return .json { $0.object { $0.field("status", "deleted") } }
+        return .object { $0.field("status", "deleted") }
     }
 
     private func account(

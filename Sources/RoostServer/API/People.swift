@@ -50,14 +50,9 @@ extension JSONText {
             $0.field("created_at", Timestamps.rfc3339(conversation.createdAt))
             $0.field("last_seq", conversation.lastSeq)
             $0.field("member_count", Int(conversation.memberCount))
-            $0.key("members")
-            $0.array(conversation.members) { $0.member($1, people) }
+            $0.array("members", conversation.members) { $0.member($1, people) }
             let settings = conversation.settings
-            if settings.mutedUntil > 0 {
-                $0.field("muted_until", microseconds: settings.mutedUntil)
-            } else {
-                $0.field("muted_until", nil)
-            }
+            $0.field("muted_until", microseconds: settings.mutedUntil > 0 ? settings.mutedUntil : nil)
             $0.field("archived", settings.isArchived)
             $0.field("pinned", settings.isPinned)
             // Absent while the disk is too full to say.

@@ -27,18 +27,7 @@ struct PresenceRoutes {
             throw Problem(.unknownUser)
         }
         let isHidden = seen.isHidden && !seesAll
-        let present = await node.presence(of: [user]).filter(\.online)
-        let now = node.wall()
-        var rows: [(record: DeviceRecord, node: NodeID?, last: Int64)] = []
-        for record in seen.devices.sorted(by: { $0.device < $1.device }) {
-            if let view = present.first(where: { $0.device == record.device }) {
-                rows.append((record, view.node, now))
-            } else {
-                // Of a device whose last session is forgotten, what the log knows is what remains.
-                let last = await node.lastOnline(user: user, device: record.device) ?? record.seenAt
-                rows.append((record, nil, last))
-            }
-        }
+        let rows = await node.whereabouts(of: seen.devices, user)
         guard seesAll else {
             // A refusal would give a block away.
             let isBlocked = try await node.ask(WelcomesRead(by: [user], of: caller.user), of: partition).contains(
@@ -46,22 +35,18 @@ struct PresenceRoutes {
             let last = isHidden || isBlocked ? nil : rows.map(\.last).max()
             let isOnline = !isBlocked && rows.contains { $0.node != nil }
             return .json {
-                $0.array([isOnline]) { json, isOnline in
-                    json.object {
-                        $0.field("status", isOnline ? "online" : "offline")
-                        $0.field("last_online", last.map(Timestamps.rfc3339))
-                    }
+                $0.objects([isOnline]) { json, isOnline in
+                    json.field("status", isOnline ? "online" : "offline")
+                    json.field("last_online", last.map(Timestamps.rfc3339))
                 }
             }
         }
         return .json {
-            $0.array(rows) { json, row in
-                json.object {
-                    $0.field("device_id", row.record.device.text)
-                    $0.field("node_id", row.node?.name)
-                    $0.field("status", row.node == nil ? "offline" : "online")
-                    $0.field("last_online", Timestamps.rfc3339(row.last))
-                }
+            $0.objects(rows) { json, row in
+                json.field("device_id", row.record.device.text)
+                json.field("node_id", row.node?.name)
+                json.field("status", row.node == nil ? "offline" : "online")
+                json.field("last_online", Timestamps.rfc3339(row.last))
             }
         }
     }
@@ -71,16 +56,11 @@ struct PresenceRoutes {
         let users = try request.users("user_ids", atMost: Self.maxUsers)
         let online = await node.presence(of: users).filter(\.online)
             .sorted { ($0.node, $0.user, $0.device) < ($1.node, $1.user, $1.device) }
-        return .json {
-            $0.object { json in
-                for group in online.chunked({ $0.node == $1.node }) {
-                    json.key(group[0].node.name)
-                    json.array(group) { json, view in
-                        json.object {
-                            $0.field("user_id", view.user.description)
-                            $0.field("device_id", view.device.text)
-                        }
-                    }
+        return .object { json in
+            for group in online.chunked({ $0.node == $1.node }) {
+                json.objects(group[0].node.name, group) { json, view in
+                    json.field("user_id", view.user.description)
+                    json.field("device_id", view.device.text)
                 }
             }
         }

@@ -14,7 +14,7 @@ struct ProfileRoutes {
 
     private func get(_ caller: Caller) async throws -> Response {
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
-        return .json { $0.object { $0.profile(of: account) } }
+        return .object { $0.profile(of: account) }
     }
 
     /// Every partition is told, since each has conversations of the user or may get some, and then the account, which says

@@ -29,6 +29,6 @@ struct ReportRoutes {
         try await node.apply(
             .reportMessage(
                 MessageReport(conversation: id, seq: body.seq, reporter: caller.user, reason: body.reason ?? "")))
-        return .json { $0.object { $0.field("status", "reported") } }
+        return .object { $0.field("status", "reported") }
     }
 }

@@ -32,12 +32,9 @@ struct SearchRoutes {
             before: try request.query("cursor", in: 1...Int64.max) ?? .max, limit: limit)
         let pages = read.conversation == nil ? try await node.askAll { _ in read } : [try await node.ask(read)]
         let page = Self.merge(pages, limit: Int(limit))
-        return .json {
-            $0.object {
-                $0.key("messages")
-                $0.array(page.messages) { $0.message($1) }
-                $0.field("next_cursor", page.reached.map(String.init))
-            }
+        return .object {
+            $0.array("messages", page.messages) { $0.message($1) }
+            $0.field("next_cursor", page.reached.map(String.init))
         }
     }
 

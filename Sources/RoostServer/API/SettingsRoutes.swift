@@ -24,11 +24,9 @@ struct SettingsRoutes {
 
     private func get(_ caller: Caller) async throws -> Response {
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
-        return .json {
-            $0.object {
-                $0.field("hide_last_seen", account.hidesLastSeen)
-                $0.field("reachable_by", "\(account.reachability)")
-            }
+        return .object {
+            $0.field("hide_last_seen", account.hidesLastSeen)
+            $0.field("reachable_by", "\(account.reachability)")
         }
     }
 

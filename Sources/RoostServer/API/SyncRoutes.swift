@@ -127,13 +127,9 @@ struct SyncRoutes {
         let sorted = page.messages.sorted { ($0.conversation, $0.seq) < ($1.conversation, $1.seq) }
         let groups = sorted.chunked { $0.conversation == $1.conversation }
         json.object {
-            $0.key("synced")
-            $0.array(groups) { json, group in
-                json.object {
-                    $0.field("conversation_id", group[0].conversation.description)
-                    $0.key("messages")
-                    $0.array(group) { $0.message($1) }
-                }
+            $0.objects("synced", groups) { json, group in
+                json.field("conversation_id", group[0].conversation.description)
+                json.array("messages", group) { $0.message($1) }
             }
             $0.field("next_cursor", next)
             $0.field("more", page.hasMore)

@@ -96,7 +96,7 @@ struct Accounts: Sendable {
         try require(password, of: account.role, byOperator: context.key == nil)
         let hash = try await hash(password, for: .init(context.address, account.user))
         try await node.apply(.changeAccount(.init(account.user, .passwordHash(hash))))
-        return .json { $0.object { $0.field("status", "updated") } }
+        return .object { $0.field("status", "updated") }
     }
 
     /// A proposal that was sent twice conflicts with itself: the salt tells whose account it is.

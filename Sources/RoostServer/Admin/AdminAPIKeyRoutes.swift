@@ -31,7 +31,7 @@ struct AdminAPIKeyRoutes {
         table.delete("/admin/apikeys/:id") { _, context in
             let key = try await key(context, among: keys())
             try await node.apply(.changeAPIKeys(.init(end: key.id)))
-            return .json { $0.object { $0.field("status", "revoked") } }
+            return .object { $0.field("status", "revoked") }
         }
     }
 
@@ -67,11 +67,9 @@ struct AdminAPIKeyRoutes {
             guard rejection == .limitExceeded else { throw Problem(rejection) }
             throw Problem.conflict("there are \(APIKey.capacity) API keys already: revoke one first")
         }
-        return .json {
-            $0.object {
-                $0.fields(of: key)
-                $0.field("key", secret)
-            }
+        return .object {
+            $0.fields(of: key)
+            $0.field("key", secret)
         }
     }
 }

@@ -22,22 +22,17 @@ struct AdminConversationRoutes {
         let before: UInt64 = try request.query("before", in: 1...end) ?? end
         let messages = try await node.ask(OutlinesRead(of: id, before: before, limit: limit))
         let people = try await node.people(messages.lazy.map(\.sender))
-        return .json {
-            $0.object {
-                $0.key("messages")
-                $0.array(messages) { json, message in
-                    json.object {
-                        $0.field("id", message.id.description)
-                        $0.field("seq", message.seq)
-                        $0.field("number", message.number)
-                        $0.field("sender_id", message.sender.description)
-                        $0.field("username", people[message.sender]?.username)
-                        $0.field("sent_at", microseconds: message.sentAt)
-                        $0.field("type", message.type)
-                        $0.field("bytes", message.bytes)
-                        $0.field("deleted", message.isDeleted)
-                    }
-                }
+        return .object {
+            $0.objects("messages", messages) { json, message in
+                json.field("id", message.id.description)
+                json.field("seq", message.seq)
+                json.field("number", message.number)
+                json.field("sender_id", message.sender.description)
+                json.field("username", people[message.sender]?.username)
+                json.field("sent_at", microseconds: message.sentAt)
+                json.field("type", message.type)
+                json.field("bytes", message.bytes)
+                json.field("deleted", message.isDeleted)
             }
         }
     }
@@ -49,32 +44,24 @@ struct AdminConversationRoutes {
         let snapshot = found.conversation
         let partition = PartitionID(of: id.uuid, count: node.configuration.partitions)
         let leader = await node.view().partitions.first { $0.id == partition }?.leader
-        return .json {
-            $0.object {
-                $0.field("id", id.description)
-                $0.field("type", snapshot.type.name)
-                $0.field("name", snapshot.name)
-                $0.field("created_at", Timestamps.rfc3339(snapshot.createdAt))
-                $0.field("partition", Int(partition.value))
-                $0.field("leader", leader?.name)
-                $0.field("last_seq", snapshot.lastSeq)
-                $0.field("member_count", Int(snapshot.memberCount))
-                $0.key("members")
-                $0.array(snapshot.members) { json, member in
-                    json.object {
-                        $0.field("user_id", member.user.description)
-                        $0.field("role", member.role.name)
-                        $0.field("current", member.current)
-                    }
-                }
-                $0.key("cursors")
-                $0.array(found.cursors) { json, cursor in
-                    json.object {
-                        $0.field("user_id", cursor.user.description)
-                        $0.field("device_id", cursor.device.text)
-                        $0.field("seq", cursor.seq)
-                    }
-                }
+        return .object {
+            $0.field("id", id.description)
+            $0.field("type", snapshot.type.name)
+            $0.field("name", snapshot.name)
+            $0.field("created_at", Timestamps.rfc3339(snapshot.createdAt))
+            $0.field("partition", Int(partition.value))
+            $0.field("leader", leader?.name)
+            $0.field("last_seq", snapshot.lastSeq)
+            $0.field("member_count", Int(snapshot.memberCount))
+            $0.objects("members", snapshot.members) { json, member in
+                json.field("user_id", member.user.description)
+                json.field("role", member.role.name)
+                json.field("current", member.current)
+            }
+            $0.objects("cursors", found.cursors) { json, cursor in
+                json.field("user_id", cursor.user.description)
+                json.field("device_id", cursor.device.text)
+                json.field("seq", cursor.seq)
             }
         }
     }

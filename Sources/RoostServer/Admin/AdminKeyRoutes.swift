@@ -37,7 +37,7 @@ struct AdminKeyRoutes {
         switch await node.propose(.removeSigningKey(.init(id: id))) {
         case .rejected(.notAllowed): throw Problem.conflict("this key is in use: rotate first")
         case .rejected(let rejection): throw Problem(rejection)
-        default: return .json { $0.object { $0.field("status", "removed") } }
+        default: return .object { $0.field("status", "removed") }
         }
     }
 }

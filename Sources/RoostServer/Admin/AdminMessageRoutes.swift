@@ -77,14 +77,10 @@ struct AdminMessageRoutes {
             $0.field("index", location.index)
             $0.field("term", location.term)
             $0.field("leader", location.leader.name)
-            $0.key("replicas")
-            $0.array(answer.replicas) { $0.replica($1) }
-            $0.key("readers")
-            $0.array(location.readers) { $0.value($1.description) }
-            $0.key("devices")
-            $0.array(answer.devices) { $0.fate($1) }
-            $0.key("devices_unknown")
-            $0.array(answer.unknown) { $0.value($1.description) }
+            $0.array("replicas", answer.replicas) { $0.replica($1) }
+            $0.array("readers", location.readers) { $0.value($1.description) }
+            $0.array("devices", answer.devices) { $0.fate($1) }
+            $0.array("devices_unknown", answer.unknown) { $0.value($1.description) }
         }
     }
 }
@@ -121,11 +117,7 @@ extension JSONText {
             $0.field("answered", replica.holds != nil)
             $0.key("holds")
             if let holds = replica.holds { $0.value(holds) } else { $0.value(nil) }
-            if let syncedAt = replica.syncedAt {
-                $0.field("synced_at", microseconds: syncedAt)
-            } else {
-                $0.field("synced_at", nil)
-            }
+            $0.field("synced_at", microseconds: replica.syncedAt)
             $0.key("applied")
             if let applied = replica.applied { $0.value(applied) } else { $0.value(nil) }
             $0.key("last_index")

@@ -13,7 +13,7 @@ struct AdminReportRoutes {
         table.delete("/admin/reports/:conversation/:seq") { _, context in
             let seq = try context.seq("seq")
             try await node.apply(.closeReports(.init(of: seq, in: context.id("conversation"))))
-            return .json { $0.object { $0.field("status", "closed") } }
+            return .object { $0.field("status", "closed") }
         }
     }
 
@@ -26,22 +26,17 @@ struct AdminReportRoutes {
                 of: report.conversation, for: report.reporter, before: report.seq + 1, after: nil, limit: 1)
             return try? await node.ask(read).first { $0.seq == report.seq }
         }
-        return .json {
-            $0.object {
-                $0.field("count", reports.count)
-                $0.key("reports")
-                $0.array(zip(shown, messages)) { json, row in
-                    json.object {
-                        $0.field("conversation_id", row.0.conversation.description)
-                        $0.field("seq", row.0.seq)
-                        $0.field("reporter_id", row.0.reporter.description)
-                        $0.field("reason", row.0.reason)
-                        $0.field("reported_at", Timestamps.rfc3339(row.0.reportedAt))
-                        // Null where it was removed meanwhile.
-                        $0.key("message")
-                        if let message = row.1 { $0.message(message) } else { $0.value(nil) }
-                    }
-                }
+        return .object {
+            $0.field("count", reports.count)
+            $0.objects("reports", zip(shown, messages)) { json, row in
+                json.field("conversation_id", row.0.conversation.description)
+                json.field("seq", row.0.seq)
+                json.field("reporter_id", row.0.reporter.description)
+                json.field("reason", row.0.reason)
+                json.field("reported_at", Timestamps.rfc3339(row.0.reportedAt))
+                // Null where it was removed meanwhile.
+                json.key("message")
+                if let message = row.1 { json.message(message) } else { json.value(nil) }
             }
         }
     }

@@ -54,13 +54,13 @@ struct AdminUserRoutes {
     private func set(_ user: UserID, disabled: Bool) async throws -> Response {
         try await node.apply(.changeAccount(.init(user, .disabled(disabled))))
         if disabled { await node.revokeSessions(of: user) }
-        return .json { $0.object { $0.field("status", disabled ? "disabled" : "enabled") } }
+        return .object { $0.field("status", disabled ? "disabled" : "enabled") }
     }
 
     /// Ends all sessions and tokens of the user, who may log in again.
     private func logout(_ user: UserID) async throws -> Response {
         try await node.apply(.revokeTokens(.init(user: user, .all)))
-        return .json { $0.object { $0.field("status", "logged out") } }
+        return .object { $0.field("status", "logged out") }
     }
 
     private func show(_ user: UserID) async throws -> Response {
@@ -72,33 +72,30 @@ struct AdminUserRoutes {
         let online = await node.presence(of: [user]).filter(\.online)
         let partition = PartitionID(of: user.uuid, count: node.configuration.partitions)
         let leader = await node.view().partitions.first { $0.id == partition }?.leader
-        return .json {
-            $0.object {
-                $0.field("user_id", user.description)
-                $0.field("username", account.username)
-                $0.field("role", account.role.name)
-                $0.field("disabled", account.disabled)
-                $0.field("created_at", Timestamps.rfc3339(account.createdAt))
-                $0.field("partition", Int(partition.value))
-                $0.field("leader", leader?.name)
-                $0.key("devices")
-                $0.array(devices) { json, record in
-                    let view = online.first { $0.device == record.device }
-                    json.object {
-                        $0.field("device_id", record.device.text)
-                        $0.field("session", view?.session.description)
-                        $0.field("node_id", view?.node.name)
-                        $0.key("pending")
-                        if let pending {
-                            $0.value(pending.reduce(0) { $0 + ($1.device == record.device ? $1.count : 0) })
-                        } else {
-                            $0.value(nil)
-                        }
+        return .object {
+            $0.field("user_id", user.description)
+            $0.field("username", account.username)
+            $0.field("role", account.role.name)
+            $0.field("disabled", account.disabled)
+            $0.field("created_at", Timestamps.rfc3339(account.createdAt))
+            $0.field("partition", Int(partition.value))
+            $0.field("leader", leader?.name)
+            $0.array("devices", devices) { json, record in
+                let view = online.first { $0.device == record.device }
+                json.object {
+                    $0.field("device_id", record.device.text)
+                    $0.field("session", view?.session.description)
+                    $0.field("node_id", view?.node.name)
+                    $0.key("pending")
+                    if let pending {
+                        $0.value(pending.reduce(0) { $0 + ($1.device == record.device ? $1.count : 0) })
+                    } else {
+                        $0.value(nil)
                     }
                 }
-                $0.key("conversations")
-                if let conversations { $0.value(conversations) } else { $0.value(nil) }
             }
+            $0.key("conversations")
+            if let conversations { $0.value(conversations) } else { $0.value(nil) }
         }
     }
 
@@ -114,33 +111,21 @@ struct AdminUserRoutes {
         }
         let pending = Dictionary(counts.map { ($0.conversation, $0.count) }) { first, _ in first }
         let activeAt = Dictionary(page.places.map { ($0.conversation, $0.activeAt) }) { first, _ in first }
-        return .json {
-            $0.object {
-                $0.key("conversations")
-                $0.array(conversations) { json, conversation in
-                    json.object {
-                        $0.field("id", conversation.id.description)
-                        $0.field("type", conversation.type.name)
-                        $0.field("name", conversation.name)
-                        $0.field("last_seq", conversation.lastSeq)
-                        if conversation.lastSeq > 0, let time = activeAt[conversation.id] {
-                            $0.field("last_at", microseconds: time)
-                        } else {
-                            $0.field("last_at", nil)
-                        }
-                        $0.field("member_count", Int(conversation.memberCount))
-                        $0.key("members")
-                        $0.array(conversation.members.prefix(Self.shownMembers)) { json, member in
-                            json.object {
-                                $0.field("user_id", member.user.description)
-                                $0.field("username", people[member.user]?.username)
-                            }
-                        }
-                        $0.field("pending", pending[conversation.id] ?? 0)
-                    }
+        return .object {
+            $0.objects("conversations", conversations) { json, conversation in
+                json.field("id", conversation.id.description)
+                json.field("type", conversation.type.name)
+                json.field("name", conversation.name)
+                json.field("last_seq", conversation.lastSeq)
+                json.field("last_at", microseconds: conversation.lastSeq > 0 ? activeAt[conversation.id] : nil)
+                json.field("member_count", Int(conversation.memberCount))
+                json.objects("members", conversation.members.prefix(Self.shownMembers)) { json, member in
+                    json.field("user_id", member.user.description)
+                    json.field("username", people[member.user]?.username)
                 }
-                $0.field("next_cursor", page.next)
+                json.field("pending", pending[conversation.id] ?? 0)
             }
+            $0.field("next_cursor", page.next)
         }
     }
 }

@@ -20,20 +20,20 @@ struct ClusterRoutes {
         table.post("/admin/remove") { request, context in try await remove(request, context.audit) }
         table.post("/admin/drain") { _, _ in
             await node.drain()
-            return .json { $0.object { $0.field("status", "drained") } }
+            return .object { $0.field("status", "drained") }
         }
     }
 
     // MARK: The ring
 
     private func leave(_ request: Request, _ audit: AuditNote) async throws -> Response {
-        guard let name = try await RingBody(request).node else { throw Problem.invalid("node_id is missing") }
+        guard let name = try request.json(RingBody.self).node else { throw Problem.invalid("node_id is missing") }
         audit.set("node_id=\(name.name)")
         return try answer(await node.leave(name), "leaving")
     }
 
     private func remove(_ request: Request, _ audit: AuditNote) async throws -> Response {
-        let body = try await RingBody(request)
+        let body = try request.json(RingBody.self)
         guard let name = body.node else { throw Problem.invalid("node_id is missing") }
         audit.set("node_id=\(name.name) force=\(body.force)")
         return try answer(await node.remove(name, force: body.force), "removed")
@@ -43,7 +43,7 @@ struct ClusterRoutes {
         if case .failure(let refusal) = result {
             throw refusal.retry ? Problem.unavailable(refusal.reason) : Problem.conflict(refusal.reason)
         }
-        return .json { $0.object { $0.field("status", status) } }
+        return .object { $0.field("status", status) }
     }
 
     func cluster(_ view: NodeView) -> JSONText {
@@ -58,55 +58,40 @@ struct ClusterRoutes {
                 $0.field("sessions", view.localSessions)
                 $0.field("unfilled_replicas", view.unfilled)
                 $0.field("unfilled_replicas_everywhere", view.unfilledEverywhere)
-                $0.key("leaderless_partitions")
-                $0.array(view.leaderless) { $0.value(Int($1.value)) }
+                $0.array("leaderless_partitions", view.leaderless) { $0.value(Int($1.value)) }
                 $0.field("unsettled_partitions", view.unsettled)
-                $0.key("awaited_nodes")
-                $0.array(view.awaited) { $0.value($1.name) }
-                $0.key("filling")
-                $0.array(view.filling) { json, filling in
-                    json.object {
-                        $0.field("node_id", filling.node.name)
-                        $0.field("replicas", filling.replicas)
-                        $0.field("missing_entries", filling.missingEntries)
-                    }
+                $0.array("awaited_nodes", view.awaited) { $0.value($1.name) }
+                $0.objects("filling", view.filling) { json, filling in
+                    json.field("node_id", filling.node.name)
+                    json.field("replicas", filling.replicas)
+                    json.field("missing_entries", filling.missingEntries)
                 }
                 $0.field("online_devices", view.onlineDevices)
-                $0.key("certificates")
-                $0.array(certificates?.inUse ?? []) { json, certificate in
-                    json.object {
-                        $0.field("kind", certificate.kind)
-                        $0.field("valid_from", Int(certificate.leaf.starts.timeIntervalSince1970))
-                        $0.field("expires_at", Int(certificate.leaf.expires.timeIntervalSince1970))
-                    }
+                $0.objects("certificates", certificates?.inUse ?? []) { json, certificate in
+                    json.field("kind", certificate.kind)
+                    json.field("valid_from", Int(certificate.leaf.starts.timeIntervalSince1970))
+                    json.field("expires_at", Int(certificate.leaf.expires.timeIntervalSince1970))
                 }
                 $0.key("storage")
                 $0.storage(view.storage)
-                $0.key("members")
-                $0.array(view.members) { json, member in
-                    json.object {
-                        $0.field("id", member.id.name)
-                        $0.field("status", member.status.name)
-                        $0.field("epoch", member.epoch)
-                        $0.field("incarnation", member.incarnation)
-                        $0.field("host", member.host)
-                        if let port = member.clientPort { $0.field("client_port", port) }
-                        if let port = member.adminPort { $0.field("admin_port", port) }
-                    }
+                $0.objects("members", view.members) { json, member in
+                    json.field("id", member.id.name)
+                    json.field("status", member.status.name)
+                    json.field("epoch", member.epoch)
+                    json.field("incarnation", member.incarnation)
+                    json.field("host", member.host)
+                    if let port = member.clientPort { json.field("client_port", port) }
+                    if let port = member.adminPort { json.field("admin_port", port) }
                 }
-                $0.key("ring")
-                $0.object {
+                $0.object("ring") {
                     $0.field("version", view.ringVersion)
                     $0.field("replication", view.replication)
                     $0.field("partitions", node.configuration.partitions)
-                    $0.key("members")
-                    $0.array(view.ring) { json, member in
-                        json.object {
-                            $0.field("id", member.node.name)
-                            $0.field("state", member.state.name)
-                            $0.field("host", member.host)
-                            $0.field("peer_port", Int(member.peerPort))
-                        }
+                    $0.objects("members", view.ring) { json, member in
+                        json.field("id", member.node.name)
+                        json.field("state", member.state.name)
+                        json.field("host", member.host)
+                        json.field("peer_port", Int(member.peerPort))
                     }
                 }
             }
@@ -115,40 +100,35 @@ struct ClusterRoutes {
 
     func partitions(_ partitions: [NodeView.PartitionView]) -> JSONText {
         JSONText {
-            $0.array(partitions) { json, partition in
-                json.object {
-                    $0.field("id", Int(partition.id.value))
-                    $0.field("leader", partition.leader?.name)
-                    $0.field("term", partition.term)
-                    $0.key("replicas")
-                    $0.array(partition.replicas) { $0.replica($1, asLeader: partition.leader == node.nodeID) }
-                    $0.field("last_index", partition.lastIndex)
-                    $0.field("commit_index", partition.commitIndex)
-                    $0.field("applied_index", partition.appliedIndex)
-                    $0.field("conversations", partition.conversations)
-                    $0.field("accounts", partition.accounts)
-                    $0.field("hibernating", partition.hibernating)
-                }
+            $0.objects(partitions) { json, partition in
+                json.field("id", Int(partition.id.value))
+                json.field("leader", partition.leader?.name)
+                json.field("term", partition.term)
+                json.array("replicas", partition.replicas) { $0.replica($1, asLeader: partition.leader == node.nodeID) }
+                json.field("last_index", partition.lastIndex)
+                json.field("commit_index", partition.commitIndex)
+                json.field("applied_index", partition.appliedIndex)
+                json.field("conversations", partition.conversations)
+                json.field("accounts", partition.accounts)
+                json.field("hibernating", partition.hibernating)
             }
         }
     }
 
     func links(_ links: [LinkInfo]) -> JSONText {
         JSONText {
-            $0.array(links) { json, link in
-                json.object {
-                    $0.field("node_id", link.node.name)
-                    $0.field("connected", link.connected)
-                    $0.field("store_id", link.store?.description)
-                    if let epoch = link.epoch { $0.field("epoch", epoch) }
-                    $0.field("bytes_in", link.bytesIn)
-                    $0.field("bytes_out", link.bytesOut)
-                    $0.field("frames_in", link.framesIn)
-                    $0.field("frames_out", link.framesOut)
-                    $0.field("queued_bytes", link.queuedBytes)
-                    if let trip = link.roundTripMicroseconds { $0.field("round_trip_us", trip) }
-                    $0.field("last_error", link.lastError)
-                }
+            $0.objects(links) { json, link in
+                json.field("node_id", link.node.name)
+                json.field("connected", link.connected)
+                json.field("store_id", link.store?.description)
+                if let epoch = link.epoch { json.field("epoch", epoch) }
+                json.field("bytes_in", link.bytesIn)
+                json.field("bytes_out", link.bytesOut)
+                json.field("frames_in", link.framesIn)
+                json.field("frames_out", link.framesOut)
+                json.field("queued_bytes", link.queuedBytes)
+                if let trip = link.roundTripMicroseconds { json.field("round_trip_us", trip) }
+                json.field("last_error", link.lastError)
             }
         }
     }
@@ -165,23 +145,16 @@ struct ClusterRoutes {
         }
         let nextAfter = next
         let devices = await node.presence(of: users).sorted { ($0.user, $0.device) < ($1.user, $1.device) }
-        return .json {
-            $0.object {
-                $0.key("version")
-                $0.object { json in
-                    for part in view.presenceVersions { json.field(part.node.name, part.version) }
-                }
-                $0.field("online_devices", view.onlineDevices)
-                $0.key("users")
-                $0.array(devices.chunked { $0.user == $1.user }) { json, group in
-                    json.object {
-                        $0.field("user_id", group[0].user.description)
-                        $0.key("devices")
-                        $0.array(group) { $0.presence($1) }
-                    }
-                }
-                $0.field("next_after", nextAfter?.description)
+        return .object {
+            $0.object("version") { json in
+                for part in view.presenceVersions { json.field(part.node.name, part.version) }
             }
+            $0.field("online_devices", view.onlineDevices)
+            $0.objects("users", devices.chunked { $0.user == $1.user }) { json, group in
+                json.field("user_id", group[0].user.description)
+                json.array("devices", group) { $0.presence($1) }
+            }
+            $0.field("next_after", nextAfter?.description)
         }
     }
 }
@@ -204,8 +177,7 @@ extension JSONText {
             $0.field("repaired_rows", view.repairedRows)
             $0.field("waiting_rows", view.waitingRows)
             $0.field("rebuilt_partitions", view.statesRebuilt)
-            $0.key("scrub")
-            $0.object {
+            $0.object("scrub") {
                 $0.field("rows", view.scrubbedRows)
                 $0.field("percent", Int(view.scrubProgress * 100))
                 $0.field("started_at", view.scrubStartedAt.map(Timestamps.rfc3339))
@@ -225,24 +197,16 @@ extension JSONText {
     }
 }
 
-/// `{"node_id":…,"force":…}`: values of a command line are texts.
-private struct RingBody {
-    let node: NodeID?
-    let force: Bool
+/// Both values are strings, because they come from a command line.
+private struct RingBody: Decodable {
+    private let name: String?
+    private let forceText: String?
 
-    private struct Fields: Decodable {
-        var node: String?
-        var force: String?
-
-        enum CodingKeys: String, CodingKey {
-            case node = "node_id"
-            case force
-        }
+    enum CodingKeys: String, CodingKey {
+        case name = "node_id"
+        case forceText = "force"
     }
 
-    init(_ request: Request) async throws {
-        let fields = try request.json(Fields.self)
-        node = fields.node.map { NodeID($0) }
-        force = fields.force == "true"
-    }
+    var node: NodeID? { name.map { NodeID($0) } }
+    var force: Bool { forceText == "true" }
 }

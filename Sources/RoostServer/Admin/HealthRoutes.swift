@@ -7,7 +7,7 @@ struct HealthRoutes {
     let node: any NodeService
 
     func add(to table: RouteTable) {
-        let alive: Handler = { _, _ in .json { $0.object { $0.field("status", "ok") } } }
+        let alive: Handler = { _, _ in .object { $0.field("status", "ok") } }
         table.get("/livez", alive)
         table.get("/healthz", alive)
         table.get("/readyz") { _, _ in
@@ -17,7 +17,7 @@ struct HealthRoutes {
                     .serviceUnavailable, "not_ready", view.waitingFor ?? "the node is \(view.phase.rawValue)",
                     retryAfterSeconds: 1)
             }
-            return .json { $0.object { $0.field("status", "ok") } }
+            return .object { $0.field("status", "ok") }
         }
     }
 }

@@ -131,8 +131,7 @@ extension JSONText {
 
     private mutating func histogram(_ samples: [MetricsView.Sample]) {
         object { json in
-            json.key("buckets")
-            json.array(samples.filter { $0.suffix == "_bucket" }) { json, bucket in
+            json.array("buckets", samples.filter { $0.suffix == "_bucket" }) { json, bucket in
                 let bound = bucket.labels.first.flatMap { Double($0.1) } ?? .infinity
                 json.array([bound, bucket.value]) { $0.number($1) }
             }

@@ -34,8 +34,7 @@ struct OverviewRoutes {
             json.object {
                 $0.field("node_id", node.nodeID.name)
                 $0.field("at", microseconds: at)
-                $0.key("nodes")
-                $0.array(answers) { $0.value($1) }
+                $0.array("nodes", answers) { $0.value($1) }
             }
         }
     }

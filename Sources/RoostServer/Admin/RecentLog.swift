@@ -32,8 +32,7 @@ package struct RecentLog: LogHandler {
                 $0.field("at", microseconds: Int64(Date().timeIntervalSince1970 * 1e6))
                 $0.field("level", event.level.rawValue)
                 $0.field("message", Self.shortened("\(event.message)"))
-                $0.key("fields")
-                $0.object { for (name, value) in fields { $0.field(name, Self.shortened("\(value)")) } }
+                $0.object("fields") { for (name, value) in fields { $0.field(name, Self.shortened("\(value)")) } }
             }
         }
         lines.withLockedValue {

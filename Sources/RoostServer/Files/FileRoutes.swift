@@ -67,12 +67,10 @@ struct FileRoutes {
         return .json { json in
             json.object {
                 $0.field("file_id", file.description)
-                $0.key("upload")
-                $0.object {
+                $0.object("upload") {
                     $0.field("method", "PUT")
                     $0.field("url", url)
-                    $0.key("headers")
-                    $0.object { $0.field("content-type", body.type) }
+                    $0.object("headers") { $0.field("content-type", body.type) }
                 }
             }
         }

@@ -59,7 +59,7 @@ struct TransferRoutes {
             guard bytes.readableBytes == count else { throw bytes.readableBytes > count ? tooLong : tooShort }
             return bytes
         }
-        return .json { $0.object { $0.field("file_id", record.id.description) } }
+        return .object { $0.field("file_id", record.id.description) }
     }
 
     private func download(_ ticket: FileTicket, _ request: Request) async throws -> Response {

@@ -104,6 +104,7 @@ extension Response {
     }
 
     static func json(_ write: (inout JSONText) -> Void) -> Response { json(JSONText(write)) }
+    static func object(_ fields: (inout JSONText) -> Void) -> Response { json { $0.object(fields) } }
 }
 
 /// What a service answers to a call.

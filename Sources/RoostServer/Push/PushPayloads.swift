@@ -17,17 +17,13 @@ struct PushPayloads: Sendable {
         JSONText { json in
             json.object { json in
                 write(subject: subject, isShort: false, into: &json)
-                json.key("to")
-                json.array(users) { json, pushes in
+                json.array("to", users) { json, pushes in
                     json.object { json in
                         write(recipientOf: pushes, into: &json)
-                        json.key("devices")
-                        json.array(pushes) { json, push in
-                            json.object {
-                                $0.field("device_id", push.target.device.text)
-                                $0.field("provider", "\(push.subscription.provider)")
-                                $0.field("token", push.subscription.token)
-                            }
+                        json.objects("devices", pushes) { json, push in
+                            json.field("device_id", push.target.device.text)
+                            json.field("provider", "\(push.subscription.provider)")
+                            json.field("token", push.subscription.token)
                         }
                     }
                 }
@@ -67,15 +63,13 @@ struct PushPayloads: Sendable {
         func cut(_ text: String, _ scalars: Int = 50) -> String {
             isShort ? String(String.UnicodeScalarView(text.unicodeScalars.prefix(scalars))) : text
         }
-        json.key("conversation")
-        json.object {
+        json.object("conversation") {
             $0.field("id", push.target.conversation.description)
             $0.field("type", push.conversation.type.name)
             $0.field("name", push.conversation.name.map { cut($0) })
         }
         let sender = senders[message.sender]
-        json.key("sender")
-        json.object {
+        json.object("sender") {
             $0.field("id", message.sender.description)
             $0.field("username", sender.map { cut($0.username) })
             $0.field("name", sender.map { cut($0.name ?? $0.username) })

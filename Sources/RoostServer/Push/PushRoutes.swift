@@ -20,14 +20,14 @@ final class PushRoutes: Sendable {
         table.get("/api/push") { [self] _, context in
             _ = try context.caller()
             let key = try await VAPIDKey(stored: key())
-            return .json { $0.object { $0.field("vapid_public_key", key.publicKey) } }
+            return .object { $0.field("vapid_public_key", key.publicKey) }
         }
         table.put("/api/devices/:id/push") { [self] request, context in
             try await subscribe(device(context), subscription(request.json(Body.self)), context.caller())
         }
         table.delete("/api/devices/:id/push") { [self] _, context in
             try await node.apply(.unsubscribePush(.init(user: context.caller().user, device: device(context))))
-            return .json { $0.object { $0.field("status", "unsubscribed") } }
+            return .object { $0.field("status", "unsubscribed") }
         }
     }
 
@@ -55,11 +55,9 @@ final class PushRoutes: Sendable {
         }
         let isServed =
             subscription.provider == .webpush || node.configuration.hooks.contains { $0.wants("push.message") }
-        return .json {
-            $0.object {
-                $0.field("status", "subscribed")
-                if !isServed { $0.field("warning", Self.noHook) }
-            }
+        return .object {
+            $0.field("status", "subscribed")
+            if !isServed { $0.field("warning", Self.noHook) }
         }
     }
 

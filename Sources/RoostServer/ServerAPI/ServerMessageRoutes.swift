@@ -60,11 +60,9 @@ struct ServerMessageRoutes {
             return try await send(copies(of: message, envelope), id, from: sender)
         }
         let accepted = try await send(message, id, from: sender)
-        return .json {
-            $0.object {
-                $0.field("id", id.description)
-                accepted.write(to: &$0)
-            }
+        return .object {
+            $0.field("id", id.description)
+            accepted.write(to: &$0)
         }
     }
 
@@ -102,23 +100,18 @@ struct ServerMessageRoutes {
                 return .failure(problem)
             }
         }
-        return .json {
-            $0.object {
-                $0.field("id", id.description)
-                $0.key("results")
-                $0.array(copies.indices) { json, index in
-                    json.object {
-                        $0.field("to", copies[index].toUser ?? copies[index].conversation?.description)
-                        switch outcomes[index] {
-                        case .success(let accepted):
-                            $0.field("status", 200)
-                            accepted.write(to: &$0)
-                        case .failure(let problem):
-                            $0.field("status", Int(problem.status.code))
-                            $0.field("code", problem.code)
-                            $0.field("detail", problem.detail)
-                        }
-                    }
+        return .object {
+            $0.field("id", id.description)
+            $0.objects("results", copies.indices) { json, index in
+                json.field("to", copies[index].toUser ?? copies[index].conversation?.description)
+                switch outcomes[index] {
+                case .success(let accepted):
+                    json.field("status", 200)
+                    accepted.write(to: &json)
+                case .failure(let problem):
+                    json.field("status", Int(problem.status.code))
+                    json.field("code", problem.code)
+                    json.field("detail", problem.detail)
                 }
             }
         }

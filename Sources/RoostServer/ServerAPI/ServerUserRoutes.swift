@@ -67,12 +67,10 @@ struct ServerUserRoutes {
         for change in changes { try await node.apply(.changeAccount(.init(user, change))) }
         if access?.disabled == true { await node.revokeSessions(of: user) }
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
-        return .json {
-            $0.object {
-                $0.profile(of: account)
-                $0.field("disabled", account.disabled)
-                $0.field("created", former == nil)
-            }
+        return .object {
+            $0.profile(of: account)
+            $0.field("disabled", account.disabled)
+            $0.field("created", former == nil)
         }
     }
 

@@ -5,7 +5,7 @@ package import NIOHTTP1
 /// The opening handshake (RFC 6455, section 4.2).
 package enum WebSocketHandshake {
     /// The protocol that Roost's own clients offer.
-    package static let modernProtocol = "roost.v1"
+    package static let roostV1 = "roost.v1"
     private static let guid = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 
     /// The value of `Sec-WebSocket-Accept`.
@@ -58,7 +58,7 @@ package enum WebSocketHandshake {
 
         package init(_ head: HTTPRequestHead) {
             for item in head.headers[canonicalForm: "sec-websocket-protocol"] {
-                if item == modernProtocol {
+                if item == roostV1 {
                     speaksRoostV1 = true
                 } else if token == nil, item.count(where: { $0 == "." }) == 2 {
                     token = String(item)
@@ -67,6 +67,6 @@ package enum WebSocketHandshake {
         }
 
         /// What the server answers; nil for nothing.
-        package var answer: String? { speaksRoostV1 ? modernProtocol : token }
+        package var answer: String? { speaksRoostV1 ? roostV1 : token }
     }
 }

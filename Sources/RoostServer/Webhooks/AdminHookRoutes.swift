@@ -12,11 +12,8 @@ struct AdminHookRoutes {
     func add(to table: RouteTable) {
         table.get("/admin/hooks") { _, _ in
             let answers = await node.readAll(FeedsRead())
-            return .json {
-                $0.object {
-                    $0.key("hooks")
-                    $0.array(hooks) { Self.describe($1, answers, into: &$0) }
-                }
+            return .object {
+                $0.array("hooks", hooks) { Self.describe($1, answers, into: &$0) }
             }
         }
         table.post("/admin/hooks/:name/pause") { _, context in
@@ -32,7 +29,7 @@ struct AdminHookRoutes {
         _ = try await concurrently(Array(0..<node.configuration.partitions), width: 64) {
             try await node.apply(.pauseFeed(PauseFeedCommand(hook.name, because: reason, in: PartitionID(UInt16($0)))))
         }
-        return .json { $0.object { $0.field("status", reason == nil ? "resumed" : "paused") } }
+        return .object { $0.field("status", reason == nil ? "resumed" : "paused") }
     }
 
     private static func describe(
@@ -57,8 +54,7 @@ struct AdminHookRoutes {
         // Without the URL, which may contain credentials.
         json.object {
             $0.field("name", hook.name)
-            $0.key("events")
-            $0.array(hook.events.patterns) { $0.value($1) }
+            $0.array("events", hook.events.patterns) { $0.value($1) }
             $0.field("state", pauseReason != nil ? "paused" : error != nil ? "failing" : "ok")
             $0.field("reason", pauseReason ?? error)
             $0.field("lag_entries", lag)

@@ -51,13 +51,10 @@ struct EventRoutes {
             page = try await read(after: page.cursor, filter, isPolling: true)
         }
         if page.events.isEmpty, !page.hasMore, page.lacksPartition { throw Problem(Rejection.unavailable) }
-        return .json {
-            $0.object {
-                $0.key("events")
-                $0.array(page.events) { json, event in json.raw { $0.writeImmutableBuffer(event.json) } }
-                $0.field("next_cursor", page.cursor.map { String($0, radix: 36) }.joined(separator: "."))
-                $0.field("has_more", page.hasMore || page.lacksPartition)
-            }
+        return .object {
+            $0.array("events", page.events) { json, event in json.raw { $0.writeImmutableBuffer(event.json) } }
+            $0.field("next_cursor", page.cursor.map { String($0, radix: 36) }.joined(separator: "."))
+            $0.field("has_more", page.hasMore || page.lacksPartition)
         }
     }
 
