@@ -107,18 +107,15 @@ extension Node {
             samples.append(.init(suffix: "_count", value: Double(total)))
             return MetricsView.Family(name: name, help: help, kind: .histogram, samples: samples)
         }
-        func one(_ name: String, _ help: String, _ kind: MetricsView.Kind, _ value: Double) -> MetricsView.Family {
-            MetricsView.Family(name: name, help: help, kind: kind, samples: [.init(value: value)])
-        }
         return [
             histogram("roost_commit_batch_writes", "Writes gathered in one transaction.", metrics.batchSize),
             histogram("roost_commit_seconds", "Time of a transaction with its sync.", metrics.commitSeconds),
-            one("roost_log_entries_total", "Log entries committed to disk here.", .counter, Double(metrics.entries)),
-            one("roost_log_bytes_total", "Payload bytes of these.", .counter, Double(metrics.entryBytes)),
-            one("roost_commit_failures_total", "Transactions that failed.", .counter, Double(metrics.failedCommits)),
-            one("roost_storage_queue_writes", "Writes waiting.", .gauge, Double(metrics.queuedWrites)),
-            one("roost_storage_queue_bytes", "Bytes waiting to be written.", .gauge, Double(metrics.queuedBytes)),
-            one("roost_storage_queue_reads", "Reads waiting.", .gauge, Double(metrics.queuedReads)),
-        ] + damageFamilies(one) + retentionFamilies(one) + pushFamilies
+            .counter("roost_log_entries_total", "Log entries committed to disk here.", metrics.entries),
+            .counter("roost_log_bytes_total", "Payload bytes of these.", metrics.entryBytes),
+            .counter("roost_commit_failures_total", "Transactions that failed.", metrics.failedCommits),
+            .gauge("roost_storage_queue_writes", "Writes waiting.", Double(metrics.queuedWrites)),
+            .gauge("roost_storage_queue_bytes", "Bytes waiting to be written.", Double(metrics.queuedBytes)),
+            .gauge("roost_storage_queue_reads", "Reads waiting.", Double(metrics.queuedReads)),
+        ] + damageFamilies() + retentionFamilies() + pushFamilies
     }
 }

@@ -107,69 +107,61 @@ extension Node {
     }
 
     package func metrics() async -> MetricsView {
-        typealias Family = MetricsView.Family
         typealias Sample = MetricsView.Sample
         let counters = context.counters
-        func counter(_ name: String, _ help: String, _ value: UInt64) -> Family {
-            Family(name: name, help: help, kind: .counter, samples: [Sample(value: Double(value))])
-        }
-        func gauge(_ name: String, _ help: String, _ samples: [Sample]) -> Family {
-            Family(name: name, help: help, kind: .gauge, samples: samples)
-        }
-        var families: [Family] = [
-            gauge("roost_sessions", "Sessions on this node.", [Sample(value: Double(sessions.count))]),
-            counter("roost_sessions_opened_total", "Sessions opened.", counters.sessionsOpened.value),
-            counter(
+        var families: [MetricsView.Family] = [
+            .gauge("roost_sessions", "Sessions on this node.", Double(sessions.count)),
+            .counter("roost_sessions_opened_total", "Sessions opened.", counters.sessionsOpened.value),
+            .counter(
                 "roost_sessions_put_off_total", "Sessions told to come back later, because too many came at once.",
                 counters.sessionsPutOff.value),
-            counter(
+            .counter(
                 "roost_sessions_revoked_total", "Sessions ended because their token was revoked.",
                 counters.sessionsRevoked.value),
-            counter(
+            .counter(
                 "roost_sends_limited_total", "Sends refused because a device or user was too fast.",
                 counters.sendsLimited.value),
-            counter(
+            .counter(
                 "roost_sessions_replaced_total", "Sessions ended by a newer one of their device.",
                 counters.sessionsReplaced.value),
-            counter("roost_frames_received_total", "Client frames received.", counters.framesReceived.value),
-            counter("roost_frames_rejected_total", "Client frames that broke a rule.", counters.framesRejected.value),
-            counter(
+            .counter("roost_frames_received_total", "Client frames received.", counters.framesReceived.value),
+            .counter("roost_frames_rejected_total", "Client frames that broke a rule.", counters.framesRejected.value),
+            .counter(
                 "roost_messages_accepted_total", "Sends of this node's sessions that were committed.",
                 counters.accepted.value),
-            counter("roost_messages_delivered_total", "Messages written to sessions.", counters.delivered.value),
-            counter(
+            .counter("roost_messages_delivered_total", "Messages written to sessions.", counters.delivered.value),
+            .counter(
                 "roost_messages_redelivered_total", "Of these, read from the log rather than streamed.",
                 counters.redelivered.value),
-            counter("roost_messages_acknowledged_total", "Deliveries acknowledged.", counters.acknowledged.value),
-            counter("roost_presence_told_total", "Presence frames written to sessions.", counters.presenceTold.value),
-            gauge(
+            .counter("roost_messages_acknowledged_total", "Deliveries acknowledged.", counters.acknowledged.value),
+            .counter("roost_presence_told_total", "Presence frames written to sessions.", counters.presenceTold.value),
+            .gauge(
                 "roost_presence_subscriptions", "Pairs of a session here and a user it watches.",
-                [Sample(value: Double(watch.subscriptions))]),
-            counter("roost_sends_unavailable_total", "Sends whose outcome is unknown.", counters.unavailable.value),
-            counter("roost_elections_total", "Elections this node stood in.", counters.elections.value),
-            counter("roost_deaths_total", "Times this node declared another one dead.", counters.deaths.value),
-            counter(
-                "roost_proposals_resent_total", "Proposals and reads sent again.", counters.proposalsResent.value),
-            counter("roost_streams_reopened_total", "Streams opened again.", counters.streamsReopened.value),
-            counter("roost_stream_gaps_total", "Gaps noticed in streams.", counters.streamGaps.value),
-            counter(
+                Double(watch.subscriptions)),
+            .counter("roost_sends_unavailable_total", "Sends whose outcome is unknown.", counters.unavailable.value),
+            .counter("roost_elections_total", "Elections this node stood in.", counters.elections.value),
+            .counter("roost_deaths_total", "Times this node declared another one dead.", counters.deaths.value),
+            .counter("roost_proposals_resent_total", "Proposals and reads sent again.", counters.proposalsResent.value),
+            .counter("roost_streams_reopened_total", "Streams opened again.", counters.streamsReopened.value),
+            .counter("roost_stream_gaps_total", "Gaps noticed in streams.", counters.streamGaps.value),
+            .counter(
                 "roost_catch_up_bytes_total", "Sent to replicas that were far behind.", counters.catchUpBytes.value),
-            gauge(
+            .gauge(
                 "roost_replicas_unfilled", "Replicas here that are being filled and have no vote.",
-                [Sample(value: Double(unfilledReplicas))]),
-            gauge("roost_calls_pending", "Proposals and reads not yet answered.", [Sample(value: Double(calls.count))]),
+                Double(unfilledReplicas)),
+            .gauge("roost_calls_pending", "Proposals and reads not yet answered.", Double(calls.count)),
         ]
         let views = sortedPartitions.map { partition in partition.onCore { $0.view() } }
         func perPartition(_ value: (NodeView.PartitionView) -> Double) -> [Sample] {
             views.map { Sample(labels: [("partition", $0.id.description)], value: value($0)) }
         }
         families += [
-            gauge("roost_raft_term", "Term of the partition's group.", perPartition { Double($0.term) }),
-            gauge("roost_raft_leader", "1 where this node leads.", perPartition { $0.leader == me ? 1 : 0 }),
-            gauge(
+            .gauge("roost_raft_term", "Term of the partition's group.", perPartition { Double($0.term) }),
+            .gauge("roost_raft_leader", "1 where this node leads.", perPartition { $0.leader == me ? 1 : 0 }),
+            .gauge(
                 "roost_raft_lag_entries", "Committed entries not yet applied here.",
                 perPartition { Double($0.commitIndex - min($0.commitIndex, $0.appliedIndex)) }),
-            gauge(
+            .gauge(
                 "roost_raft_follower_lag_entries", "Entries the slowest replica lacks, as its leader sees it.",
                 views.filter { $0.leader == me }.map { view in
                     let slowest = view.replicas.compactMap(\.matchIndex).min() ?? view.lastIndex
@@ -177,39 +169,36 @@ extension Node {
                         labels: [("partition", view.id.description)],
                         value: Double(view.lastIndex - min(view.lastIndex, slowest)))
                 }),
-            gauge("roost_raft_hibernating", "1 where the group sleeps.", perPartition { $0.hibernating ? 1 : 0 }),
+            .gauge("roost_raft_hibernating", "1 where the group sleeps.", perPartition { $0.hibernating ? 1 : 0 }),
         ]
         let links = context.transport.linkInfo()
         func perLink(_ value: (LinkInfo) -> Double) -> [Sample] {
             links.map { Sample(labels: [("peer", $0.node.name)], value: value($0)) }
         }
         families += [
-            gauge("roost_link_up", "1 where the link to the peer is up.", perLink { $0.connected ? 1 : 0 }),
-            gauge("roost_link_queue_bytes", "Bytes waiting for the peer.", perLink { Double($0.queuedBytes) }),
-            gauge(
+            .gauge("roost_link_up", "1 where the link to the peer is up.", perLink { $0.connected ? 1 : 0 }),
+            .gauge("roost_link_queue_bytes", "Bytes waiting for the peer.", perLink { Double($0.queuedBytes) }),
+            .gauge(
                 "roost_link_round_trip_seconds", "Last round trip.",
                 perLink { Double($0.roundTripMicroseconds ?? 0) / 1e6 }),
-            gauge("roost_link_bytes_in", "Bytes received on the link.", perLink { Double($0.bytesIn) }),
-            gauge("roost_link_bytes_out", "Bytes sent on the link.", perLink { Double($0.bytesOut) }),
-            gauge(
+            .gauge("roost_link_bytes_in", "Bytes received on the link.", perLink { Double($0.bytesIn) }),
+            .gauge("roost_link_bytes_out", "Bytes sent on the link.", perLink { Double($0.bytesOut) }),
+            .gauge(
                 "roost_clock_skew_seconds",
-                "How far this machine's clock is ahead of the other nodes'; 0 if they agree.",
-                [Sample(value: Double(clockSkew) / 1e6)]),
-            gauge(
+                "How far this machine's clock is ahead of the other nodes'; 0 if they agree.", Double(clockSkew) / 1e6),
+            .gauge(
                 "roost_clock_difference_seconds", "How far the peer's clock is ahead of this one.",
                 clocks.differences(own: context.clock.wall(), now: context.clock.now()).map {
                     Sample(labels: [("peer", $0.node.name)], value: Double($0.ahead) / 1e6)
                 }),
-            gauge(
+            .gauge(
                 "roost_swim_local_health",
                 "How little this node trusts its own verdicts: 0 is healthy, each point makes its timeouts longer.",
-                [Sample(value: Double(swim.healthScore))]),
-            gauge(
+                Double(swim.healthScore)),
+            .gauge(
                 "roost_presence_version", "Version of each node's part of the presence table.",
                 presence.versions.map { Sample(labels: [("node", $0.node.name)], value: Double($0.version)) }),
-            gauge(
-                "roost_presence_devices", "Devices online in the cluster.",
-                [Sample(value: Double(presence.onlineDevices))]),
+            .gauge("roost_presence_devices", "Devices online in the cluster.", Double(presence.onlineDevices)),
         ]
         families += webhookFamilies()
         families += fileHost?.metrics ?? []

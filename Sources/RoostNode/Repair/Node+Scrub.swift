@@ -94,30 +94,26 @@ extension Node {
         return view
     }
 
-    func damageFamilies(
-        _ one: (String, String, MetricsView.Kind, Double) -> MetricsView.Family
-    ) -> [MetricsView.Family] {
+    func damageFamilies() -> [MetricsView.Family] {
         let view = storageView
         return [
-            one(
+            .counter(
                 "roost_internal_errors_total", "Faults of the program met by reads and writes of the database.",
-                .counter, Double(context.counters.internalErrors.value)),
-            one("roost_storage_full", "1 while the disk is full or read-only.", .gauge, view.isFull ? 1 : 0),
-            one("roost_storage_damaged_rows_total", "Rows found damaged.", .counter, Double(view.damagedRows)),
-            one("roost_storage_repaired_rows_total", "Of these, written again.", .counter, Double(view.repairedRows)),
-            one(
-                "roost_storage_waiting_rows", "Damaged rows of the log not yet repaired from another replica.", .gauge,
+                context.counters.internalErrors.value),
+            .gauge("roost_storage_full", "1 while the disk is full or read-only.", view.isFull ? 1 : 0),
+            .counter("roost_storage_damaged_rows_total", "Rows found damaged.", view.damagedRows),
+            .counter("roost_storage_repaired_rows_total", "Of these, written again.", view.repairedRows),
+            .gauge(
+                "roost_storage_waiting_rows", "Damaged rows of the log not yet repaired from another replica.",
                 Double(view.waitingRows)),
-            one(
+            .counter(
                 "roost_storage_rebuilt_partitions_total", "Partitions whose tables were rebuilt from the log.",
-                .counter, Double(view.statesRebuilt)),
-            one(
-                "roost_scrub_rows_total", "Rows read and checked in the background.", .counter,
-                Double(view.scrubbedRows)),
-            one("roost_scrub_progress", "Part of the pass that is done, 0 to 1.", .gauge, view.scrubProgress),
-            one(
+                view.statesRebuilt),
+            .counter("roost_scrub_rows_total", "Rows read and checked in the background.", view.scrubbedRows),
+            .gauge("roost_scrub_progress", "Part of the pass that is done, 0 to 1.", view.scrubProgress),
+            .gauge(
                 "roost_scrub_last_pass_timestamp_seconds", "When all rows had been checked; 0: not in this life.",
-                .gauge, Double(view.lastScrubAt ?? 0) / 1e6),
+                Double(view.lastScrubAt ?? 0) / 1e6),
         ]
     }
 }

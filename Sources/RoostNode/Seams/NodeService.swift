@@ -342,33 +342,3 @@ package struct PresenceView: Sendable {
         self.since = since
     }
 }
-
-/// Samples for `/metrics`: name, help, type and values with labels.
-package struct MetricsView: Sendable {
-    package enum Kind: String, Sendable { case counter, gauge, histogram }
-    package struct Sample: Sendable {
-        /// Appended to the family's name: "", "_bucket", "_sum", "_count".
-        package var suffix: String
-        package var labels: [(String, String)]
-        package var value: Double
-        package init(suffix: String = "", labels: [(String, String)] = [], value: Double) {
-            self.suffix = suffix
-            self.labels = labels
-            self.value = value
-        }
-    }
-    package struct Family: Sendable {
-        package var name: String
-        package var help: String
-        package var kind: Kind
-        package var samples: [Sample]
-        package init(name: String, help: String, kind: Kind, samples: [Sample]) {
-            self.name = name
-            self.help = help
-            self.kind = kind
-            self.samples = samples
-        }
-    }
-    package var families: [Family]
-    package init(families: [Family]) { self.families = families }
-}

@@ -28,8 +28,7 @@ struct ConfigSection {
     }
 
     mutating func string(_ key: String) throws(ConfigError) -> String {
-        let value = try require(key)
-        guard case .string(let text) = value else { throw failure(key, "must be a string, not \(value.kind)") }
+        guard let text = try optionalString(key) else { throw failure(key, "is missing") }
         return text
     }
 

@@ -24,10 +24,9 @@ enum Joining {
         guard facts.founded == nil else { return facts }
         guard secret != nil || tls != nil else {
             throw NodeRunError(
-                message:
-                    "--join: with security.peer_tls \"off\" the cluster's secret is needed: --cluster-secret-file or "
-                    + "security.cluster_secret_file",
-                exitCode: NodeRunError.configuration)
+                .configuration,
+                "--join: with security.peer_tls \"off\" the cluster's secret is needed: --cluster-secret-file or "
+                    + "security.cluster_secret_file")
         }
         let hello = JoinHello(
             minVersion: PeerFrameCodec.versions.lowerBound, maxVersion: PeerFrameCodec.versions.upperBound,
@@ -49,8 +48,7 @@ enum Joining {
                 return facts
             case .failure(let refusal):
                 guard refusal.retry else {
-                    throw NodeRunError(
-                        message: "--join \(seed): \(refusal.reason)", exitCode: NodeRunError.configuration)
+                    throw NodeRunError(.configuration, "--join \(seed): \(refusal.reason)")
                 }
                 if refusal.reason != said { logger.warning("not accepted yet: \(refusal.reason); still trying") }
                 said = refusal.reason
@@ -76,13 +74,11 @@ extension ClusterSecret {
     static func load(_ path: String?) throws(NodeRunError) -> ClusterSecret? {
         guard let path else { return nil }
         guard let data = FileManager.default.contents(atPath: path), data.count <= 65_536 else {
-            throw NodeRunError(
-                message: "security.cluster_secret_file: \(path) can't be read", exitCode: NodeRunError.configuration)
+            throw NodeRunError(.configuration, "security.cluster_secret_file: \(path) can't be read")
         }
         guard let secret = ClusterSecret(String(decoding: data, as: UTF8.self)) else {
             throw NodeRunError(
-                message: "security.cluster_secret_file: \(path) contains fewer than \(minimumBytes) bytes",
-                exitCode: NodeRunError.configuration)
+                .configuration, "security.cluster_secret_file: \(path) contains fewer than \(minimumBytes) bytes")
         }
         return secret
     }

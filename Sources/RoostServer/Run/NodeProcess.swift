@@ -8,7 +8,7 @@ internal import RoostProtocol
 internal import RoostStorage
 
 /// A node with everything around it: event loop, storage, links, listeners.
-final class NodeProcess: Sendable {
+struct NodeProcess: Sendable {
     let node: Node
     private let own: ClusterConfig.Node
     private let config: ClusterConfig
@@ -22,27 +22,6 @@ final class NodeProcess: Sendable {
     private let admin: HTTPListener
     private let client: HTTPListener
     private let pushes: Task<Void, Never>
-
-    private init(
-        node: Node, own: ClusterConfig.Node, config: ClusterConfig, group: MultiThreadedEventLoopGroup,
-        storage: ThreadedStorage, transport: NIOTransport, passwords: PasswordHasher, monitor: LoopMonitor,
-        files: FileStore,
-        certificates: NodeCertificates, admin: HTTPListener, client: HTTPListener, pushes: Task<Void, Never>
-    ) {
-        self.node = node
-        self.own = own
-        self.config = config
-        self.group = group
-        self.storage = storage
-        self.transport = transport
-        self.passwords = passwords
-        self.monitor = monitor
-        self.files = files
-        self.certificates = certificates
-        self.admin = admin
-        self.client = client
-        self.pushes = pushes
-    }
 
     /// Waits while the disk has no space to begin with.
     /// - Parameters:
@@ -64,7 +43,7 @@ final class NodeProcess: Sendable {
         do {
             certificates = try NodeCertificates(config: config, own: own, logger: logger)
         } catch {
-            throw NodeRunError(message: error.description, exitCode: NodeRunError.configuration)
+            throw NodeRunError(.configuration, error.description)
         }
         var config = config
         if let join {
@@ -81,8 +60,7 @@ final class NodeProcess: Sendable {
             config = Joining.adapt(config, to: record, node: own.id)
         } else if config.nodes.count == 1, config.cluster.isEmpty {
             throw NodeRunError(
-                message: "--join is needed: \(own.id) is not in cluster.json, and its data directory is blank",
-                exitCode: NodeRunError.configuration)
+                .configuration, "--join is needed: \(own.id) is not in cluster.json, and its data directory is blank")
         }
         return try await start(
             opened, config: config, own: own, secret: secret, certificates: certificates, web: web, logger: logger,
@@ -96,7 +74,7 @@ final class NodeProcess: Sendable {
     ) throws(NodeRunError) {
         func refuse(_ reason: String) throws(NodeRunError) {
             try? opened.store.close()
-            throw NodeRunError(message: reason, exitCode: NodeRunError.configuration)
+            throw NodeRunError(.configuration, reason)
         }
         if let owner = record.members.first(where: { $0.store == opened.facts.store })?.node, owner != own.id {
             try refuse("data_dir \(own.dataDirectory) belongs to \(owner), not to \(own.id)")
@@ -138,7 +116,7 @@ final class NodeProcess: Sendable {
                 loop: loop, limits: limits, secret: secret, tls: certificates.peer, seed: transportSeed, logger: logger)
         }.get()
         guard let transport = made else {
-            throw NodeRunError(message: "the event loop did not start", exitCode: NodeRunError.software)
+            throw NodeRunError(.software, "the event loop did not start")
         }
         let context = NodeContext(
             configuration: config, id: own.id, clock: NIOClock(loop: loop), transport: transport, storage: storage,
@@ -231,9 +209,9 @@ final class NodeProcess: Sendable {
     /// The end of a node that can't go on.
     /// - Parameter isRemoved: of the node, as it says itself while its event loop runs.
     func failure(_ line: String, isRemoved: Bool) -> NodeRunError {
-        if isRemoved { return NodeRunError(message: line, exitCode: NodeRunError.configuration) }
+        if isRemoved { return NodeRunError(.configuration, line) }
         let isDamage = DataDirectory.condemned(own.dataDirectory) != nil
-        return NodeRunError(message: line, exitCode: isDamage ? NodeRunError.damaged : NodeRunError.inputOutput)
+        return NodeRunError(isDamage ? .damaged : .inputOutput, line)
     }
 
     /// Of one that can't go on: the next start sets the database aside, or waits for the disk.

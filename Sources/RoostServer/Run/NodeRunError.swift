@@ -10,27 +10,21 @@ package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible
     package var startsAgain = false
     package var description: String { message }
 
-    package init(message: String, exitCode: Int32) {
+    init(_ code: Code, _ message: String) {
         self.message = message
-        self.exitCode = exitCode
+        exitCode = code.rawValue
     }
 
-    /// EX_USAGE
-    static let usage: Int32 = 64
-    /// EX_DATAERR
-    static let damaged: Int32 = 65
-    /// EX_NOINPUT
-    static let noInput: Int32 = 66
-    /// EX_UNAVAILABLE
-    static let unavailable: Int32 = 69
-    /// EX_SOFTWARE
-    static let software: Int32 = 70
-    /// EX_CANTCREAT
-    static let cannotCreate: Int32 = 73
-    /// EX_IOERR
-    static let inputOutput: Int32 = 74
-    /// EX_CONFIG
-    static let configuration: Int32 = 78
+    enum Code: Int32 {
+        case usage = 64
+        case damaged = 65
+        case noInput = 66
+        case unavailable = 69
+        case software = 70
+        case cannotCreate = 73
+        case inputOutput = 74
+        case configuration = 78
+    }
 
     /// A port could not be listened on. `key` is the one of `cluster.json` to look at.
     static func binding(_ host: String, _ port: Int, key: String, _ error: any Error) -> NodeRunError {
@@ -44,24 +38,20 @@ package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible
         } else {
             reason = "\(error)"
         }
-        return NodeRunError(message: "cannot listen on \(host):\(port) (\(key)): \(reason)", exitCode: unavailable)
+        return NodeRunError(.unavailable, "cannot listen on \(host):\(port) (\(key)): \(reason)")
     }
 
     /// The database could not be opened.
     static func opening(_ error: StoreError, directory: String) -> NodeRunError {
         switch error {
         case .full(let reason), .failed(let reason):
-            NodeRunError(message: "data_dir \(directory): \(reason)", exitCode: cannotCreate)
+            NodeRunError(.cannotCreate, "data_dir \(directory): \(reason)")
         case .internalError(let reason):
-            NodeRunError(
-                message: "data_dir \(directory): internal error, please report this line: \(reason)", exitCode: software
-            )
+            NodeRunError(.software, "data_dir \(directory): internal error, please report this line: \(reason)")
         case .corrupt(let reason), .damagedState(_, let reason):
-            NodeRunError(
-                message: "data_dir \(directory): the database is damaged: \(reason)", exitCode: inputOutput)
+            NodeRunError(.inputOutput, "data_dir \(directory): the database is damaged: \(reason)")
         case .damagedEntry(let damage):
-            NodeRunError(
-                message: "data_dir \(directory): the database is damaged: \(damage)", exitCode: inputOutput)
+            NodeRunError(.inputOutput, "data_dir \(directory): the database is damaged: \(damage)")
         }
     }
 }

@@ -16,9 +16,7 @@ package enum NodeRunner {
         config: ClusterConfig, node id: NodeID, join: JoinOptions? = nil, web: WebSource, logger: Logger
     ) async throws(NodeRunError) {
         guard let own = config.node(id) else {
-            throw NodeRunError(
-                message: "nodes: there is no node \(id) in this cluster.json",
-                exitCode: NodeRunError.configuration)
+            throw NodeRunError(.configuration, "nodes: there is no node \(id) in this cluster.json")
         }
         ProcessSetup.apply()
         let (events, inbox) = AsyncStream.makeStream(of: RunEvent.self, bufferingPolicy: .bufferingOldest(16))

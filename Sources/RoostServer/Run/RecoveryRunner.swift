@@ -63,15 +63,15 @@ package struct RecoveryRunner {
         }
         for survivor in survivors where survivor.isDone && survivor.facts.founded?.clusterID != plan.clusterID {
             throw NodeRunError(
-                message: "\(survivor.survey.node) has changed since its survey was saved: "
-                    + "save it again and copy it to every machine", exitCode: NodeRunError.cannotCreate)
+                .cannotCreate,
+                "\(survivor.survey.node) has changed since its survey was saved: "
+                    + "save it again and copy it to every machine")
         }
     }
 
     private static func open(_ id: NodeID, _ config: ClusterConfig) throws(NodeRunError) -> Survivor {
         guard let own = config.node(id) else {
-            throw NodeRunError(
-                message: "--from: there is no node \(id) in this file", exitCode: NodeRunError.configuration)
+            throw NodeRunError(.configuration, "--from: there is no node \(id) in this file")
         }
         let directory = own.dataDirectory
         guard FileManager.default.fileExists(atPath: directory + "/roost.db") else { throw .nothing(in: directory) }
@@ -138,8 +138,7 @@ package struct RecoveryRunner {
             do {
                 try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
             } catch {
-                throw NodeRunError(
-                    message: "\(directory): \(error.localizedDescription)", exitCode: NodeRunError.cannotCreate)
+                throw NodeRunError(.cannotCreate, "\(directory): \(error.localizedDescription)")
             }
             for survey in survivors.map(\.survey) + elsewhere {
                 let path = "\(directory)/\(survey.node).json"
@@ -149,8 +148,7 @@ package struct RecoveryRunner {
             try Self.sync(directory)
             try Self.sync(survivor.directory)
             if DataDirectory.hasGivenUp(survivor.directory) {
-                throw NodeRunError(
-                    message: "\(directory) can't be synced: the disk is read-only", exitCode: NodeRunError.cannotCreate)
+                throw NodeRunError(.cannotCreate, "\(directory) can't be synced: the disk is read-only")
             }
         }
     }
@@ -159,9 +157,7 @@ package struct RecoveryRunner {
         let descriptor = Foundation.open(path, O_RDONLY | O_CLOEXEC)
         defer { if descriptor >= 0 { close(descriptor) } }
         guard descriptor >= 0, fsync(descriptor) == 0 else {
-            throw NodeRunError(
-                message: "\(path) can't be synced: \(String(cString: strerror(errno)))",
-                exitCode: NodeRunError.cannotCreate)
+            throw NodeRunError(.cannotCreate, "\(path) can't be synced: \(String(cString: strerror(errno)))")
         }
     }
 
@@ -170,12 +166,11 @@ package struct RecoveryRunner {
 
 extension NodeRunError {
     fileprivate static func nothing(in directory: String) -> NodeRunError {
-        NodeRunError(
-            message: "data_dir \(directory): blank, there is nothing to recover from", exitCode: cannotCreate)
+        NodeRunError(.cannotCreate, "data_dir \(directory): blank, there is nothing to recover from")
     }
 
     fileprivate static func twice(_ id: NodeID) -> NodeRunError {
-        NodeRunError(message: "\(id) is named twice", exitCode: usage)
+        NodeRunError(.usage, "\(id) is named twice")
     }
 
     /// - Parameter directories: of the survivors here.
@@ -183,17 +178,18 @@ extension NodeRunError {
         _ refusal: UnsafeRecovery.Refusal, among directories: [String]
     ) -> NodeRunError {
         switch refusal {
-        case .blank: NodeRunError(message: "--from: no node is named", exitCode: usage)
+        case .blank: NodeRunError(.usage, "--from: no node is named")
         case .twice(let id): .twice(id)
         case .strangers(let one, let other):
             NodeRunError(
-                message: "\(one) and \(other) belong to different generations of the cluster and cannot be combined"
-                    + interrupted(directories), exitCode: cannotCreate)
+                .cannotCreate,
+                "\(one) and \(other) belong to different generations of the cluster and cannot be combined"
+                    + interrupted(directories))
         case .lacks(let partitions, let nodes):
             NodeRunError(
-                message:
-                    "none of the named survivors has partition \(partitions.prefix(16).map(\.description).joined(separator: ", "))"
-                    + ": name one of \(nodes.map(\.name).joined(separator: ", ")) as well", exitCode: cannotCreate)
+                .cannotCreate,
+                "none of the named survivors has partition \(partitions.prefix(16).map(\.description).joined(separator: ", "))"
+                    + ": name one of \(nodes.map(\.name).joined(separator: ", ")) as well")
         }
     }
 

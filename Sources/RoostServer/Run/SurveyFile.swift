@@ -51,11 +51,10 @@ struct SurveyFile: Codable {
 
     static func read(_ path: String) throws(NodeRunError) -> SurvivorSurvey {
         guard let data = FileManager.default.contents(atPath: path) else {
-            throw NodeRunError(message: "--with \(path): it can't be read", exitCode: NodeRunError.noInput)
+            throw NodeRunError(.noInput, "--with \(path): it can't be read")
         }
         guard let survey = try? Self.decoder.decode(SurveyFile.self, from: data).survey else {
-            throw NodeRunError(
-                message: "--with \(path): it is not a survey of this version", exitCode: NodeRunError.damaged)
+            throw NodeRunError(.damaged, "--with \(path): it is not a survey of this version")
         }
         return survey
     }
@@ -67,8 +66,7 @@ struct SurveyFile: Codable {
         do {
             try encoder.encode(self).write(to: URL(fileURLWithPath: path), options: .withoutOverwriting)
         } catch {
-            throw NodeRunError(
-                message: "\(path) can't be written: \(error.localizedDescription)", exitCode: NodeRunError.cannotCreate)
+            throw NodeRunError(.cannotCreate, "\(path) can't be written: \(error.localizedDescription)")
         }
     }
 
