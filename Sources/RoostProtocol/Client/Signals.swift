@@ -2,7 +2,7 @@ public import NIOCore
 public import RoostModel
 
 /// What a client is doing just now. Never stored, and the first to be left out where there is no room.
-public struct TypingSignal: Sendable, Equatable {
+public struct TypingSignal: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var user: UserID
     public var isTyping: Bool
@@ -11,10 +11,12 @@ public struct TypingSignal: Sendable, Equatable {
         self.user = user
         self.isTyping = isTyping
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.isTyping) }, Self.init) }
 }
 
 /// Everybody who is typing in a conversation, for some sessions of a node.
-public struct TypingNews: Sendable, Equatable {
+public struct TypingNews: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var users: [UserID]
     public var slots: [UInt32]
@@ -23,6 +25,8 @@ public struct TypingNews: Sendable, Equatable {
         self.users = users
         self.slots = slots
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.users, $0.slots) }, Self.init) }
 }
 
 /// The same for one session: without its own user.
@@ -51,7 +55,7 @@ public struct TypingFrame: TextFrame, Sendable, Equatable {
 }
 
 /// How far a member has got in a conversation.
-public struct MemberMark: Sendable, Equatable {
+public struct MemberMark: Sendable, Equatable, WireRecord {
     public var user: UserID
     /// Acknowledged by one of their devices.
     public var delivered: UInt64
@@ -61,10 +65,12 @@ public struct MemberMark: Sendable, Equatable {
         self.delivered = delivered
         self.read = read
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.delivered, $0.read) }, Self.init) }
 }
 
 /// How many members have received and read a message.
-public struct ReceiptCount: Sendable, Equatable {
+public struct ReceiptCount: Sendable, Equatable, WireRecord {
     public var seq: UInt64
     public var delivered: UInt64
     public var read: UInt64
@@ -81,10 +87,12 @@ public struct ReceiptCount: Sendable, Equatable {
             seq: newest, delivered: UInt64(marks.count { $0.delivered >= newest || $0.read >= newest }),
             read: UInt64(marks.count { $0.read >= newest }))
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.seq, $0.delivered, $0.read) }, Self.init) }
 }
 
 /// Members have received or read more than before.
-public struct ReceiptsFrame: Sendable, Equatable {
+public struct ReceiptsFrame: Sendable, Equatable, WireRecord {
     public enum Receipts: Sendable, Equatable {
         case marks([MemberMark])
         /// In large groups.
@@ -126,26 +134,40 @@ public struct ReceiptsFrame: Sendable, Equatable {
         }
         buffer.writeStaticString("]}")
     }
+
+    /// A count, or marks.
+    static var fields: some WireFields<Self> {
+        FieldList({ frame -> (ConversationID, ReceiptCount?, [MemberMark]) in
+            switch frame.receipts {
+            case .marks(let marks): (frame.conversation, nil, marks)
+            case .count(let count): (frame.conversation, count, [])
+            }
+        }) { Self(conversation: $0, $1.map { .count($0) } ?? .marks($2)) }
+    }
 }
 
 /// The same for some sessions of a node.
-public struct ReceiptNews: Sendable, Equatable {
+public struct ReceiptNews: Sendable, Equatable, WireRecord {
     public var frame: ReceiptsFrame
     public var slots: [UInt32]
     public init(frame: ReceiptsFrame, slots: [UInt32]) {
         self.frame = frame
         self.slots = slots
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.frame, $0.slots) }, Self.init) }
 }
 
 /// A conversation has changed for some sessions: they are told how it is now.
-public struct ConversationNews: Sendable, Equatable {
+public struct ConversationNews: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var slots: [UInt32]
     public init(conversation: ConversationID, slots: [UInt32]) {
         self.conversation = conversation
         self.slots = slots
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.slots) }, Self.init) }
 }
 
 public enum ConversationFrame {
@@ -161,40 +183,4 @@ public enum ConversationFrame {
         buffer.writeImmutableBuffer(json)
         buffer.writeInteger(UInt8(ascii: "}"))
     }
-}
-
-extension MemberMark: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.delivered, $0.read) }, Self.init) }
-}
-
-extension ReceiptCount: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.seq, $0.delivered, $0.read) }, Self.init) }
-}
-
-extension ReceiptsFrame: WireRecord {
-    /// A count, or marks.
-    static var fields: some WireFields<Self> {
-        FieldList({ frame -> (ConversationID, ReceiptCount?, [MemberMark]) in
-            switch frame.receipts {
-            case .marks(let marks): (frame.conversation, nil, marks)
-            case .count(let count): (frame.conversation, count, [])
-            }
-        }) { Self(conversation: $0, $1.map { .count($0) } ?? .marks($2)) }
-    }
-}
-
-extension ReceiptNews: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.frame, $0.slots) }, Self.init) }
-}
-
-extension ConversationNews: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.slots) }, Self.init) }
-}
-
-extension TypingSignal: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.isTyping) }, Self.init) }
-}
-
-extension TypingNews: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.users, $0.slots) }, Self.init) }
 }

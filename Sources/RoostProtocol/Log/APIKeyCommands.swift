@@ -2,7 +2,7 @@ public import NIOCore
 public import RoostModel
 
 /// What the cluster keeps of a key that an application's back end calls with.
-public struct APIKey: Sendable, Equatable {
+public struct APIKey: Sendable, Equatable, WireRecord {
     /// Each includes those before it.
     public enum Scope: UInt8, Sendable, Comparable, CaseIterable {
         case read = 1
@@ -35,11 +35,7 @@ public struct APIKey: Sendable, Equatable {
     }
 
     public func isValid(at time: Int64) -> Bool { time < expiresAt ?? .max }
-}
 
-extension APIKey.Scope: WireTag {}
-
-extension APIKey: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.id, $0.name, $0.scope, $0.hash, $0.createdAt, $0.expiresAt) }, Self.init)
     }
@@ -54,8 +50,10 @@ extension APIKey: WireRecord {
     public static func decode(list: inout ByteBuffer) throws(PeerCodecError) -> [APIKey] { try list.readWhole() }
 }
 
+extension APIKey.Scope: WireTag {}
+
 /// Creates a key, revokes one, or does both at once, which is a rotation.
-public struct ChangeAPIKeysCommand: Sendable, Equatable {
+public struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var added: APIKey?
     public var ended: UUID128?
     /// For how long the ended key still works.
@@ -66,9 +64,7 @@ public struct ChangeAPIKeysCommand: Sendable, Equatable {
         self.ended = ended
         self.graceSeconds = graceSeconds
     }
-}
 
-extension ChangeAPIKeysCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .changeAPIKeys }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .first }

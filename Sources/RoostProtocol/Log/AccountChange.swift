@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// What a user says of themselves.
-public struct UserProfile: Sendable, Equatable {
+public struct UserProfile: Sendable, Equatable, WireRecord {
     /// Shown instead of the username.
     public var name: String?
     /// Whatever clients agree upon: an address, the id of a file.
@@ -14,14 +14,12 @@ public struct UserProfile: Sendable, Equatable {
         self.avatar = avatar
         self.meta = meta
     }
-}
 
-extension UserProfile: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
 }
 
 /// What is not nil changes; an inner nil removes it.
-public struct ProfileChange: Sendable, Equatable {
+public struct ProfileChange: Sendable, Equatable, WireRecord {
     public var name: String??
     public var avatar: String??
     public var meta: String??
@@ -30,9 +28,7 @@ public struct ProfileChange: Sendable, Equatable {
         self.avatar = avatar
         self.meta = meta
     }
-}
 
-extension ProfileChange: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
 }
 
@@ -72,16 +68,14 @@ public enum AccountChange: Sendable, Equatable {
     case cleanedUp
 }
 
-public struct ChangeAccountCommand: Sendable, Equatable {
+public struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var user: UserID
     public var change: AccountChange
     public init(_ user: UserID, _ change: AccountChange) {
         self.user = user
         self.change = change
     }
-}
 
-extension ChangeAccountCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .changeAccount }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(user) }

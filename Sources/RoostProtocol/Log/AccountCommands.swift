@@ -1,7 +1,7 @@
 internal import NIOCore
 public import RoostModel
 
-public struct AccountRecord: Sendable, Equatable {
+public struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
     public var user: UserID
     /// As written at registration.
     public var username: String
@@ -45,6 +45,22 @@ public struct AccountRecord: Sendable, Equatable {
         self.revocations = revocations
         self.cleanup = cleanup
     }
+
+    static var tag: CommandTag { .createAccount }
+    var home: HomePartition { .of(user) }
+
+    static var fields: some WireFields<Self> {
+        FieldList({
+            (
+                $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
+                $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup
+            )
+        }) {
+            Self(
+                user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5, hidesReceipts: $6,
+                reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11, cleanup: $12)
+        }
+    }
 }
 
 extension AccountRecord {
@@ -63,34 +79,14 @@ extension AccountRecord {
     }
 }
 
-extension AccountRecord: StoredCommand, WireRecord, BinaryCodable {
-    static var tag: CommandTag { .createAccount }
-    var home: HomePartition { .of(user) }
-
-    static var fields: some WireFields<Self> {
-        FieldList({
-            (
-                $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
-                $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup
-            )
-        }) {
-            Self(
-                user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5, hidesReceipts: $6,
-                reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11, cleanup: $12)
-        }
-    }
-}
-
-public struct RevokeTokensCommand: Sendable, Equatable {
+public struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var user: UserID
     public var revocation: TokenRevocation
     public init(user: UserID, _ revocation: TokenRevocation) {
         self.user = user
         self.revocation = revocation
     }
-}
 
-extension RevokeTokensCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .revokeTokens }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(user) }
@@ -98,7 +94,7 @@ extension RevokeTokensCommand: StoredCommand, WireRecord {
 }
 
 /// In every partition, since each may have conversations of the user, or get some.
-public struct HideReceiptsCommand: Sendable, Equatable {
+public struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var partition: PartitionID
     public var user: UserID
     public var isHidden: Bool
@@ -107,9 +103,7 @@ public struct HideReceiptsCommand: Sendable, Equatable {
         self.user = user
         self.isHidden = isHidden
     }
-}
 
-extension HideReceiptsCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .hideReceipts }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .at(partition) }

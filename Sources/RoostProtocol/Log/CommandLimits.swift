@@ -1,7 +1,7 @@
 internal import NIOCore
 
 /// The knobs of `cluster.json` that decide entries, as the leader had them when it proposed one.
-public struct CommandLimits: Sendable, Equatable {
+public struct CommandLimits: Sendable, Equatable, WireRecord {
     /// Current members of a group or channel.
     public var members: UInt32
     /// Of the whole cluster.
@@ -15,9 +15,7 @@ public struct CommandLimits: Sendable, Equatable {
         self.devicesPerUser = devicesPerUser
         self.deviceExpiry = deviceExpiry
     }
-}
 
-extension CommandLimits: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.members, $0.conversationsPerUser, $0.devicesPerUser, $0.deviceExpiry) }, Self.init)
     }

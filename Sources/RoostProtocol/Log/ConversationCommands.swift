@@ -1,7 +1,7 @@
 internal import NIOCore
 public import RoostModel
 
-public struct CreateConversationCommand: Sendable, Equatable {
+public struct CreateConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var id: ConversationID
     public var type: ConversationType
     public var name: String?
@@ -15,9 +15,7 @@ public struct CreateConversationCommand: Sendable, Equatable {
         self.creator = creator
         self.members = members
     }
-}
 
-extension CreateConversationCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .createConversation }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(id) }
@@ -27,7 +25,7 @@ extension CreateConversationCommand: StoredCommand, WireRecord {
     }
 }
 
-public struct ChangeMembersCommand: Sendable, Equatable {
+public struct ChangeMembersCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var conversation: ConversationID
     public var actor: UserID
     public var users: [UserID]
@@ -38,9 +36,7 @@ public struct ChangeMembersCommand: Sendable, Equatable {
         self.users = users
         self.action = action
     }
-}
 
-extension ChangeMembersCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .changeMembers }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(conversation) }
@@ -51,7 +47,7 @@ extension ChangeMembersCommand: StoredCommand, WireRecord {
 }
 
 /// What is not nil changes, an inner nil removes it.
-public struct ChangeConversationCommand: Sendable, Equatable {
+public struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var conversation: ConversationID
     public var actor: UserID
     public var name: String??
@@ -68,9 +64,7 @@ public struct ChangeConversationCommand: Sendable, Equatable {
         self.avatar = avatar
         self.ttl = ttl
     }
-}
 
-extension ChangeConversationCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .changeConversation }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(conversation) }
@@ -82,7 +76,7 @@ extension ChangeConversationCommand: StoredCommand, WireRecord {
 }
 
 /// What a member sets for themselves; what is nil stays.
-public struct SetMemberSettingsCommand: Sendable, Equatable {
+public struct SetMemberSettingsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var conversation: ConversationID
     public var user: UserID
     public var mutedUntil: Int64?
@@ -101,9 +95,7 @@ public struct SetMemberSettingsCommand: Sendable, Equatable {
         self.isPinned = isPinned
         self.clearedTo = clearedTo
     }
-}
 
-extension SetMemberSettingsCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .setMemberSettings }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(conversation) }
@@ -113,7 +105,7 @@ extension SetMemberSettingsCommand: StoredCommand, WireRecord {
 }
 
 /// One of two users has the other blocked, or not any more: what the other writes meanwhile they never see.
-public struct SetBlockedCommand: Sendable, Equatable {
+public struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var user: UserID
     public var other: UserID
     public var isBlocked: Bool
@@ -126,9 +118,7 @@ public struct SetBlockedCommand: Sendable, Equatable {
         self.opens = opens
     }
     public var conversation: ConversationID { ConversationID(direct: user, other) }
-}
 
-extension SetBlockedCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .setBlocked }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(conversation) }

@@ -1,7 +1,7 @@
 internal import NIOCore
 public import RoostModel
 
-public struct MemberSnapshot: Sendable, Equatable {
+public struct MemberSnapshot: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var role: MemberRole
     /// False for one who left or was removed.
@@ -16,10 +16,14 @@ public struct MemberSnapshot: Sendable, Equatable {
         self.delivered = delivered
         self.read = read
     }
+
+    static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.role, $0.current, $0.delivered, $0.read) }, Self.init)
+    }
 }
 
 /// What a member has set for themselves in a conversation.
-public struct MemberSettings: Sendable, Hashable {
+public struct MemberSettings: Sendable, Hashable, WireRecord, BinaryCodable {
     /// Nothing of it is pushed until then, microseconds since 1970; 0: it is not muted.
     public var mutedUntil: Int64
     public var isArchived: Bool
@@ -41,16 +45,14 @@ public struct MemberSettings: Sendable, Hashable {
         self.hiddenAbove = hiddenAbove
         self.hidden = hidden
     }
-}
 
-extension MemberSettings: WireRecord, BinaryCodable {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove, $0.hidden) }, Self.init)
     }
 }
 
 /// A conversation as its leader knows it.
-public struct ConversationSnapshot: Sendable, Equatable {
+public struct ConversationSnapshot: Sendable, Equatable, WireRecord {
     public var id: ConversationID
     public var type: ConversationType
     public var name: String?
@@ -85,10 +87,23 @@ public struct ConversationSnapshot: Sendable, Equatable {
         self.settings = settings
         self.reading = reading
     }
+
+    static var fields: some WireFields<Self> {
+        FieldList({
+            (
+                $0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.lastSeq, $0.memberCount, $0.members,
+                $0.settings, $0.reading
+            )
+        }) {
+            Self(
+                id: $0, type: $1, name: $2, avatar: $3, ttl: $4, createdAt: $5, lastSeq: $6, memberCount: $7,
+                members: $8, settings: $9, reading: $10)
+        }
+    }
 }
 
 /// How far a member has read a conversation, and what is left.
-public struct ReadingState: Sendable, Equatable {
+public struct ReadingState: Sendable, Equatable, WireRecord {
     public var readSeq: UInt64
     /// Messages, changes not counted.
     public var unread: UInt64
@@ -101,31 +116,8 @@ public struct ReadingState: Sendable, Equatable {
         self.mentions = mentions
         self.lastMessage = lastMessage
     }
-}
 
-extension ReadingState: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.readSeq, $0.unread, $0.mentions, $0.lastMessage) }, Self.init)
-    }
-}
-
-extension MemberSnapshot: WireRecord {
-    static var fields: some WireFields<Self> {
-        FieldList({ ($0.user, $0.role, $0.current, $0.delivered, $0.read) }, Self.init)
-    }
-}
-
-extension ConversationSnapshot: WireRecord {
-    static var fields: some WireFields<Self> {
-        FieldList({
-            (
-                $0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.lastSeq, $0.memberCount, $0.members,
-                $0.settings, $0.reading
-            )
-        }) {
-            Self(
-                id: $0, type: $1, name: $2, avatar: $3, ttl: $4, createdAt: $5, lastSeq: $6, memberCount: $7,
-                members: $8, settings: $9, reading: $10)
-        }
     }
 }

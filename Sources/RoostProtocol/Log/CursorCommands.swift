@@ -30,12 +30,10 @@ extension CursorAdvance: WireValue {
 }
 
 /// Acknowledgements, coalesced; a cursor never goes back.
-public struct AdvanceCursorsCommand: Sendable, Equatable {
+public struct AdvanceCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var cursors: [CursorAdvance]
     public init(_ cursors: [CursorAdvance]) { self.cursors = cursors }
-}
 
-extension AdvanceCursorsCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .advanceCursors }
     var home: HomePartition { .given }
     static var fields: some WireFields<Self> { FieldList({ $0.cursors }, Self.init) }

@@ -1,7 +1,7 @@
 internal import NIOCore
 public import RoostModel
 
-public struct DeviceRecord: Sendable, Equatable {
+public struct DeviceRecord: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var device: DeviceID
     public var startAt: Int64
@@ -25,9 +25,7 @@ public struct DeviceRecord: Sendable, Equatable {
         self.seenAt = seenAt ?? createdAt
         self.tokens = tokens
     }
-}
 
-extension DeviceRecord: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.device, $0.startAt, $0.createdAt, $0.seenAt) }) {
             Self(user: $0, device: $1, startAt: $2, createdAt: $3, seenAt: $4)
@@ -36,7 +34,7 @@ extension DeviceRecord: WireRecord {
 }
 
 /// A device as it was last seen.
-public struct DeviceSighting: Sendable, Equatable {
+public struct DeviceSighting: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var device: DeviceID
     /// Microseconds since 1970, by the log. In `forgetDevices` one seen later stays; `Int64.max` means in any case.
@@ -46,14 +44,12 @@ public struct DeviceSighting: Sendable, Equatable {
         self.device = device
         self.seenAt = seenAt
     }
-}
 
-extension DeviceSighting: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.seenAt) }, Self.init) }
 }
 
 /// A device's first appearance, or that of a token at it.
-public struct RegisterDeviceCommand: Sendable, Equatable {
+public struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var user: UserID
     public var device: DeviceID
     /// Messages sent before (HLC microseconds) are not for it; 0 for all.
@@ -65,9 +61,7 @@ public struct RegisterDeviceCommand: Sendable, Equatable {
         self.startAt = startAt
         self.token = token
     }
-}
 
-extension RegisterDeviceCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .registerDevice }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(user) }
@@ -76,36 +70,30 @@ extension RegisterDeviceCommand: StoredCommand, WireRecord {
 }
 
 /// Devices with a session: they have been seen at the time of the entry.
-public struct SeeDevicesCommand: Sendable, Equatable {
+public struct SeeDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var devices: [DeviceSighting]
     public init(_ devices: [DeviceSighting]) { self.devices = devices }
-}
 
-extension SeeDevicesCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .seeDevices }
     var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
     static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 }
 
 /// Gives devices up, unless they have been seen since.
-public struct ForgetDevicesCommand: Sendable, Equatable {
+public struct ForgetDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var devices: [DeviceSighting]
     public init(_ devices: [DeviceSighting]) { self.devices = devices }
-}
 
-extension ForgetDevicesCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .forgetDevices }
     var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
     static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 }
 
 /// In every partition with conversations: the cursors of devices that were given up.
-public struct DropCursorsCommand: Sendable, Equatable {
+public struct DropCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var devices: [DeviceSighting]
     public init(_ devices: [DeviceSighting]) { self.devices = devices }
-}
 
-extension DropCursorsCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .dropCursors }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .given }

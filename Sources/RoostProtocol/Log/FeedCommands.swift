@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// Moves the cursor of a feed: a named reader of a partition's log, such as a webhook. A cursor never goes back.
-public struct AdvanceFeedCommand: Sendable, Equatable {
+public struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var name: String
     /// The feed is done with all entries up to here. Nil starts a new feed at this very entry.
     public var index: UInt64?
@@ -12,16 +12,14 @@ public struct AdvanceFeedCommand: Sendable, Equatable {
         self.index = index
         self.partition = partition
     }
-}
 
-extension AdvanceFeedCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .advanceFeed }
     var home: HomePartition { .at(partition) }
     static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.index, $0.partition) }, Self.init) }
 }
 
 /// Pauses or resumes a feed. Its cursor stays where it is.
-public struct PauseFeedCommand: Sendable, Equatable {
+public struct PauseFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var name: String
     /// Why it is paused, for operators. Nil resumes it.
     public var reason: String?
@@ -31,9 +29,7 @@ public struct PauseFeedCommand: Sendable, Equatable {
         self.reason = reason
         self.partition = partition
     }
-}
 
-extension PauseFeedCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .pauseFeed }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .at(partition) }

@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// One step in the life of a file. Every step may be applied twice.
-public struct FileCommand: Sendable, Equatable {
+public struct FileCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public enum Step: Sendable, Equatable {
         /// `cost` is the file's share of its owner's daily allowance, in microseconds of a day.
         case announce(Attachment, owner: UserID, cost: Int64)
@@ -31,10 +31,14 @@ public struct FileCommand: Sendable, Equatable {
         guard case .announce(let attachment, let owner, let cost) = step, !attachment.name.isEmpty else { return nil }
         return FileCommand(file, .announce(Attachment(file: file, size: attachment.size), owner: owner, cost: cost))
     }
+
+    static var tag: CommandTag { .file }
+    var home: HomePartition { .of(file) }
+    static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.step) }, Self.init) }
 }
 
 /// A message that names a file, or was about to.
-public struct FileUse: Sendable, Equatable {
+public struct FileUse: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var sender: UserID
     public var message: MessageID
@@ -47,10 +51,14 @@ public struct FileUse: Sendable, Equatable {
         self.message = message
         self.claimedAt = claimedAt
     }
+
+    static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.sender, $0.message, $0.claimedAt) }, Self.init)
+    }
 }
 
 /// What a partition keeps in memory about a file.
-public struct FileRecord: Sendable, Equatable {
+public struct FileRecord: Sendable, Equatable, WireRecord, BinaryCodable {
     public enum Stage: UInt8, Sendable {
         case announced = 1
         case received = 2
@@ -90,12 +98,12 @@ public struct FileRecord: Sendable, Equatable {
     /// The period of the allowance, in microseconds.
     public static let day: Int64 = 86_400_000_000
     public static let maxUses = 256
-}
 
-extension FileCommand: StoredCommand, WireRecord {
-    static var tag: CommandTag { .file }
-    var home: HomePartition { .of(file) }
-    static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.step) }, Self.init) }
+    static var fields: some WireFields<Self> {
+        FieldList(
+            { ($0.id, $0.owner, $0.size, $0.index, $0.createdAt, $0.chargedUntil, $0.stage, $0.digest, $0.uses) },
+            Self.init)
+    }
 }
 
 extension FileCommand.Step: WireValue {
@@ -137,18 +145,4 @@ extension Attachment: WireRecord {
     }
 }
 
-extension FileUse: WireRecord {
-    static var fields: some WireFields<Self> {
-        FieldList({ ($0.conversation, $0.sender, $0.message, $0.claimedAt) }, Self.init)
-    }
-}
-
 extension FileRecord.Stage: WireTag {}
-
-extension FileRecord: WireRecord, BinaryCodable {
-    static var fields: some WireFields<Self> {
-        FieldList(
-            { ($0.id, $0.owner, $0.size, $0.index, $0.createdAt, $0.chargedUntil, $0.stage, $0.digest, $0.uses) },
-            Self.init)
-    }
-}

@@ -38,12 +38,10 @@ extension SigningKey: StoredCommand, WireRecord {
 }
 
 /// Every node alive has the key, so it may sign.
-public struct ActivateSigningKeyCommand: Sendable, Equatable {
+public struct ActivateSigningKeyCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var id: String
     public init(id: String) { self.id = id }
-}
 
-extension ActivateSigningKeyCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .activateSigningKey }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .first }
@@ -51,12 +49,10 @@ extension ActivateSigningKeyCommand: StoredCommand, WireRecord {
 }
 
 /// What it has signed is refused from now on.
-public struct RemoveSigningKeyCommand: Sendable, Equatable {
+public struct RemoveSigningKeyCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var id: String
     public init(id: String) { self.id = id }
-}
 
-extension RemoveSigningKeyCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .removeSigningKey }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .first }

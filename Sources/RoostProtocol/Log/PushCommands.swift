@@ -2,7 +2,7 @@ public import NIOCore
 public import RoostModel
 
 /// Where a device wants its push notifications.
-public struct PushSubscription: Sendable, Equatable {
+public struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable {
     public enum Provider: UInt8, Sendable, CaseIterable {
         case webpush = 1
         case webhook = 2
@@ -26,27 +26,23 @@ public struct PushSubscription: Sendable, Equatable {
         self.clears = clears
         self.since = since
     }
-}
 
-extension PushSubscription.Provider: WireTag {}
-
-extension PushSubscription: WireRecord, BinaryCodable {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.provider, $0.token, $0.keys, $0.clears, $0.since) }, Self.init(_:token:keys:clears:since:))
     }
 }
 
+extension PushSubscription.Provider: WireTag {}
+
 /// Replaces a device's subscription. It also registers the device and the caller's token, so that signing out ends it.
-public struct SubscribePushCommand: Sendable, Equatable {
+public struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var registration: RegisterDeviceCommand
     public var subscription: PushSubscription
     public init(_ registration: RegisterDeviceCommand, _ subscription: PushSubscription) {
         self.registration = registration
         self.subscription = subscription
     }
-}
 
-extension SubscribePushCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .subscribePush }
     static var needsIdentity: Bool { true }
     var home: HomePartition { registration.home }
@@ -54,7 +50,7 @@ extension SubscribePushCommand: StoredCommand, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.registration, $0.subscription) }, Self.init) }
 }
 
-public struct UnsubscribePushCommand: Sendable, Equatable {
+public struct UnsubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var user: UserID
     public var device: DeviceID
     /// Only if the subscription still has this token: a rejection of an old one must not end its successor.
@@ -64,9 +60,7 @@ public struct UnsubscribePushCommand: Sendable, Equatable {
         self.device = device
         self.token = token
     }
-}
 
-extension UnsubscribePushCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .unsubscribePush }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(user) }
@@ -74,7 +68,7 @@ extension UnsubscribePushCommand: StoredCommand, WireRecord {
 }
 
 /// What a partition needs in order to push. Partition 0 settles the key, and the first subscription copies it to all.
-public struct PushSetup: Sendable, Equatable {
+public struct PushSetup: Sendable, Equatable, StoredCommand, WireRecord {
     public var partition: PartitionID
     /// The cluster's private VAPID key (RFC 8292). The first one stays, since browsers bind subscriptions to it.
     public var key: ByteBuffer
@@ -85,16 +79,14 @@ public struct PushSetup: Sendable, Equatable {
         self.key = key
         self.isOn = isOn
     }
-}
 
-extension PushSetup: StoredCommand, WireRecord {
     static var tag: CommandTag { .setUpPush }
     var home: HomePartition { .at(partition) }
     static var fields: some WireFields<Self> { FieldList({ ($0.partition, $0.key, $0.isOn) }, Self.init) }
 }
 
 /// A device in a conversation. It shows at most one notification.
-public struct PushTarget: Sendable, Hashable, Comparable {
+public struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
     public var conversation: ConversationID
     public var user: UserID
     public var device: DeviceID
@@ -107,14 +99,12 @@ public struct PushTarget: Sendable, Hashable, Comparable {
     public static func < (a: Self, b: Self) -> Bool {
         (a.conversation, a.user, a.device) < (b.conversation, b.user, b.device)
     }
-}
 
-extension PushTarget: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.device) }, Self.init) }
 }
 
 /// What has been pushed to a target. The numbers are seqs and only rise, so marks may be applied twice or out of order.
-public struct PushMark: Sendable, Equatable {
+public struct PushMark: Sendable, Equatable, WireRecord {
     public var target: PushTarget
     /// Messages up to here were pushed or deliberately left out.
     public var settled: UInt64
@@ -137,18 +127,14 @@ public struct PushMark: Sendable, Equatable {
             target, settled: max(settled, other.settled), shown: max(shown, other.shown),
             cleared: max(cleared, other.cleared))
     }
-}
 
-extension PushMark: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.target, $0.settled, $0.shown, $0.cleared) }, Self.init) }
 }
 
-public struct AdvancePushMarksCommand: Sendable, Equatable {
+public struct AdvancePushMarksCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var marks: [PushMark]
     public init(_ marks: [PushMark]) { self.marks = marks }
-}
 
-extension AdvancePushMarksCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .advancePushMarks }
     var home: HomePartition { marks.first.map { .of($0.target.conversation) } ?? .given }
     static var fields: some WireFields<Self> { FieldList({ $0.marks }, Self.init) }

@@ -2,7 +2,7 @@ public import NIOCore
 public import RoostModel
 
 /// A Raft peer is a node together with the database it has: a wiped node is another peer.
-public struct RaftPeer: Hashable, Sendable, Comparable {
+public struct RaftPeer: Hashable, Sendable, Comparable, WireRecord {
     public let node: NodeID
     public let store: StoreID
     public init(node: NodeID, store: StoreID) {
@@ -10,9 +10,7 @@ public struct RaftPeer: Hashable, Sendable, Comparable {
         self.store = store
     }
     public static func < (a: RaftPeer, b: RaftPeer) -> Bool { a.node != b.node ? a.node < b.node : a.store < b.store }
-}
 
-extension RaftPeer: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.store) }, Self.init) }
 }
 
@@ -69,7 +67,7 @@ extension RaftEntry: WireValue, BinaryCodable {
 }
 
 /// Who belongs to a Raft group. Changed one membership at a time.
-public struct RaftConfiguration: Sendable, Equatable {
+public struct RaftConfiguration: Sendable, Equatable, WireRecord, BinaryCodable {
     public var voters: [RaftPeer]
     public var learners: [RaftPeer]
     /// Peers that were removed: they never come back, since their disk may have forgotten a vote.
@@ -79,9 +77,7 @@ public struct RaftConfiguration: Sendable, Equatable {
         self.learners = learners.sorted()
         self.tombstones = tombstones.sorted()
     }
-}
 
-extension RaftConfiguration: WireRecord, BinaryCodable {
     static var fields: some WireFields<Self> { FieldList({ ($0.voters, $0.learners, $0.tombstones) }, Self.init) }
 }
 

@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// Somebody finds that operators should look at a message.
-public struct MessageReport: Sendable, Equatable {
+public struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
     public var conversation: ConversationID
     public var seq: UInt64
     public var reporter: UserID
@@ -18,9 +18,7 @@ public struct MessageReport: Sendable, Equatable {
         self.reason = reason
         self.reportedAt = reportedAt
     }
-}
 
-extension MessageReport: StoredCommand, WireRecord {
     static var tag: CommandTag { .reportMessage }
     var home: HomePartition { .of(conversation) }
     static var fields: some WireFields<Self> {
@@ -29,16 +27,14 @@ extension MessageReport: StoredCommand, WireRecord {
 }
 
 /// An operator has looked at all reports of a message.
-public struct CloseReportsCommand: Sendable, Equatable {
+public struct CloseReportsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var conversation: ConversationID
     public var seq: UInt64
     public init(of seq: UInt64, in conversation: ConversationID) {
         self.conversation = conversation
         self.seq = seq
     }
-}
 
-extension CloseReportsCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .closeReports }
     var home: HomePartition { .of(conversation) }
     static var fields: some WireFields<Self> {

@@ -2,38 +2,32 @@ internal import NIOCore
 public import RoostModel
 
 /// Up to which seq something of a conversation goes.
-public struct FloorRaise: Sendable, Equatable {
+public struct FloorRaise: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var seq: UInt64
     public init(conversation: ConversationID, seq: UInt64) {
         self.conversation = conversation
         self.seq = seq
     }
-}
 
-extension FloorRaise: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
 }
 
 /// The content of messages up to a seq is removed.
-public struct RaiseFloorsCommand: Sendable, Equatable {
+public struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var raises: [FloorRaise]
     public init(_ raises: [FloorRaise]) { self.raises = raises }
-}
 
-extension RaiseFloorsCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .raiseFloors }
     var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
     static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
 }
 
 /// The ids of messages up to a seq are forgotten; only of messages whose content is removed.
-public struct RaiseIDFloorsCommand: Sendable, Equatable {
+public struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var raises: [FloorRaise]
     public init(_ raises: [FloorRaise]) { self.raises = raises }
-}
 
-extension RaiseIDFloorsCommand: StoredCommand, WireRecord {
     static var tag: CommandTag { .raiseIDFloors }
     var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
     static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }

@@ -2,7 +2,7 @@ public import NIOCore
 public import RoostModel
 
 /// A token as the log knows it.
-public struct TokenStamp: Sendable, Equatable {
+public struct TokenStamp: Sendable, Equatable, WireRecord {
     /// Its `jti`.
     public var id: UUID128
     /// The account's generation when it was issued: what is revoked later has a higher one.
@@ -14,6 +14,8 @@ public struct TokenStamp: Sendable, Equatable {
         self.generation = generation
         self.expires = expires
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.generation, $0.expires) }, Self.init) }
 }
 
 /// Which tokens of an account are refused. No clock decides that: each revocation is a generation, and a token carries the
@@ -143,17 +145,15 @@ public enum TokenRevocation: Sendable, Equatable {
 }
 
 /// What a node has to know to end sessions of a user.
-public struct UserRevocations: Sendable, Equatable {
+public struct UserRevocations: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var revocations: TokenRevocations
     public init(user: UserID, revocations: TokenRevocations) {
         self.user = user
         self.revocations = revocations
     }
-}
 
-extension TokenStamp: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.generation, $0.expires) }, Self.init) }
+    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocations) }, Self.init) }
 }
 
 extension TokenRevocations.Device: WireRecord {
@@ -182,10 +182,6 @@ extension DeviceTokens: WireValue, BinaryCodable {
         forgottenUntil = try buffer.readFixed()
         guard recent.count <= Self.capacity else { throw .invalid("device tokens") }
     }
-}
-
-extension UserRevocations: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocations) }, Self.init) }
 }
 
 private enum RevocationTag: UInt8, WireTag {

@@ -72,7 +72,7 @@ extension ProposalResult: WireValue {
     }
 }
 
-public struct ReadCall: Sendable, Equatable {
+public struct ReadCall: Sendable, Equatable, WireRecord {
     public var id: UInt64
     public var partition: PartitionID
     public var request: ReadRequest
@@ -81,9 +81,7 @@ public struct ReadCall: Sendable, Equatable {
         self.partition = partition
         self.request = request
     }
-}
 
-extension ReadCall: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partition, $0.request) }, Self.init) }
 }
 

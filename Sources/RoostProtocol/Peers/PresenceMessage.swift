@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// One device's presence in the part of the node that serves it.
-public struct PresenceEntry: Sendable, Equatable {
+public struct PresenceEntry: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var device: DeviceID
     public var session: SessionID
@@ -16,16 +16,14 @@ public struct PresenceEntry: Sendable, Equatable {
         self.generation = generation
         self.since = since
     }
-}
 
-extension PresenceEntry: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.device, $0.session, $0.generation, $0.since) }, Self.init)
     }
 }
 
 /// A change of one entry, at a version of its part.
-public struct PresenceChange: Sendable, Equatable {
+public struct PresenceChange: Sendable, Equatable, WireRecord {
     public var version: UInt64
     public var online: Bool
     public var entry: PresenceEntry
@@ -34,9 +32,7 @@ public struct PresenceChange: Sendable, Equatable {
         self.online = online
         self.entry = entry
     }
-}
 
-extension PresenceChange: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.version, $0.online, $0.entry) }, Self.init) }
 }
 

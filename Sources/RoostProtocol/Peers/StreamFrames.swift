@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// A session as a leader needs it. `slot` numbers it on its node, for the node's epoch.
-public struct SubscribedSession: Sendable, Equatable {
+public struct SubscribedSession: Sendable, Equatable, WireRecord {
     public var slot: UInt32
     public var session: SessionID
     public var generation: Generation
@@ -27,9 +27,7 @@ public struct SubscribedSession: Sendable, Equatable {
 
     /// What the session adds (by exclusive or) to the digest of its node's subscriptions.
     public var digest: UInt64 { StableHash.mix(UInt64(slot) ^ StableHash.mix(session.value)) }
-}
 
-extension SubscribedSession: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList(
             { ($0.slot, $0.session, $0.generation, $0.user, $0.device, $0.startAt, $0.signals) }, Self.init)
@@ -37,7 +35,7 @@ extension SubscribedSession: WireRecord {
 }
 
 /// "Stream to these sessions what the partitions you lead commit, and tell what they have unread."
-public struct OpenRequest: Sendable, Equatable {
+public struct OpenRequest: Sendable, Equatable, WireRecord {
     /// Comes back in the reply.
     public var id: UInt64
     public var partitions: [PartitionID]
@@ -50,9 +48,7 @@ public struct OpenRequest: Sendable, Equatable {
         self.sessions = sessions
         self.reset = reset
     }
-}
 
-extension OpenRequest: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partitions, $0.sessions, $0.reset) }, Self.init) }
 }
 
@@ -89,7 +85,7 @@ extension UnreadConversation: WireValue {
 }
 
 /// One partition's answer to an open; an empty `unread` counts.
-public struct OpenReply: Sendable, Equatable {
+public struct OpenReply: Sendable, Equatable, WireRecord {
     public enum Outcome: Sendable, Equatable {
         /// As of `index`; what is committed after it comes by the stream of `term`, whose last position is `position`.
         case opened(term: UInt64, position: UInt64, index: UInt64, unread: [UnreadConversation])
@@ -105,9 +101,7 @@ public struct OpenReply: Sendable, Equatable {
         self.slots = slots
         self.outcome = outcome
     }
-}
 
-extension OpenReply: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partition, $0.slots, $0.outcome) }, Self.init) }
 }
 
@@ -131,16 +125,14 @@ extension OpenReply.Outcome: WireValue {
 }
 
 /// A session is gone from its node.
-public struct SubscriptionEnd: Sendable, Equatable {
+public struct SubscriptionEnd: Sendable, Equatable, WireRecord {
     public var slot: UInt32
     public var session: SessionID
     public init(slot: UInt32, session: SessionID) {
         self.slot = slot
         self.session = session
     }
-}
 
-extension SubscriptionEnd: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.slot, $0.session) }, Self.init) }
 }
 
@@ -243,15 +235,13 @@ extension StreamStatus: WireValue {
     }
 }
 
-public struct AckBatch: Sendable, Equatable {
+public struct AckBatch: Sendable, Equatable, WireRecord {
     public var partition: PartitionID
     public var cursors: [CursorAdvance]
     public init(partition: PartitionID, cursors: [CursorAdvance]) {
         self.partition = partition
         self.cursors = cursors
     }
-}
 
-extension AckBatch: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.partition, $0.cursors) }, Self.init) }
 }

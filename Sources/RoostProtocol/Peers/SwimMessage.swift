@@ -45,7 +45,7 @@ extension MemberRumour: WireValue {
 }
 
 /// How far somebody's knowledge of a presence part goes.
-public struct PresenceDigest: Sendable, Equatable {
+public struct PresenceDigest: Sendable, Equatable, WireRecord {
     public var node: NodeID
     public var epoch: Epoch
     public var version: UInt64
@@ -54,14 +54,12 @@ public struct PresenceDigest: Sendable, Equatable {
         self.epoch = epoch
         self.version = version
     }
-}
 
-extension PresenceDigest: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.epoch, $0.version) }, Self.init) }
 }
 
 /// SWIM's messages (Das, Gupta, Motivala 2002), with Lifeguard's nack (Dadgar, Phillips, Currey 2017).
-public struct SwimMessage: Sendable, Equatable {
+public struct SwimMessage: Sendable, Equatable, WireRecord {
     public enum Body: Sendable, Equatable {
         case ping(sequence: UInt32)
         /// `target`: whose liveness is confirmed; the sender itself, or the node it probed for somebody.
@@ -82,6 +80,8 @@ public struct SwimMessage: Sendable, Equatable {
         self.rumours = rumours
         self.digests = digests
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.body, $0.rumours, $0.digests) }, Self.init) }
 }
 
 extension SwimMessage.Body: WireValue {
@@ -115,8 +115,4 @@ extension SwimMessage.Body: WireValue {
         case .summary: self = .summary(members: try buffer.readFixed())
         }
     }
-}
-
-extension SwimMessage: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.body, $0.rumours, $0.digests) }, Self.init) }
 }

@@ -1,12 +1,10 @@
 internal import NIOCore
 public import RoostModel
 
-public struct AccountRead: Sendable, Equatable {
+public struct AccountRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public init(_ user: UserID) { self.user = user }
-}
 
-extension AccountRead: DeclaredRead, WireRecord {
     public typealias Answer = AccountRecord?
     static var tag: ReadTag { .account }
     var home: HomePartition { .of(user) }
@@ -15,16 +13,14 @@ extension AccountRead: DeclaredRead, WireRecord {
 }
 
 /// The partition's accounts above `after`, by user id (operators).
-public struct AccountsRead: Sendable, Equatable {
+public struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var after: UserID?
     public var limit: UInt32
     public init(after: UserID?, limit: UInt32) {
         self.after = after
         self.limit = limit
     }
-}
 
-extension AccountsRead: DeclaredRead, WireRecord {
     public typealias Answer = [AccountRecord]
     static var tag: ReadTag { .accounts }
     var home: HomePartition { .given }
@@ -33,16 +29,14 @@ extension AccountsRead: DeclaredRead, WireRecord {
 }
 
 /// Who may write to these users of the partition first, or add them: `guest`, or not. Without those who do not exist.
-public struct WelcomesRead: Sendable, Equatable {
+public struct WelcomesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public var guest: UserID
     public init(by users: [UserID], of guest: UserID) {
         self.users = users
         self.guest = guest
     }
-}
 
-extension WelcomesRead: DeclaredRead, WireRecord {
     public typealias Answer = [Welcome]
     static var tag: ReadTag { .welcomes }
     var home: HomePartition { .given }
@@ -50,7 +44,7 @@ extension WelcomesRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.guest) }, Self.init) }
 }
 
-public struct Welcome: Sendable, Equatable {
+public struct Welcome: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var reachability: Reachability
     /// They have the guest blocked, who is not to notice.
@@ -64,19 +58,15 @@ public struct Welcome: Sendable, Equatable {
         self.init(
             user: account.user, reachability: account.reachability, isBlocked: account.blocked.contains(guest))
     }
-}
 
-extension Welcome: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.reachability, $0.isBlocked) }, Self.init) }
 }
 
 /// Of several users of the partition what everybody sees of them; without those who do not exist.
-public struct PeopleRead: Sendable, Equatable {
+public struct PeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(_ users: [UserID]) { self.users = users }
-}
 
-extension PeopleRead: DeclaredRead, WireRecord {
     public typealias Answer = [Person]
     static var tag: ReadTag { .people }
     var home: HomePartition { .given }
@@ -85,7 +75,7 @@ extension PeopleRead: DeclaredRead, WireRecord {
 }
 
 /// Users of the partition whose username, name or a word of it begins so, for one who looks for them.
-public struct FindPeopleRead: Sendable, Equatable {
+public struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var beginning: String
     public var viewer: UserID
     public var limit: UInt32
@@ -94,9 +84,7 @@ public struct FindPeopleRead: Sendable, Equatable {
         self.viewer = viewer
         self.limit = limit
     }
-}
 
-extension FindPeopleRead: DeclaredRead, WireRecord {
     public typealias Answer = [Person]
     static var tag: ReadTag { .findPeople }
     var home: HomePartition { .given }
@@ -105,7 +93,7 @@ extension FindPeopleRead: DeclaredRead, WireRecord {
 }
 
 /// A user as everybody sees them.
-public struct Person: Sendable, Equatable {
+public struct Person: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var username: String
     public var name: String?
@@ -120,19 +108,15 @@ public struct Person: Sendable, Equatable {
         self.init(
             user: account.user, username: account.username, name: account.profile.name, avatar: account.profile.avatar)
     }
-}
 
-extension Person: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.username, $0.name, $0.avatar) }, Self.init) }
 }
 
 /// Nil where there is no such user.
-public struct DevicesRead: Sendable, Equatable {
+public struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public init(of user: UserID) { self.user = user }
-}
 
-extension DevicesRead: DeclaredRead, WireRecord {
     public typealias Answer = [DeviceRecord]?
     static var tag: ReadTag { .devices }
     var home: HomePartition { .of(user) }
@@ -141,12 +125,10 @@ extension DevicesRead: DeclaredRead, WireRecord {
 }
 
 /// The devices of several users of the partition, together.
-public struct KnownDevicesRead: Sendable, Equatable {
+public struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(of users: [UserID]) { self.users = users }
-}
 
-extension KnownDevicesRead: DeclaredRead, WireRecord {
     public typealias Answer = [DeviceRecord]
     static var tag: ReadTag { .knownDevices }
     var home: HomePartition { .given }
@@ -155,12 +137,10 @@ extension KnownDevicesRead: DeclaredRead, WireRecord {
 }
 
 /// Of several users of the partition: what tells when they were online last.
-public struct LastSeenRead: Sendable, Equatable {
+public struct LastSeenRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(of users: [UserID]) { self.users = users }
-}
 
-extension LastSeenRead: DeclaredRead, WireRecord {
     public typealias Answer = [UserLastSeen]
     static var tag: ReadTag { .lastSeen }
     var home: HomePartition { .given }
@@ -169,7 +149,7 @@ extension LastSeenRead: DeclaredRead, WireRecord {
 }
 
 /// What the log tells of when a user was online last.
-public struct UserLastSeen: Sendable, Equatable {
+public struct UserLastSeen: Sendable, Equatable, WireRecord {
     public var user: UserID
     /// It is not for others to see.
     public var isHidden: Bool
@@ -179,23 +159,19 @@ public struct UserLastSeen: Sendable, Equatable {
         self.isHidden = isHidden
         self.devices = devices
     }
-}
 
-extension UserLastSeen: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isHidden, $0.devices) }, Self.init) }
 }
 
 /// Those of `among` whose presence `user` may see, by the partition's conversations.
-public struct ContactsRead: Sendable, Equatable {
+public struct ContactsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var among: [UserID]
     public init(of user: UserID, among: [UserID]) {
         self.user = user
         self.among = among
     }
-}
 
-extension ContactsRead: DeclaredRead, WireRecord {
     public typealias Answer = [UserID]
     static var tag: ReadTag { .contacts }
     var home: HomePartition { .given }
@@ -204,7 +180,7 @@ extension ContactsRead: DeclaredRead, WireRecord {
 }
 
 /// Gives a session its generation; nil where the device, or that token at it, is not known yet.
-public struct SessionRead: Sendable, Equatable {
+public struct SessionRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var device: DeviceID
     public var token: TokenStamp?
@@ -213,9 +189,7 @@ public struct SessionRead: Sendable, Equatable {
         self.device = device
         self.token = token
     }
-}
 
-extension SessionRead: DeclaredRead, WireRecord {
     public typealias Answer = SessionGrant?
     static var tag: ReadTag { .session }
     var home: HomePartition { .of(user) }
@@ -223,7 +197,7 @@ extension SessionRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.token) }, Self.init) }
 }
 
-public struct SessionGrant: Sendable, Equatable {
+public struct SessionGrant: Sendable, Equatable, WireRecord {
     public var generation: Generation
     public var role: AccountRole
     public var startAt: Int64
@@ -232,8 +206,6 @@ public struct SessionGrant: Sendable, Equatable {
         self.role = role
         self.startAt = startAt
     }
-}
 
-extension SessionGrant: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.generation, $0.role, $0.startAt) }, Self.init) }
 }

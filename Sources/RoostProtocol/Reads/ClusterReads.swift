@@ -1,22 +1,18 @@
 public import NIOCore
 public import RoostModel
 
-public struct SigningKeysRead: Sendable, Equatable {
+public struct SigningKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension SigningKeysRead: DeclaredRead, WireEmpty {
     public typealias Answer = [SigningKey]
     static var tag: ReadTag { .signingKeys }
     var home: HomePartition { .first }
     public var request: ReadRequest { .signingKeys(self) }
 }
 
-public struct APIKeysRead: Sendable, Equatable {
+public struct APIKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension APIKeysRead: DeclaredRead, WireEmpty {
     public typealias Answer = [APIKey]
     static var tag: ReadTag { .apiKeys }
     var home: HomePartition { .first }
@@ -24,12 +20,10 @@ extension APIKeysRead: DeclaredRead, WireEmpty {
 }
 
 /// Of a node: whether it has exactly these signing keys. One that has not asks for them.
-public struct KeysHeldRead: Sendable, Equatable {
+public struct KeysHeldRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var digest: UInt64
     public init(digest: UInt64) { self.digest = digest }
-}
 
-extension KeysHeldRead: DeclaredRead, WireRecord {
     public typealias Answer = Bool
     static var tag: ReadTag { .keysHeld }
     var home: HomePartition { .given }
@@ -38,22 +32,18 @@ extension KeysHeldRead: DeclaredRead, WireRecord {
 }
 
 /// Of a node: what it says of itself to operators, as their dashboard gets it.
-public struct NodeStatusRead: Sendable, Equatable {
+public struct NodeStatusRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension NodeStatusRead: DeclaredRead, WireEmpty {
     public typealias Answer = ByteBuffer
     static var tag: ReadTag { .nodeStatus }
     var home: HomePartition { .given }
     public var request: ReadRequest { .nodeStatus(self) }
 }
 
-public struct RingRead: Sendable, Equatable {
+public struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension RingRead: DeclaredRead, WireEmpty {
     public typealias Answer = Ring?
     static var tag: ReadTag { .ring }
     var home: HomePartition { .first }
@@ -61,11 +51,9 @@ extension RingRead: DeclaredRead, WireEmpty {
 }
 
 /// The nodes that vote in the partition's group.
-public struct VotersRead: Sendable, Equatable {
+public struct VotersRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension VotersRead: DeclaredRead, WireEmpty {
     public typealias Answer = [NodeID]
     static var tag: ReadTag { .voters }
     var home: HomePartition { .given }
@@ -73,12 +61,10 @@ extension VotersRead: DeclaredRead, WireEmpty {
 }
 
 /// What the replica that is asked, leader or not, has of an entry: no proof of anything but itself.
-public struct ReplicaRead: Sendable, Equatable {
+public struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var index: UInt64
     public init(index: UInt64) { self.index = index }
-}
 
-extension ReplicaRead: DeclaredRead, WireRecord {
     public typealias Answer = ReplicaStatus
     static var tag: ReadTag { .replica }
     var home: HomePartition { .given }
@@ -87,7 +73,7 @@ extension ReplicaRead: DeclaredRead, WireRecord {
 }
 
 /// What one replica has of an entry.
-public struct ReplicaStatus: Sendable, Equatable {
+public struct ReplicaStatus: Sendable, Equatable, WireRecord {
     /// Of the entry at the index asked for, if one is synced there.
     public var term: UInt64?
     /// When it was synced, by the replica's wall clock: microseconds since 1970, or up to a second later. Nil where no
@@ -101,9 +87,7 @@ public struct ReplicaStatus: Sendable, Equatable {
         self.lastIndex = lastIndex
         self.appliedIndex = appliedIndex
     }
-}
 
-extension ReplicaStatus: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList({ ($0.term, $0.syncedAt, $0.lastIndex, $0.appliedIndex) }, Self.init)
     }

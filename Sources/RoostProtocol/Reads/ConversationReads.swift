@@ -2,16 +2,14 @@ internal import NIOCore
 public import RoostModel
 
 /// As one of its members sees it; without a viewer: as an operator does.
-public struct ConversationRead: Sendable, Equatable {
+public struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var viewer: UserID?
     public init(_ conversation: ConversationID, for viewer: UserID?) {
         self.conversation = conversation
         self.viewer = viewer
     }
-}
 
-extension ConversationRead: DeclaredRead, WireRecord {
     public typealias Answer = ConversationSnapshot?
     static var tag: ReadTag { .conversation }
     var home: HomePartition { .of(conversation) }
@@ -20,16 +18,14 @@ extension ConversationRead: DeclaredRead, WireRecord {
 }
 
 /// Several of the partition, as this user may see them; without those of which they are no member.
-public struct ConversationsRead: Sendable, Equatable {
+public struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversations: [ConversationID]
     public var viewer: UserID
     public init(_ conversations: [ConversationID], for viewer: UserID) {
         self.conversations = conversations
         self.viewer = viewer
     }
-}
 
-extension ConversationsRead: DeclaredRead, WireRecord {
     public typealias Answer = [ConversationSnapshot]
     static var tag: ReadTag { .conversations }
     var home: HomePartition { .given }
@@ -38,7 +34,7 @@ extension ConversationsRead: DeclaredRead, WireRecord {
 }
 
 /// The user's own of the partition, in the order of lists, behind `after`; where they stand, and no more.
-public struct ConversationListRead: Sendable, Equatable {
+public struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var after: ConversationPlace?
     public var limit: UInt32
@@ -47,9 +43,7 @@ public struct ConversationListRead: Sendable, Equatable {
         self.after = after
         self.limit = limit
     }
-}
 
-extension ConversationListRead: DeclaredRead, WireRecord {
     public typealias Answer = [ConversationPlace]
     static var tag: ReadTag { .conversationList }
     var home: HomePartition { .given }
@@ -58,7 +52,7 @@ extension ConversationListRead: DeclaredRead, WireRecord {
 }
 
 /// Where a conversation stands in its members' lists: the latest activity first.
-public struct ConversationPlace: Sendable, Hashable, Comparable {
+public struct ConversationPlace: Sendable, Hashable, Comparable, WireRecord {
     /// When something was sent last, or it was made; microseconds since 1970.
     public var activeAt: Int64
     public var conversation: ConversationID
@@ -69,19 +63,15 @@ public struct ConversationPlace: Sendable, Hashable, Comparable {
     public static func < (a: Self, b: Self) -> Bool {
         (b.activeAt, a.conversation) < (a.activeAt, b.conversation)
     }
-}
 
-extension ConversationPlace: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.activeAt, $0.conversation) }, Self.init) }
 }
 
 /// In how many of the partition the user is a member.
-public struct ConversationCountRead: Sendable, Equatable {
+public struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public init(of user: UserID) { self.user = user }
-}
 
-extension ConversationCountRead: DeclaredRead, WireRecord {
     public typealias Answer = UInt64
     static var tag: ReadTag { .conversationCount }
     var home: HomePartition { .given }
@@ -90,7 +80,7 @@ extension ConversationCountRead: DeclaredRead, WireRecord {
 }
 
 /// Members above `after`, for one of them.
-public struct MembersRead: Sendable, Equatable {
+public struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var viewer: UserID
     public var after: UserID?
@@ -101,9 +91,7 @@ public struct MembersRead: Sendable, Equatable {
         self.after = after
         self.limit = limit
     }
-}
 
-extension MembersRead: DeclaredRead, WireRecord {
     public typealias Answer = [MemberSnapshot]?
     static var tag: ReadTag { .members }
     var home: HomePartition { .of(conversation) }
@@ -114,16 +102,14 @@ extension MembersRead: DeclaredRead, WireRecord {
 }
 
 /// For an operator: those above `after` who are or were members, and where their devices stand.
-public struct CursorsRead: Sendable, Equatable {
+public struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var after: UserID?
     public init(in conversation: ConversationID, after: UserID?) {
         self.conversation = conversation
         self.after = after
     }
-}
 
-extension CursorsRead: DeclaredRead, WireRecord {
     public typealias Answer = ConversationCursors?
     static var tag: ReadTag { .cursors }
     var home: HomePartition { .of(conversation) }
@@ -131,15 +117,13 @@ extension CursorsRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }
 }
 
-public struct ConversationCursors: Sendable, Equatable {
+public struct ConversationCursors: Sendable, Equatable, WireRecord {
     public var conversation: ConversationSnapshot
     public var cursors: [CursorAdvance]
     public init(conversation: ConversationSnapshot, cursors: [CursorAdvance]) {
         self.conversation = conversation
         self.cursors = cursors
     }
-}
 
-extension ConversationCursors: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.cursors) }, Self.init) }
 }

@@ -2,16 +2,14 @@ public import NIOCore
 public import RoostModel
 
 /// A stored file, if `reader` may read it. Otherwise `unknownFile`.
-public struct FileRead: Sendable, Equatable {
+public struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var file: FileID
     public var reader: UserID
     public init(_ file: FileID, for reader: UserID) {
         self.file = file
         self.reader = reader
     }
-}
 
-extension FileRead: DeclaredRead, WireRecord {
     public typealias Answer = Attachment
     static var tag: ReadTag { .file }
     var home: HomePartition { .of(file) }
@@ -20,7 +18,7 @@ extension FileRead: DeclaredRead, WireRecord {
 }
 
 /// Up to `limit` of a partition's files, by id.
-public struct FilesRead: Sendable, Equatable {
+public struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var after: FileID?
     /// If not empty, only these files.
     public var among: [FileID]
@@ -29,9 +27,7 @@ public struct FilesRead: Sendable, Equatable {
         self.after = after
         self.among = among
     }
-}
 
-extension FilesRead: DeclaredRead, WireRecord {
     public typealias Answer = [FileRecord]
     static var tag: ReadTag { .files }
     var home: HomePartition { among.first.map { .of($0) } ?? .given }
@@ -40,7 +36,7 @@ extension FilesRead: DeclaredRead, WireRecord {
 }
 
 /// What has become of messages that name a file. Their conversations are all in one partition.
-public struct FileUsesRead: Sendable, Equatable {
+public struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public enum Standing: UInt8, Sendable {
         case readable = 1
         /// Not for this reader.
@@ -59,11 +55,7 @@ public struct FileUsesRead: Sendable, Equatable {
         self.uses = uses
         self.reader = reader
     }
-}
 
-extension FileUsesRead.Standing: WireTag {}
-
-extension FileUsesRead: DeclaredRead, WireRecord {
     public typealias Answer = [Standing]
     static var tag: ReadTag { .fileUses }
     var home: HomePartition { uses.first.map { .of($0.conversation) } ?? .given }
@@ -71,8 +63,10 @@ extension FileUsesRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.uses, $0.reader) }, Self.init) }
 }
 
+extension FileUsesRead.Standing: WireTag {}
+
 /// Asks one node whether it has a synced copy of a file. If it has none, it begins to fetch one, first from `source`.
-public struct FileCopyRead: Sendable, Equatable {
+public struct FileCopyRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public enum Progress: UInt8, Sendable {
         case held = 1
         case fetching = 2
@@ -86,11 +80,7 @@ public struct FileCopyRead: Sendable, Equatable {
         self.record = record
         self.source = source
     }
-}
 
-extension FileCopyRead.Progress: WireTag {}
-
-extension FileCopyRead: DeclaredRead, WireRecord {
     public typealias Answer = Progress
     static var tag: ReadTag { .fileCopy }
     var home: HomePartition { .of(record.id) }
@@ -98,17 +88,17 @@ extension FileCopyRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.record, $0.source) }, Self.init) }
 }
 
+extension FileCopyRead.Progress: WireTag {}
+
 /// Asks one node for a block of its copy of a file. The answer is nil if it has none, or the block is damaged.
-public struct FileBlockRead: Sendable, Equatable {
+public struct FileBlockRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var file: FileID
     public var block: UInt32
     public init(_ file: FileID, block: UInt32) {
         self.file = file
         self.block = block
     }
-}
 
-extension FileBlockRead: DeclaredRead, WireRecord {
     public typealias Answer = ByteBuffer?
     static var tag: ReadTag { .fileBlock }
     var home: HomePartition { .of(file) }

@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// What a deleted account has left in a partition, a small part at a time. The answer is nil at the end.
-public struct LeftoversRead: Sendable, Equatable {
+public struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var cleanup: AccountCleanup
     /// Conversations are visited in the order of their ids; everything up to this place is done.
@@ -12,9 +12,7 @@ public struct LeftoversRead: Sendable, Equatable {
         self.cleanup = cleanup
         self.after = after
     }
-}
 
-extension LeftoversRead: DeclaredRead, WireRecord {
     public typealias Answer = Leftovers?
     static var tag: ReadTag { .leftovers }
     var home: HomePartition { .given }
@@ -22,7 +20,7 @@ extension LeftoversRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.cleanup, $0.after) }, Self.init) }
 }
 
-public struct Leftovers: Sendable, Equatable {
+public struct Leftovers: Sendable, Equatable, WireRecord {
     /// The conversation, and how far it was searched.
     public var place: SyncRequest.Place
     /// It is a group or channel that the user still belongs to.
@@ -34,8 +32,6 @@ public struct Leftovers: Sendable, Equatable {
         self.mustLeave = mustLeave
         self.messages = messages
     }
-}
 
-extension Leftovers: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.place, $0.mustLeave, $0.messages) }, Self.init) }
 }

@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// Visible to `user`, newest first where `before` is set (exclusive), else oldest first from `after` (exclusive).
-public struct HistoryRead: Sendable, Equatable {
+public struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var user: UserID
     public var before: UInt64?
@@ -20,9 +20,7 @@ public struct HistoryRead: Sendable, Equatable {
         self.skip = skip
         self.limit = limit
     }
-}
 
-extension HistoryRead: DeclaredRead, WireRecord {
     /// Of contents in one answer, and of one message at least: a small step, well within a frame.
     public static let answerBytes = 1 << 20
     public typealias Answer = [Message]
@@ -36,7 +34,7 @@ extension HistoryRead: DeclaredRead, WireRecord {
 
 /// What a device of `user` reads next in a conversation: readable messages with seq above `after`, ascending, but for
 /// those at its beginning that were sent before `since`.
-public struct BacklogRead: Sendable, Equatable {
+public struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var user: UserID
     public var after: UInt64
@@ -49,9 +47,7 @@ public struct BacklogRead: Sendable, Equatable {
         self.since = since
         self.limit = limit
     }
-}
 
-extension BacklogRead: DeclaredRead, WireRecord {
     public typealias Answer = Backlog
     static var tag: ReadTag { .backlog }
     var home: HomePartition { .of(conversation) }
@@ -89,7 +85,7 @@ extension Backlog: WireValue {
 }
 
 /// Who has reacted to a message, and how.
-public struct ReactionsRead: Sendable, Equatable {
+public struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var seq: UInt64
     public var user: UserID
@@ -98,9 +94,7 @@ public struct ReactionsRead: Sendable, Equatable {
         self.seq = seq
         self.user = user
     }
-}
 
-extension ReactionsRead: DeclaredRead, WireRecord {
     public typealias Answer = [UserReactions]
     static var tag: ReadTag { .reactions }
     var home: HomePartition { .of(conversation) }
@@ -111,16 +105,14 @@ extension ReactionsRead: DeclaredRead, WireRecord {
 }
 
 /// For an operator. Of its readers those in `among`, where there are any.
-public struct MessageRead: Sendable, Equatable {
+public struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var message: MessageID
     public var among: [UserID]
     public init(_ message: MessageID, among: [UserID]) {
         self.message = message
         self.among = among
     }
-}
 
-extension MessageRead: DeclaredRead, WireRecord {
     public typealias Answer = MessageLocation?
     static var tag: ReadTag { .message }
     var home: HomePartition { .given }
@@ -129,7 +121,7 @@ extension MessageRead: DeclaredRead, WireRecord {
 }
 
 /// Where a message is, and who has acknowledged it.
-public struct MessageLocation: Sendable, Equatable {
+public struct MessageLocation: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var seq: UInt64
     public var sender: UserID
@@ -162,9 +154,7 @@ public struct MessageLocation: Sendable, Equatable {
         self.readers = readers
         self.cursors = cursors
     }
-}
 
-extension MessageLocation: WireRecord {
     static var fields: some WireFields<Self> {
         FieldList(
             {
@@ -176,30 +166,26 @@ extension MessageLocation: WireRecord {
     }
 }
 
-public struct MessageReplica: Sendable, Equatable {
+public struct MessageReplica: Sendable, Equatable, WireRecord {
     public var node: NodeID
     public var isVoter: Bool
     public init(node: NodeID, isVoter: Bool) {
         self.node = node
         self.isVoter = isVoter
     }
-}
 
-extension MessageReplica: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.isVoter) }, Self.init) }
 }
 
 /// Per device of the user: how many messages of the partition it has not acknowledged.
-public struct UnacknowledgedRead: Sendable, Equatable {
+public struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var devices: [DeviceRecord]
     public init(by user: UserID, devices: [DeviceRecord]) {
         self.user = user
         self.devices = devices
     }
-}
 
-extension UnacknowledgedRead: DeclaredRead, WireRecord {
     public typealias Answer = [DevicePending]
     static var tag: ReadTag { .unacknowledged }
     var home: HomePartition { .given }
@@ -207,21 +193,19 @@ extension UnacknowledgedRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.devices) }, Self.init) }
 }
 
-public struct DevicePending: Sendable, Equatable {
+public struct DevicePending: Sendable, Equatable, WireRecord {
     public var device: DeviceID
     public var count: UInt64
     public init(device: DeviceID, count: UInt64) {
         self.device = device
         self.count = count
     }
-}
 
-extension DevicePending: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.count) }, Self.init) }
 }
 
 /// For an operator: of conversations of the partition how much the device of `user` lacks that is furthest behind.
-public struct BacklogSizesRead: Sendable, Equatable {
+public struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var devices: [DeviceRecord]
     public var conversations: [ConversationID]
@@ -230,9 +214,7 @@ public struct BacklogSizesRead: Sendable, Equatable {
         self.devices = devices
         self.conversations = conversations
     }
-}
 
-extension BacklogSizesRead: DeclaredRead, WireRecord {
     public typealias Answer = [BacklogSize]
     static var tag: ReadTag { .backlogSizes }
     var home: HomePartition { .given }
@@ -242,21 +224,19 @@ extension BacklogSizesRead: DeclaredRead, WireRecord {
     }
 }
 
-public struct BacklogSize: Sendable, Equatable {
+public struct BacklogSize: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var count: UInt64
     public init(conversation: ConversationID, count: UInt64) {
         self.conversation = conversation
         self.count = count
     }
-}
 
-extension BacklogSize: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.count) }, Self.init) }
 }
 
 /// For an operator, who may know that there were messages, but not what they say. Newest first, below `before`.
-public struct OutlinesRead: Sendable, Equatable {
+public struct OutlinesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var before: UInt64
     public var limit: UInt32
@@ -265,9 +245,7 @@ public struct OutlinesRead: Sendable, Equatable {
         self.before = before
         self.limit = limit
     }
-}
 
-extension OutlinesRead: DeclaredRead, WireRecord {
     public typealias Answer = [MessageOutline]
     static var tag: ReadTag { .outlines }
     var home: HomePartition { .of(conversation) }
@@ -276,7 +254,7 @@ extension OutlinesRead: DeclaredRead, WireRecord {
 }
 
 /// A message without its content.
-public struct MessageOutline: Sendable, Equatable {
+public struct MessageOutline: Sendable, Equatable, WireRecord {
     public var id: MessageID
     public var seq: UInt64
     public var number: UInt64
@@ -286,6 +264,11 @@ public struct MessageOutline: Sendable, Equatable {
     /// Of its content.
     public var bytes: UInt64
     public var isDeleted: Bool
+
+    static var fields: some WireFields<Self> {
+        FieldList(
+            { ($0.id, $0.seq, $0.number, $0.sender, $0.sentAt, $0.type, $0.bytes, $0.isDeleted) }, Self.init)
+    }
 }
 
 extension MessageOutline {
@@ -297,19 +280,10 @@ extension MessageOutline {
     }
 }
 
-extension MessageOutline: WireRecord {
-    static var fields: some WireFields<Self> {
-        FieldList(
-            { ($0.id, $0.seq, $0.number, $0.sender, $0.sentAt, $0.type, $0.bytes, $0.isDeleted) }, Self.init)
-    }
-}
-
 /// For an operator: the partition's messages that were reported, the oldest report first.
-public struct ReportsRead: Sendable, Equatable {
+public struct ReportsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension ReportsRead: DeclaredRead, WireEmpty {
     public typealias Answer = [MessageReport]
     static var tag: ReadTag { .reports }
     var home: HomePartition { .given }

@@ -2,11 +2,9 @@ internal import NIOCore
 public import RoostModel
 
 /// Nil until the partition has been given a key.
-public struct PushSetupRead: Sendable, Equatable {
+public struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension PushSetupRead: DeclaredRead, WireEmpty {
     public typealias Answer = PushSetup?
     static var tag: ReadTag { .pushSetup }
     var home: HomePartition { .given }
@@ -14,12 +12,10 @@ extension PushSetupRead: DeclaredRead, WireEmpty {
 }
 
 /// Those among some users of the partition who have subscribed to push.
-public struct PushRecipientsRead: Sendable, Equatable {
+public struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(among users: [UserID]) { self.users = users }
-}
 
-extension PushRecipientsRead: DeclaredRead, WireRecord {
     public typealias Answer = [PushRecipient]
     static var tag: ReadTag { .pushRecipients }
     var home: HomePartition { .given }
@@ -27,7 +23,7 @@ extension PushRecipientsRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 }
 
-public struct PushRecipient: Sendable, Equatable {
+public struct PushRecipient: Sendable, Equatable, WireRecord {
     public struct Device: Sendable, Equatable {
         public var id: DeviceID
         public var subscription: PushSubscription
@@ -45,23 +41,19 @@ public struct PushRecipient: Sendable, Equatable {
         self.blocked = blocked
         self.devices = devices
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.blocked, $0.devices) }, Self.init) }
 }
 
 extension PushRecipient.Device: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.subscription) }, Self.init) }
 }
 
-extension PushRecipient: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.blocked, $0.devices) }, Self.init) }
-}
-
 /// The devices that these users have used lately at the node that is asked. The node answers, not a partition.
-public struct ActiveDevicesRead: Sendable, Equatable {
+public struct ActiveDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(of users: [UserID]) { self.users = users }
-}
 
-extension ActiveDevicesRead: DeclaredRead, WireRecord {
     /// In the order of `users`.
     public typealias Answer = [[DeviceID]]
     static var tag: ReadTag { .activeDevices }
@@ -71,12 +63,10 @@ extension ActiveDevicesRead: DeclaredRead, WireRecord {
 }
 
 /// How many unread messages these users have in the partition's conversations, muted ones not counted.
-public struct BadgesRead: Sendable, Equatable {
+public struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(of users: [UserID]) { self.users = users }
-}
 
-extension BadgesRead: DeclaredRead, WireRecord {
     /// In the order of `users`.
     public typealias Answer = [UInt64]
     static var tag: ReadTag { .badges }

@@ -2,7 +2,7 @@ internal import NIOCore
 public import RoostModel
 
 /// Messages that `user` may read in which words begin as those of `text` do, every one of these.
-public struct SearchRead: Sendable, Equatable {
+public struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var text: String
     public var user: UserID
     /// Nil: in all where they are a member.
@@ -17,9 +17,7 @@ public struct SearchRead: Sendable, Equatable {
         self.before = before
         self.limit = limit
     }
-}
 
-extension SearchRead: DeclaredRead, WireRecord {
     public typealias Answer = SearchPage
     static var tag: ReadTag { .search }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
@@ -29,7 +27,7 @@ extension SearchRead: DeclaredRead, WireRecord {
     }
 }
 
-public struct SearchPage: Sendable, Equatable {
+public struct SearchPage: Sendable, Equatable, WireRecord {
     /// Newest first.
     public var messages: [Message]
     /// Messages sent earlier were not all looked at; nil where there are no more.
@@ -38,8 +36,6 @@ public struct SearchPage: Sendable, Equatable {
         self.messages = messages
         self.reached = reached
     }
-}
 
-extension SearchPage: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.reached) }, Self.init) }
 }

@@ -3,7 +3,7 @@ public import RoostModel
 
 /// A step through what a user may read in a partition: conversation after conversation, each from its oldest wanted message
 /// on. Small steps, so that others' work passes between them.
-public struct SyncRequest: Sendable, Equatable {
+public struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
     public struct Place: Sendable, Hashable {
         public var conversation: ConversationID
         /// Up to which all of it is read.
@@ -35,9 +35,17 @@ public struct SyncRequest: Sendable, Equatable {
         self.conversations = conversations
         self.limit = limit
     }
+
+    public typealias Answer = SyncReply
+    static var tag: ReadTag { .sync }
+    var home: HomePartition { .given }
+    public var request: ReadRequest { .sync(self) }
+    static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.after, $0.through, $0.place, $0.conversations, $0.limit) }, Self.init)
+    }
 }
 
-public struct SyncReply: Sendable, Equatable {
+public struct SyncReply: Sendable, Equatable, WireRecord {
     public var messages: [Message]
     /// That of the request, or the newest message's time: what comes later is sent later.
     public var through: Int64
@@ -48,22 +56,10 @@ public struct SyncReply: Sendable, Equatable {
         self.through = through
         self.next = next
     }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.through, $0.next) }, Self.init) }
 }
 
 extension SyncRequest.Place: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
-}
-
-extension SyncRequest: DeclaredRead, WireRecord {
-    public typealias Answer = SyncReply
-    static var tag: ReadTag { .sync }
-    var home: HomePartition { .given }
-    public var request: ReadRequest { .sync(self) }
-    static var fields: some WireFields<Self> {
-        FieldList({ ($0.user, $0.after, $0.through, $0.place, $0.conversations, $0.limit) }, Self.init)
-    }
-}
-
-extension SyncReply: WireRecord {
-    static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.through, $0.next) }, Self.init) }
 }

@@ -2,7 +2,7 @@ public import NIOCore
 public import RoostModel
 
 /// The next events of a partition's log.
-public struct EventsRead: Sendable, Equatable {
+public struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// An index of the log. Nil asks only where the log ends.
     public var after: UInt64?
     /// The caller will ask again soon, so "nothing new" needs no proof of leadership, which would wake an idle group.
@@ -11,9 +11,7 @@ public struct EventsRead: Sendable, Equatable {
         self.after = after
         self.isPolling = isPolling
     }
-}
 
-extension EventsRead: DeclaredRead, WireRecord {
     public typealias Answer = EventsAnswer
     static var tag: ReadTag { .events }
     var home: HomePartition { .given }
@@ -21,7 +19,7 @@ extension EventsRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.isPolling) }, Self.init) }
 }
 
-public struct EventsAnswer: Sendable, Equatable {
+public struct EventsAnswer: Sendable, Equatable, WireRecord {
     public var events: [WebhookEvent]
     /// The index to continue after.
     public var through: UInt64
@@ -31,14 +29,12 @@ public struct EventsAnswer: Sendable, Equatable {
         self.through = through
         self.hasMore = hasMore
     }
-}
 
-extension EventsAnswer: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.events, $0.through, $0.hasMore) }, Self.init) }
 }
 
 /// An event as an application's server gets it.
-public struct WebhookEvent: Sendable, Equatable {
+public struct WebhookEvent: Sendable, Equatable, WireRecord {
     /// The same whenever the event is sent again.
     public var id: String
     public var type: String
@@ -64,25 +60,21 @@ public struct WebhookEvent: Sendable, Equatable {
         }
         return text.bytes
     }
-}
 
-extension WebhookEvent: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.type, $0.time, $0.data) }, Self.init) }
 }
 
 /// How the feeds that a partition's leader runs are doing.
-public struct FeedsRead: Sendable, Equatable {
+public struct FeedsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
-}
 
-extension FeedsRead: DeclaredRead, WireEmpty {
     public typealias Answer = [FeedStatus]
     static var tag: ReadTag { .feeds }
     var home: HomePartition { .given }
     public var request: ReadRequest { .feeds(self) }
 }
 
-public struct FeedStatus: Sendable, Equatable {
+public struct FeedStatus: Sendable, Equatable, WireRecord {
     public var name: String
     /// Log entries between the feed and the newest event.
     public var lag: UInt64
@@ -95,23 +87,19 @@ public struct FeedStatus: Sendable, Equatable {
         self.pauseReason = pauseReason
         self.error = error
     }
-}
 
-extension FeedStatus: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.lag, $0.pauseReason, $0.error) }, Self.init) }
 }
 
 /// Asked before the `before_send` hook is: is the outcome of this send settled already, and where does it go?
-public struct SendPreviewRead: Sendable, Equatable {
+public struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var send: SendCommand
     public init(_ send: SendCommand) {
         self.send = send
         // A decoded send shares the buffer that the socket read, and this read outlives its turn.
         self.send.content = ByteBuffer(buffer: send.content)
     }
-}
 
-extension SendPreviewRead: DeclaredRead, WireRecord {
     public typealias Answer = SendPreview
     static var tag: ReadTag { .sendPreview }
     var home: HomePartition { .of(send.conversation) }
@@ -119,7 +107,7 @@ extension SendPreviewRead: DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }
 }
 
-public struct SendPreview: Sendable, Equatable {
+public struct SendPreview: Sendable, Equatable, WireRecord {
     /// Set if the send repeats an accepted one, or would be refused.
     public var result: CommandResult?
     public var type: ConversationType
@@ -132,8 +120,6 @@ public struct SendPreview: Sendable, Equatable {
         self.name = name
         self.peer = peer
     }
-}
 
-extension SendPreview: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.result, $0.type, $0.name, $0.peer) }, Self.init) }
 }
