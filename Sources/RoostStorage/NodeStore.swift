@@ -81,23 +81,9 @@ package struct RestoredPartition: Sendable {
     package var stateDamage: String?
     /// Rows of the log without which a Raft group cannot begin: their term is not known, they hold a configuration, or
     /// they may not be committed. Where there are any, runs and configurations are not complete.
-    package var missing: [LogDamage]
+    package var missing: [LogDamage] = []
     /// Other rows met that are damaged.
-    package var holes: [LogDamage]
-    package init(
-        hardState: RaftHardState, lastIndex: UInt64, termRuns: [(firstIndex: UInt64, term: UInt64)],
-        configurations: [RaftEntry], state: StateSnapshot, stateDamage: String? = nil, missing: [LogDamage] = [],
-        holes: [LogDamage] = []
-    ) {
-        self.stateDamage = stateDamage
-        self.missing = missing
-        self.holes = holes
-        self.hardState = hardState
-        self.lastIndex = lastIndex
-        self.termRuns = termRuns
-        self.configurations = configurations
-        self.state = state
-    }
+    package var holes: [LogDamage] = []
 }
 
 /// A node's database, synchronous. Writes are called by one thread (the writer) at a time, reads by any.
@@ -184,8 +170,4 @@ extension NodeStore {
 package struct LoggedMessage: Sendable, Equatable {
     package var index: UInt64
     package var message: Message
-    package init(index: UInt64, message: Message) {
-        self.index = index
-        self.message = message
-    }
 }

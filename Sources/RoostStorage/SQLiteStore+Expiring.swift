@@ -8,11 +8,6 @@ package struct ExpiringMessages: Sendable {
         package var conversation: ConversationID
         package var seq: UInt64
         package var sender: UserID
-        package init(conversation: ConversationID, seq: UInt64, sender: UserID) {
-            self.conversation = conversation
-            self.seq = seq
-            self.sender = sender
-        }
     }
     package var due: [Item] = []
     /// When the first of all has to go, due ones included; nil where none does.

@@ -95,7 +95,8 @@ struct VectorTests {
             guard lines[name] == nil else { continue }
             if !Self.rewrites { Issue.record("\(file) has no \(name)") }
             let written = line(name, encoded { encode(value, &$0) }, encode, decode)
-            lines[name] = try #require(written, "\(value)")
+            let text: String = try #require(written, "\(value)")
+            lines[name] = text
         }
         guard Self.rewrites else { return }
         let text = lines.sorted { $0.key < $1.key }.map { $0.value + "\n" }.joined()

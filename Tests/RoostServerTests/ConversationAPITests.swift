@@ -2,10 +2,10 @@ import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
 import RoostModel
-import RoostNode
 import RoostProtocol
 import Testing
 
+@testable import RoostNode
 @testable import RoostServer
 
 @Suite(.timeLimit(.minutes(5))) struct ConversationAPITests {

@@ -1,10 +1,10 @@
 import NIOConcurrencyHelpers
 import NIOCore
 import RoostModel
-import RoostNode
 import RoostProtocol
 import Testing
 
+@testable import RoostNode
 @testable import RoostServer
 
 /// Logging out, and one's devices.

@@ -41,8 +41,6 @@ enum Console {
         return String(shown)
     }
 
-    static var errorIsTerminal: Bool { isatty(2) == 1 }
-
     static func write(_ text: String, to descriptor: Int32) { write(Array(text.utf8), to: descriptor) }
 
     /// Whether all is written. For a console that may be ignored: there is nobody left to tell.

@@ -8,12 +8,6 @@ package struct OutgoingSend: Sendable, Equatable {
     /// The conversation or the user: sends to one target keep their order.
     package var target: String
     package var frame: ByteBuffer
-
-    package init(id: MessageID, target: String, frame: ByteBuffer) {
-        self.id = id
-        self.target = target
-        self.frame = frame
-    }
 }
 
 /// Sends not answered yet, in order. What a lost connection or a retryable refusal left open is written again with its

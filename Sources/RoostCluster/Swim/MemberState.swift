@@ -13,17 +13,6 @@ package struct MemberState: Sendable, Equatable {
     /// When the status (or the epoch) changed last, monotonic nanoseconds of this node.
     package var since: UInt64
 
-    package init(
-        node: NodeID, epoch: Epoch, incarnation: UInt64, status: MemberStatus, address: String, since: UInt64
-    ) {
-        self.node = node
-        self.epoch = epoch
-        self.incarnation = incarnation
-        self.status = status
-        self.address = address
-        self.since = since
-    }
-
     /// Whether any life of it was ever heard of, from itself or from others.
     package var isHeard: Bool { epoch > 0 }
     /// Alive or suspect, in a life that was heard of: it takes part.

@@ -45,9 +45,4 @@ package struct CommittedMessage: Sendable, Equatable {
     package var message: Message
     /// When the one before it in the conversation was sent; 0 where it is the first.
     package var previousSentAt: Int64
-    package init(index: UInt64, message: Message, previousSentAt: Int64) {
-        self.index = index
-        self.message = message
-        self.previousSentAt = previousSentAt
-    }
 }

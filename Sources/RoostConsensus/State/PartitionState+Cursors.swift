@@ -79,10 +79,4 @@ package struct Unread: Sendable, Equatable {
     package var head: UInt64
     /// The first and the last removed of what is above the cursor.
     package var lost: ClosedRange<UInt64>?
-    package init(conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>?) {
-        self.conversation = conversation
-        self.cursor = cursor
-        self.head = head
-        self.lost = lost
-    }
 }

@@ -181,13 +181,7 @@ package struct ChangeRow: Sendable, Equatable {
     package var seq: UInt64
     package var change: MessageChange
     /// Of an edit: whom the message mentions from now on.
-    package var mentions: [UserID]
-    package init(conversation: ConversationID, seq: UInt64, change: MessageChange, mentions: [UserID] = []) {
-        self.conversation = conversation
-        self.seq = seq
-        self.change = change
-        self.mentions = mentions
-    }
+    package var mentions: [UserID] = []
 }
 
 /// The last send of a session to a conversation; expires by index, never by clock.

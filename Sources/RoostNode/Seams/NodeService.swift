@@ -185,29 +185,12 @@ package struct NodeView: Sendable {
         package var host: String
         package var clientPort: Int?
         package var adminPort: Int?
-        package init(
-            id: NodeID, status: MemberStatus, epoch: Epoch, incarnation: UInt64, host: String, clientPort: Int?,
-            adminPort: Int?
-        ) {
-            self.id = id
-            self.status = status
-            self.epoch = epoch
-            self.incarnation = incarnation
-            self.host = host
-            self.clientPort = clientPort
-            self.adminPort = adminPort
-        }
     }
     package struct Replica: Sendable {
         package var node: NodeID
         package var isVoter: Bool
         /// Known to the leader only.
         package var matchIndex: UInt64?
-        package init(node: NodeID, isVoter: Bool, matchIndex: UInt64?) {
-            self.node = node
-            self.isVoter = isVoter
-            self.matchIndex = matchIndex
-        }
     }
     package struct PartitionView: Sendable {
         package var id: PartitionID
@@ -220,21 +203,6 @@ package struct NodeView: Sendable {
         package var conversations: Int
         package var accounts: Int
         package var hibernating: Bool
-        package init(
-            id: PartitionID, leader: NodeID?, term: UInt64, replicas: [Replica], lastIndex: UInt64,
-            commitIndex: UInt64, appliedIndex: UInt64, conversations: Int, accounts: Int, hibernating: Bool
-        ) {
-            self.id = id
-            self.leader = leader
-            self.term = term
-            self.replicas = replicas
-            self.lastIndex = lastIndex
-            self.commitIndex = commitIndex
-            self.appliedIndex = appliedIndex
-            self.conversations = conversations
-            self.accounts = accounts
-            self.hibernating = hibernating
-        }
     }
     /// Replicas of a node that is new or came back blank, as far as they are led here.
     package struct Filling: Sendable, Equatable {
@@ -242,11 +210,6 @@ package struct NodeView: Sendable {
         package var replicas: Int
         /// Log entries that they lack together.
         package var missingEntries: UInt64
-        package init(node: NodeID, replicas: Int, missingEntries: UInt64) {
-            self.node = node
-            self.replicas = replicas
-            self.missingEntries = missingEntries
-        }
     }
     /// The node's own database.
     package struct Storage: Sendable {
@@ -285,8 +248,8 @@ package struct NodeView: Sendable {
     package var onlineDevices: Int
     package var localSessions: Int
     /// Replicas on this node that have no vote, since they are being filled.
-    package var unfilled: Int
-    package var filling: [Filling]
+    package var unfilled: Int = 0
+    package var filling: [Filling] = []
     package var storage = Storage()
     /// The members of the ring, those that were removed included.
     package var ring: [RingMember] = []
@@ -298,28 +261,6 @@ package struct NodeView: Sendable {
     package var unsettled = 0
     /// Nodes that should hold some of these, and are not there.
     package var awaited: [NodeID] = []
-    package init(
-        cluster: String, clusterID: UUID128, node: NodeID, phase: Phase, waitingFor: String?, members: [Member],
-        ringVersion: UInt64, replication: Int, partitions: [PartitionView], links: [LinkInfo],
-        presenceVersions: [PresenceDigest], onlineDevices: Int, localSessions: Int, unfilled: Int = 0,
-        filling: [Filling] = []
-    ) {
-        self.cluster = cluster
-        self.clusterID = clusterID
-        self.node = node
-        self.phase = phase
-        self.waitingFor = waitingFor
-        self.members = members
-        self.ringVersion = ringVersion
-        self.replication = replication
-        self.partitions = partitions
-        self.links = links
-        self.presenceVersions = presenceVersions
-        self.onlineDevices = onlineDevices
-        self.localSessions = localSessions
-        self.unfilled = unfilled
-        self.filling = filling
-    }
 }
 
 /// One device of a user, as the presence table has it.
@@ -331,14 +272,4 @@ package struct PresenceView: Sendable {
     package var online: Bool
     /// Microseconds since 1970: of the session's begin while online, else of its end.
     package var since: Int64
-    package init(
-        user: UserID, device: DeviceID, node: NodeID, session: SessionID, online: Bool, since: Int64
-    ) {
-        self.user = user
-        self.device = device
-        self.node = node
-        self.session = session
-        self.online = online
-        self.since = since
-    }
 }

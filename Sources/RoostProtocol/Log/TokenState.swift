@@ -28,10 +28,6 @@ public struct TokenRevocations: Sendable, Equatable {
         public var device: DeviceID
         /// Tokens of earlier generations may not speak for it.
         public var generation: UInt64
-        public init(device: DeviceID, generation: UInt64) {
-            self.device = device
-            self.generation = generation
-        }
     }
 
     /// Of tokens that are issued now.

@@ -18,21 +18,9 @@ package struct Caller: Sendable, Equatable {
     package var token: TokenStamp
     /// UNIX seconds.
     package var issued: Double
-    package var credential: Credential
+    package var credential: Credential = .own
     /// UNIX seconds.
     package var expires: Double { Double(token.expires) }
-
-    package init(
-        user: UserID, role: AccountRole, device: DeviceID?, token: TokenStamp, issued: Double,
-        credential: Credential = .own
-    ) {
-        self.user = user
-        self.role = role
-        self.device = device
-        self.token = token
-        self.issued = issued
-        self.credential = credential
-    }
 }
 
 /// What belongs to one call on its way to its route.

@@ -121,15 +121,6 @@ package struct HTTPUpgrade: Sendable {
     package var install: @Sendable (any Channel) throws -> Void
     /// The connection went away first.
     package var abandon: @Sendable () -> Void
-
-    package init(
-        headers: HTTPHeaders, install: @escaping @Sendable (any Channel) throws -> Void,
-        abandon: @escaping @Sendable () -> Void
-    ) {
-        self.headers = headers
-        self.install = install
-        self.abandon = abandon
-    }
 }
 
 /// Answers calls; called from any thread, many at once.

@@ -1,7 +1,8 @@
-import RoostCluster
 import RoostModel
 import RoostProtocol
 import Testing
+
+@testable import RoostCluster
 
 func presenceUser(_ number: UInt64) -> UserID { UserID(UUID128(high: 7, low: number)) }
 

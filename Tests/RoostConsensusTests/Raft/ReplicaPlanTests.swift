@@ -1,7 +1,8 @@
-import RoostConsensus
 import RoostModel
 import RoostProtocol
 import Testing
+
+@testable import RoostConsensus
 
 @Suite struct ReplicaPlanTests {
     private func peer(_ number: Int, _ store: UInt64) -> RaftPeer {

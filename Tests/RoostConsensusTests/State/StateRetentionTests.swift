@@ -1,8 +1,9 @@
 import NIOCore
-import RoostConsensus
 import RoostModel
 import RoostProtocol
 import Testing
+
+@testable import RoostConsensus
 
 /// Floors: what is removed, what is still known of it, and what holds it back.
 @Suite struct StateRetentionTests {

@@ -2,8 +2,9 @@ import NIOConcurrencyHelpers
 import NIOCore
 import RoostConsensus
 import RoostModel
-import RoostNode
 import RoostProtocol
+
+@testable import RoostNode
 
 /// A node that answers from a script and a few dictionaries.
 final class FakeNode: NodeService {
