@@ -54,6 +54,14 @@ import Testing
         #expect(versions[0] != nil && Set(versions).count == 1)
     }
 
+    @Test func contributingNamesRealFiles() throws {
+        let paths = try SourceTree.text("CONTRIBUTING.md").matches(of: /`(Roost\w+\/[\w+\/]+\.swift)`/)
+        #expect(paths.count > 20)
+        for path in paths {
+            #expect((try? SourceTree.text("Sources/\(path.1)")) != nil, "CONTRIBUTING.md: \(path.1) does not exist")
+        }
+    }
+
     /// Links within the repository lead somewhere.
     @Test func linksLeadSomewhere() throws {
         var documents = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md"]
