@@ -28,11 +28,10 @@ struct Roost: AsyncParsableCommand {
             } else {
                 try command.run()
             }
-        } catch let failure as Failure {
+        } catch {
+            guard let failure = Failure(describing: error) else { exit(withError: error) }
             Console.error(failure.message)
             Foundation.exit(failure.exitCode.rawValue)
-        } catch {
-            exit(withError: error)
         }
     }
 }

@@ -38,9 +38,7 @@ struct CertsCommand: AsyncParsableCommand {
         func run() async throws {
             try Self.check(days)
             let (local, file) = try options.authority()
-            try reportingCertificates { () throws(CertificateError) in
-                try local.make(name: file?.cluster ?? "roost", days: days)
-            }
+            try local.make(name: file?.cluster ?? "roost", days: days)
             Console.out("\(local.certificate): copy it to every node")
             Console.out("\(local.key): keep it here; whoever has it can create nodes")
         }
@@ -107,9 +105,7 @@ struct CertsCommand: AsyncParsableCommand {
             try Init.check(days)
             let (local, file) = try options.authority()
             let all = try CertsCommand.present(id, out: out, file)
-            if local.isThere,
-                try reportingCertificates({ () throws(CertificateError) in try local.renew(for: days) })
-            {
+            if local.isThere, try local.renew(for: days) {
                 Console.out(
                     "\(local.certificate): the CA has new dates; every node needs this file, or a new certificate")
             }
@@ -132,7 +128,7 @@ struct CertsCommand: AsyncParsableCommand {
             var paths = try CertsCommand.present(id, out: out, file).map(\.certificate)
             if FileManager.default.fileExists(atPath: local.certificate) { paths.insert(local.certificate, at: 0) }
             let rows = try paths.map { path in
-                let leaf = try reportingCertificates { () throws(CertificateError) in try LeafCertificate.read(path) }
+                let leaf = try LeafCertificate.read(path)
                 let days = Int((leaf.expires.timeIntervalSinceNow / 86_400).rounded(.down))
                 let (from, to) = (leaf.starts.formatted(.iso8601), leaf.expires.formatted(.iso8601))
                 return [leaf.names.first ?? "CA", from, to, "\(days)", path]
@@ -168,16 +164,7 @@ struct CertsCommand: AsyncParsableCommand {
                 "\(local.key) is missing: put it back, or name its directory with --ca. For a new cluster, run \"roost certs init\"",
                 .configuration)
         }
-        try reportingCertificates { () throws(CertificateError) in try local.issue(files, days: days) }
+        try local.issue(files, days: days)
         for path in [files.authority, files.certificate, files.key] { Console.out(path) }
-    }
-}
-
-/// Runs `body`, and turns its error into a line and an exit code.
-private func reportingCertificates<Value>(_ body: () throws(CertificateError) -> Value) throws -> Value {
-    do throws(CertificateError) {
-        return try body()
-    } catch {
-        throw Failure(error.description, .cantCreate)
     }
 }

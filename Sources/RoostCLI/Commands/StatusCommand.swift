@@ -8,30 +8,18 @@ struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status", abstract: "Show the cluster as one of its nodes sees it.")
 
-    @OptionGroup var config: ConfigOptions
-
-    @Option(help: "A node's admin endpoint, as http://host:port; may be repeated (default: those of the file).")
-    var admin: [String] = []
-
-    @Option(help: "Token of the admin endpoint (default: security.admin_token of the file).")
-    var adminToken: String?
-
-    @Flag(help: "Print JSON.")
-    var json = false
+    @OptionGroup var options: AdminOptions
 
     @Flag(
         help: "Redraw the table every second, or print changes if the output is a pipe. Ctrl-C ends it.")
     var watch = false
 
     func run() async throws {
-        if watch && json { throw Failure("--watch and --json cannot be combined", .usage) }
-        let file = admin.isEmpty ? try config.load() : try config.loadIfPresent()
-        let urls = admin.isEmpty ? file?.adminURLs ?? [] : admin
-        let token = adminToken ?? file?.security.adminToken
-        try await AdminClient.with(urls: urls, token: token, tls: config.tls()) { client in
+        if watch && options.json { throw Failure("--watch and --json cannot be combined", .usage) }
+        try await options.with { client in
             if watch { return try await StatusWatch(client: client, isTerminal: isatty(1) == 1).run() }
             let view = try await StatusView.read(client)
-            if json {
+            if options.json {
                 let all: JSONValue = .object([
                     "cluster": view.cluster, "partitions": view.partitions, "links": view.links,
                 ])

@@ -12,7 +12,7 @@ struct UsersCommand: AsyncParsableCommand {
 }
 
 struct AdminOptions: ParsableArguments {
-    @Option(help: "A node's admin endpoint (default: those of the cluster's file).")
+    @Option(help: "A node's admin endpoint, as http://host:port; may be repeated (default: from the cluster file).")
     var admin: [String] = []
 
     @Option(help: "Token of the admin endpoint (default: security.admin_token of the file).")

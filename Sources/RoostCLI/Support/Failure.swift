@@ -12,7 +12,16 @@ struct Failure: Error {
         self.exitCode = exitCode
     }
 
-    init(_ error: ConfigError) { self.init(error.description, .configuration) }
+    /// Nil for an error that is not Roost's own.
+    init?(describing error: any Error) {
+        switch error {
+        case let failure as Failure: self = failure
+        case let error as RoostError: self.init(error)
+        case let error as ConfigError: self.init(error.description, .configuration)
+        case let error as CertificateError: self.init(error.description, .cantCreate)
+        default: return nil
+        }
+    }
 
     init(_ error: RoostError) {
         let code: ExitCode =
@@ -40,11 +49,5 @@ extension ExitCode {
 
 /// Runs `body`, and turns the library's errors into a line and an exit code.
 func reporting<Value>(_ body: () async throws -> Value) async throws -> Value {
-    do {
-        return try await body()
-    } catch let error as RoostError {
-        throw Failure(error)
-    } catch let error as ConfigError {
-        throw Failure(error)
-    }
+    do { return try await body() } catch { throw Failure(describing: error) ?? error }
 }

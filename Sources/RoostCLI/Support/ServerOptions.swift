@@ -26,19 +26,12 @@ struct ConfigOptions: ParsableArguments {
 
     /// The file that was named, which must be right then, or the one of the current directory, if there is one.
     func loadIfPresent() throws -> ClusterConfig? {
-        if let config { return try load(config) }
-        return FileManager.default.fileExists(atPath: Self.defaultPath) ? try load(Self.defaultPath) : nil
+        if let config { return try ConfigFile.load(path: config) }
+        return FileManager.default.fileExists(atPath: Self.defaultPath)
+            ? try ConfigFile.load(path: Self.defaultPath) : nil
     }
 
-    func load() throws -> ClusterConfig { try load(config ?? Self.defaultPath) }
-
-    private func load(_ path: String) throws -> ClusterConfig {
-        do throws(ConfigError) {
-            return try ConfigFile.load(path: path)
-        } catch {
-            throw Failure(error)
-        }
-    }
+    func load() throws -> ClusterConfig { try ConfigFile.load(path: config ?? Self.defaultPath) }
 }
 
 extension ClusterConfig.Node {

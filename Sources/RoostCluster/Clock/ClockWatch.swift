@@ -25,11 +25,6 @@ package struct ClockWatch: Sendable {
         settle(now)
     }
 
-    package mutating func forget(_ node: NodeID, now: UInt64) {
-        offsets[node] = nil
-        settle(now)
-    }
-
     private mutating func settle(_ now: UInt64) {
         offsets = offsets.filter { now < $0.value.heardAt + Self.memory }
         let sorted = offsets.values.map(\.offset).sorted()
