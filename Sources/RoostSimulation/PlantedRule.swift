@@ -56,7 +56,7 @@ package struct PlantedRule: Sendable {
         PlantedRule("account-overwritten", .accountOverwritten, .mixed, "one account per name"),
         PlantedRule("ranges-ignored", .rangesIgnored, .mixed, "members read what was sent while they were members"),
         PlantedRule("changes-forgotten", .changesForgotten, .mixed, "a change takes the place of what was there"),
-        PlantedRule("own-unread", .ownUnread, .mixed, "whoever writes has read what was there"),
+        PlantedRule("own-unread", .ownUnread, .mixed, "sending a message moves the sender's read mark"),
         PlantedRule("marks-not-stored", .marksNotStored, .crashes, "read marks outlive the process"),
         PlantedRule("reactions-added", .reactionsAdded, .mixed, "a set of reactions replaces the user's former one"),
         PlantedRule("cursor-before-ack", .cursorBeforeAck, .mixed, "a cursor moves when the device acknowledges"),
@@ -72,7 +72,7 @@ package struct PlantedRule: Sendable {
         PlantedRule(
             "wiped-votes", .wipedVotes, .losses, "a node without its disk is another peer", seconds: 120,
             needs: [.wipe]),
-        PlantedRule("epoch-ignored", .epochIgnored, .crashes, "every life of a node has a higher epoch"),
+        PlantedRule("epoch-ignored", .epochIgnored, .crashes, "every start of a node has a higher epoch"),
         PlantedRule("sleeps-on", .sleepsOn, .idle, "a follower wakes when it loses its leader", seconds: 120),
         PlantedRule(
             "presence-not-withdrawn", .presenceNotWithdrawn, .mixed,

@@ -74,7 +74,7 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
         while condition() {
             steps += 1
             stepsOfInstant += 1
-            precondition(stepsOfInstant < Self.maxStepsOfInstant, "time stands still: something goes in circles")
+            precondition(stepsOfInstant < Self.maxStepsOfInstant, "virtual time does not advance: events are looping")
             if !ready.isEmpty {
                 let pick = Int(generator.next() % UInt64(ready.count))
                 let job = ready.remove(at: pick)

@@ -81,7 +81,7 @@ extension SendCommand {
     init(_ row: Row, position: LogPosition, first: Int) throws(StoreError) {
         guard !row.isNull(first) else { throw LogRow.missing(position) }
         guard let send = try LogRow.read(row, position: position, first: first).stamped?.command.sending else {
-            throw .internalError("partition \(position.partition), index \(position.index): the entry is no message")
+            throw .internalError("partition \(position.partition), index \(position.index): the entry is not a message")
         }
         self = send
     }

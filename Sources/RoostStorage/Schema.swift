@@ -113,12 +113,12 @@ enum Schema {
         """
 
     private static let messages = """
-        -- The body stands in the log at idx.
+        -- The body is in the log at idx.
         CREATE TABLE messages (
             conversation INTEGER NOT NULL, seq INTEGER NOT NULL, idx INTEGER NOT NULL, sent_at INTEGER NOT NULL,
             content_hash INTEGER NOT NULL, number INTEGER NOT NULL, target INTEGER NOT NULL,
             last_message_at INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (conversation, seq)) WITHOUT ROWID;
-        -- What has become of messages: of each kind of change (see ChangeKind) the last, by its seq.
+        -- Each message's latest change of each kind (see ChangeKind).
         CREATE TABLE message_changes (
             conversation INTEGER NOT NULL, target INTEGER NOT NULL, kind INTEGER NOT NULL, seq INTEGER NOT NULL,
             value BLOB, crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, kind)) WITHOUT ROWID;
@@ -128,7 +128,7 @@ enum Schema {
         CREATE TABLE mentions (
             conversation INTEGER NOT NULL, user BLOB NOT NULL, seq INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (conversation, user, seq)) WITHOUT ROWID;
-        -- Messages that have to go and are not deleted yet.
+        -- Messages with an expiry time that are not deleted yet.
         CREATE TABLE expiring (
             conversation INTEGER NOT NULL, seq INTEGER NOT NULL, partition INTEGER NOT NULL,
             expires_at INTEGER NOT NULL, sender BLOB NOT NULL, crc INTEGER NOT NULL,

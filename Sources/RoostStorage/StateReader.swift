@@ -69,7 +69,7 @@ struct StateReader {
     private func calls() throws -> [CallRow] {
         try partitioned(.calls, by: "node, store, id") { row in
             guard let answer = CallRow.Answer(code: try row.integer(5)) else {
-                throw StoreError.internalError("a call's answer \(try row.integer(5)) is none")
+                throw StoreError.internalError("a call's answer \(try row.integer(5)) is unknown")
             }
             return CallRow(
                 caller: RaftPeer(node: NodeID(try row.text(1)), store: StoreID(try row.bits(2))), id: try row.bits(3),

@@ -93,7 +93,7 @@ import Testing
         try store.commit([log.write(conversation(1), count: 3, firstID: 1)])
         let strange = RaftEntry(index: 2, term: 1, kind: .command, payload: ByteBuffer(string: "?"))
         try store.commit([PartitionWrite(partition: 1, repairs: [strange])])
-        #expect(throws: StoreError.internalError("partition 1, index 2: the entry is no message")) { try seqs() }
+        #expect(throws: StoreError.internalError("partition 1, index 2: the entry is not a message")) { try seqs() }
         #expect(try seqs(after: 2) == [3])
     }
 

@@ -22,7 +22,7 @@ struct BenchCommand: AsyncParsableCommand {
             others. It measures how long it takes until all sessions are back, and how much the chat slows down.
             """)
 
-    @Option(help: "Nodes as http://host:port, separated by commas (default: those of the cluster's file).")
+    @Option(help: "Nodes as http://host:port, separated by commas (default: the nodes in the cluster file).")
     var servers: String?
     @OptionGroup var config: ConfigOptions
     @Option(help: "Pairs of a sender and a receiver.")

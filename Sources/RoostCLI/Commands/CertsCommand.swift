@@ -14,7 +14,7 @@ struct CertsCommand: AsyncParsableCommand {
 
     /// Where the CA is.
     struct Options: ParsableArguments {
-        @Option(help: "The CA's directory (default: ca beside the data of the file's nodes, or else ca).")
+        @Option(help: "The CA's directory (default: ca next to the nodes' data directories, or else ./ca).")
         var ca: String?
         @OptionGroup var config: ConfigOptions
 
@@ -60,7 +60,7 @@ struct CertsCommand: AsyncParsableCommand {
 
         @Option(help: "The node's id; may be repeated.")
         var id: [String]
-        @Option(help: "The directory to write to (default: where the node of the file looks for them, or else certs).")
+        @Option(help: "The directory to write to (default: where the configured node looks for them, or else certs).")
         var out: String?
         @Option(help: "Days of validity.")
         var days = CertificateAuthority.nodeLifetimeDays
@@ -93,9 +93,9 @@ struct CertsCommand: AsyncParsableCommand {
                 would expire before the new certificates, it gets new dates first and keeps its key.
                 """)
 
-        @Option(help: "The node's id; may be repeated (default: all nodes of the file with a certificate here).")
+        @Option(help: "The node's id; may be repeated (default: every configured node with a certificate here).")
         var id: [String] = []
-        @Option(help: "The directory they are in (default: where the nodes of the file look for them).")
+        @Option(help: "The directory they are in (default: where the configured nodes look for them).")
         var out: String?
         @Option(help: "Days of validity.")
         var days = CertificateAuthority.nodeLifetimeDays
@@ -117,9 +117,9 @@ struct CertsCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "List the certificates that are here, and when they expire.")
 
-        @Option(help: "The node's id; may be repeated (default: all nodes of the file with a certificate here).")
+        @Option(help: "The node's id; may be repeated (default: every configured node with a certificate here).")
         var id: [String] = []
-        @Option(help: "The directory they are in (default: where the nodes of the file look for them).")
+        @Option(help: "The directory they are in (default: where the configured nodes look for them).")
         var out: String?
         @OptionGroup var options: Options
 

@@ -12,10 +12,10 @@ struct DoctorCommand: AsyncParsableCommand {
             nothing. It exits with 1 if a check fails, and with 0 if there are only warnings.
             """)
 
-    @Option(help: "The node to check (default: those of the file whose host is this machine).")
+    @Option(help: "The node to check (default: the nodes in the cluster file whose host is this machine).")
     var id: String?
 
-    @Option(help: "Token of the admin endpoint (default: security.admin_token of the file).")
+    @Option(help: "Token of the admin endpoint (default: security.admin_token in the cluster file).")
     var adminToken: String?
 
     @OptionGroup var config: ConfigOptions

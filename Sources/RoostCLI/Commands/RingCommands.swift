@@ -38,7 +38,7 @@ struct RemoveCommand: AsyncParsableCommand {
 
     @Argument(help: "The node's id.")
     var node: String
-    @Flag(help: "Remove it even if it is alive: it ends, and what only it has is lost.")
+    @Flag(help: "Remove it even if it is alive. It exits, and data that no other node has is lost.")
     var force = false
     @Flag(help: "Return at once instead of waiting.")
     var noWait = false

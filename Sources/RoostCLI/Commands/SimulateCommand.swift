@@ -22,7 +22,10 @@ struct SimulateCommand: AsyncParsableCommand {
     var seed: UInt64?
     @Flag(help: "With --seed: print what happens.")
     var trace = false
-    @Option(help: "Nodes per cluster, such as 3, or 3-7 to let the seed choose. For figures a list, such as 3,10,50.")
+    @Option(
+        help:
+            "Nodes per cluster, such as 3, or 3-7 to let the seed choose. For gossip measurements a list, such as 3,10,50."
+    )
     var nodes: String?
     @Option(
         help: """
@@ -30,13 +33,13 @@ struct SimulateCommand: AsyncParsableCommand {
             \(GossipScenario.allCases.map(\.rawValue).joined(separator: ", ")), memory.
             """)
     var scenario = Scenario.mixed.rawValue
-    @Option(help: "Virtual seconds with faults. For figures: quiet virtual seconds.")
+    @Option(help: "Virtual seconds with faults. For gossip measurements: quiet virtual seconds.")
     var virtualSeconds: UInt64 = 300
-    @Option(help: "For figures: a list of message losses in per cent, such as 0,1,10.")
+    @Option(help: "For gossip measurements: a list of message losses in per cent, such as 0,1,10.")
     var loss = "0"
-    @Option(help: "For figures: number of changes and deaths to measure.")
+    @Option(help: "For gossip measurements: number of changes and deaths to measure.")
     var samples = 100
-    @Option(help: "For figures: number of cuts of each shape to measure (default: a tenth of the samples).")
+    @Option(help: "For gossip measurements: number of cuts of each shape to measure (default: a tenth of the samples).")
     var cuts: Int?
     @Option(help: "For the scenario memory: devices in the presence table.")
     var devices = 1_000_000
@@ -105,7 +108,7 @@ struct SimulateCommand: AsyncParsableCommand {
         }
         let losses = loss.split(separator: ",").map { Double($0) ?? -1 }
         guard !losses.isEmpty, losses.allSatisfy({ (0...50).contains($0) }) else {
-            throw Failure("--loss must be a list of per cents from 0 to 50", .usage)
+            throw Failure("--loss must be a list of percentages from 0 to 50", .usage)
         }
         guard (1...100_000).contains(samples) else { throw Failure("--samples must be 1 to 100000", .usage) }
         guard (0...100_000).contains(cuts ?? 0) else { throw Failure("--cuts must be 0 to 100000", .usage) }

@@ -14,7 +14,7 @@ struct TortureCommand: AsyncParsableCommand {
             and other users should hardly notice.
             """)
 
-    @Option(help: "For how many minutes new rounds begin.")
+    @Option(help: "Minutes to keep starting new rounds.")
     var minutes = 1.0
 
     @Option(help: "Number of nodes, 3 to 9.")
@@ -26,10 +26,10 @@ struct TortureCommand: AsyncParsableCommand {
     @Option(help: "Faults to use: kill, stop, cut, wipe, full, separated by commas.")
     var faults = "kill,stop,cut,wipe"
 
-    @Option(help: "How many seconds nodes stand still, separated by commas (default: 5 to 30, at random).")
+    @Option(help: "Lengths of node pauses in seconds, separated by commas (default: 5 to 30, at random).")
     var stopSeconds: String?
 
-    @Option(help: "Draws the faults (default: random, and printed).")
+    @Option(help: "The seed that determines the faults (default: random, and printed).")
     var seed: UInt64?
 
     @Option(help: "Directory for data and logs; must not exist yet (default: a temporary one).")
@@ -111,7 +111,7 @@ struct TortureCommand: AsyncParsableCommand {
                 seed: seed, directory: path)
         ) { Console.out($0) }
         guard try await run.run() else {
-            Console.out("data and logs of what failed are in \(path)")
+            Console.out("data and logs of the failed runs are in \(path)")
             throw ExitCode.failure
         }
         try? FileManager.default.removeItem(atPath: path)

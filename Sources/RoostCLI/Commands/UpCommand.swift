@@ -5,7 +5,7 @@ internal import RoostServer
 
 struct UpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "up", abstract: "Start all nodes of the file on this machine.",
+        commandName: "up", abstract: "Start every node in the cluster file on this machine.",
         discussion:
             "Restarts nodes that die. Ctrl-C or SIGTERM drains and stops all nodes; a second one kills them.")
 

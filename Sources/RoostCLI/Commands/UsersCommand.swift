@@ -15,7 +15,7 @@ struct AdminOptions: ParsableArguments {
     @Option(help: "A node's admin endpoint, as http://host:port; may be repeated (default: from the cluster file).")
     var admin: [String] = []
 
-    @Option(help: "Token of the admin endpoint (default: security.admin_token of the file).")
+    @Option(help: "Token of the admin endpoint (default: security.admin_token in the cluster file).")
     var adminToken: String?
 
     @OptionGroup var config: ConfigOptions

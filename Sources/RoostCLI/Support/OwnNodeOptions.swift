@@ -24,16 +24,16 @@ struct OwnNodeOptions: ParsableArguments {
 
     @Option(
         help:
-            "The address that this node listens on, for the others too (default: as in the file, or loopback if --join is)."
+            "The address that this node listens on and announces (default: from the file, or loopback for a local --join)."
     )
     var host: String?
-    @Option(help: "Port for clients (default: as in the file).")
+    @Option(help: "Port for clients (default: from the cluster file).")
     var clientPort: Int?
-    @Option(help: "Port for the other nodes (default: as in the file).")
+    @Option(help: "Port for the other nodes (default: from the cluster file).")
     var peerPort: Int?
-    @Option(help: "Admin port, on loopback (default: as in the file).")
+    @Option(help: "Admin port, on loopback (default: from the cluster file).")
     var adminPort: Int?
-    @Option(help: "Data directory (default: as in the file, or data/ID).")
+    @Option(help: "Data directory (default: from the cluster file, or data/ID).")
     var dataDir: String?
 
     private var isGiven: Bool {

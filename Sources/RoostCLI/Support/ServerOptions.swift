@@ -60,7 +60,9 @@ struct ServerOptions: ParsableArguments {
     static let defaultServer = "http://127.0.0.1:8001"
 
     @Option(
-        help: "A node, as http://host:port; may be repeated (default: those of the file, else \(Self.defaultServer)).")
+        help:
+            "A node, as http://host:port; may be repeated (default: the nodes in the cluster file, else \(Self.defaultServer))."
+    )
     var server: [String] = []
 
     @OptionGroup var configOptions: ConfigOptions

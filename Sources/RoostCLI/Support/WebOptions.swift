@@ -6,7 +6,7 @@ internal import RoostServer
 struct WebOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Serve the web pages from this copy of the repository, read anew for each call, while you work on them.",
+            "Serve the web pages from this copy of the repository, reloading them on every request. For development.",
             valueName: "directory"))
     var webDir: String?
 

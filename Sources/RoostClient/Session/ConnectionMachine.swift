@@ -181,7 +181,7 @@ package struct ConnectionMachine: Sendable {
 
     private mutating func login(into actions: inout [Action]) {
         guard options.canLogIn, logins < options.maxLogins else {
-            stop(RoostError(.unauthorized, "the token is not valid (any more)", status: 401), into: &actions)
+            stop(RoostError(.unauthorized, "the token is invalid or has expired", status: 401), into: &actions)
             return
         }
         logins += 1

@@ -22,7 +22,7 @@ package enum DialError: Error, Sendable, Equatable {
             default: nil
             }
         guard let status, let refusal, case .error(let error)? = try? ServerFrame(parsing: refusal) else {
-            self = .unreachable("the connection was closed before there was a session")
+            self = .unreachable("the connection was closed before the session began")
             return
         }
         self = .refused(

@@ -41,7 +41,7 @@ package struct WebSocketFrameReader {
         while let (opcode, final, payload) = try frame() {
             switch opcode {
             case 0x0:
-                guard var whole = fragments else { throw .protocolError("a continuation of nothing") }
+                guard var whole = fragments else { throw .protocolError("a continuation without a beginning") }
                 guard whole.readableBytes + payload.readableBytes <= maxMessage else { throw .tooLarge }
                 whole.writeImmutableBuffer(payload)
                 fragments = final ? nil : whole

@@ -77,13 +77,13 @@ package struct LinkRules: Sendable, Equatable {
             return refuse(.noCommonVersion, "this node speaks versions \(minVersion) to \(maxVersion)")
         }
         guard hello.node != node else {
-            return refuse(.ownID, "\(node) is this node's own id: two nodes are started with it")
+            return refuse(.ownID, "\(node) is this node's own id: two nodes were started with the same id")
         }
         guard !removedNodes.contains(hello.node) else {
             return refuse(.removedNode, "\(hello.node) was removed from this cluster")
         }
         guard knownNodes.contains(hello.node) else {
-            return refuse(.unknownNode, "\(hello.node) is not a node of this cluster; a new one comes with --join")
+            return refuse(.unknownNode, "\(hello.node) is not a node of this cluster; start a new node with --join")
         }
         switch role {
         case .dialled(let expected):
@@ -96,7 +96,8 @@ package struct LinkRules: Sendable, Equatable {
             }
         }
         if let latestEpoch, hello.epoch < latestEpoch {
-            return refuse(.staleEpoch, "\(hello.node) has begun epoch \(latestEpoch), after \(hello.epoch)")
+            return refuse(
+                .staleEpoch, "\(hello.node) has already reached epoch \(latestEpoch), so epoch \(hello.epoch) is stale")
         }
         return .accept(version: version)
     }

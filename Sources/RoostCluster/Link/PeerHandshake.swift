@@ -92,7 +92,7 @@ package struct PeerHandshake: Sendable {
     /// - Parameter names: of the other end's certificate.
     package mutating func begin(certified names: [String], _ known: Knowledge?) -> [Step] {
         if let dialledNode, !names.contains(dialledNode.name) {
-            return distrust("the certificate there is of \(names.joined(separator: ", ")), not of \(dialledNode)")
+            return distrust("the certificate there belongs to \(names.joined(separator: ", ")), not to \(dialledNode)")
         }
         certified = names
         return begin(known)
@@ -132,11 +132,12 @@ package struct PeerHandshake: Sendable {
         switch phase {
         case .over, .takingIn: []
         case .proving where dialledNode != nil:
-            end("the other end proves no cluster secret: see security.cluster_secret_file")
+            end("the other end did not prove the cluster secret: see security.cluster_secret_file")
         case .proving, .joining:
-            refuse(.secret, "this cluster has a secret, and this node proves none: see security.cluster_secret_file")
+            refuse(
+                .secret, "this cluster has a secret, and this node did not prove it: see security.cluster_secret_file")
         case .refusing(let refusal): refuse(refusal.code, refusal.text)
-        case .refused: end("refused, by one that proves no cluster secret")
+        case .refused: end("refused by a peer that did not prove the cluster secret")
         case .dialled, .accepted: end("no handshake in time")
         }
     }
@@ -172,7 +173,7 @@ package struct PeerHandshake: Sendable {
             phase = .proving(hello)
             return []
         case .refuse(let refusal):
-            return refuse(refusal, warning: "refused a link of \(hello.node): \(refusal.text)")
+            return refuse(refusal, warning: "refused a link from \(hello.node): \(refusal.text)")
         case .accept:
             guard isCertified(hello.node) else { return notCertified(hello.node) }
             guard exchange == nil else {
@@ -256,7 +257,8 @@ package struct PeerHandshake: Sendable {
         // Then the certificate is the proof.
         guard certified != nil else {
             return refuse(
-                .secret, "this node has no cluster secret, without which nobody joins: see security.cluster_secret_file"
+                .secret,
+                "this node has no cluster secret, so no node can join through it: see security.cluster_secret_file"
             )
         }
         return challenged ? refuse(.secret, Self.noSecret) : takeIn(hello, known)
@@ -279,7 +281,7 @@ package struct PeerHandshake: Sendable {
     // MARK: Parts
 
     private static let noSecret = "this node has no cluster secret: see security.cluster_secret_file"
-    private static let isGoingDown = "this node is going down"
+    private static let isGoingDown = "this node is shutting down"
 
     /// One that only looks tells an address only where that is news.
     private func hello(_ lane: PeerLane, _ known: Knowledge?) -> HandshakeHello? {

@@ -154,8 +154,8 @@ struct KeysHeld {
 extension Command {
     fileprivate var keyStep: String {
         switch self {
-        case .activateSigningKey(let key): "every node alive has \(key.id): it signs from now on"
-        case .removeSigningKey(let key): "\(key.id) goes: what it signed has expired"
+        case .activateSigningKey(let key): "every live node has \(key.id), which is now in use"
+        case .removeSigningKey(let key): "\(key.id) is removed: all of its tokens have expired"
         default: ""
         }
     }

@@ -36,7 +36,7 @@ extension Node {
             case .statusChanged(let old, let new): statusChanged(old: old, new: new)
             case .refuted(let incarnation):
                 context.logger.notice(
-                    "other nodes considered this node suspect or dead: denied",
+                    "other nodes considered this node suspect or dead; it has refuted that",
                     metadata: ["incarnation": "\(incarnation)"])
             case .conflictingSelf(let epoch): raiseEpoch(above: epoch)
             case .digests(let digests, let from):

@@ -111,7 +111,8 @@ extension Node {
             histogram("roost_commit_batch_writes", "Writes gathered in one transaction.", metrics.batchSize),
             histogram("roost_commit_seconds", "Time of a transaction with its sync.", metrics.commitSeconds),
             .counter("roost_log_entries_total", "Log entries committed to disk here.", metrics.entries),
-            .counter("roost_log_bytes_total", "Payload bytes of these.", metrics.entryBytes),
+            .counter(
+                "roost_log_bytes_total", "Payload bytes of the log entries committed to disk here.", metrics.entryBytes),
             .counter("roost_commit_failures_total", "Transactions that failed.", metrics.failedCommits),
             .gauge("roost_storage_queue_writes", "Writes waiting.", Double(metrics.queuedWrites)),
             .gauge("roost_storage_queue_bytes", "Bytes waiting to be written.", Double(metrics.queuedBytes)),

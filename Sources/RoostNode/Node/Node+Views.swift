@@ -131,7 +131,7 @@ extension Node {
                 counters.accepted.value),
             .counter("roost_messages_delivered_total", "Messages written to sessions.", counters.delivered.value),
             .counter(
-                "roost_messages_redelivered_total", "Of these, read from the log rather than streamed.",
+                "roost_messages_redelivered_total", "Delivered messages that were read from the log, not streamed.",
                 counters.redelivered.value),
             .counter("roost_messages_acknowledged_total", "Deliveries acknowledged.", counters.acknowledged.value),
             .counter("roost_presence_told_total", "Presence frames written to sessions.", counters.presenceTold.value),
@@ -145,7 +145,8 @@ extension Node {
             .counter("roost_streams_reopened_total", "Streams opened again.", counters.streamsReopened.value),
             .counter("roost_stream_gaps_total", "Gaps noticed in streams.", counters.streamGaps.value),
             .counter(
-                "roost_catch_up_bytes_total", "Sent to replicas that were far behind.", counters.catchUpBytes.value),
+                "roost_catch_up_bytes_total", "Bytes sent to replicas that were far behind.",
+                counters.catchUpBytes.value),
             .gauge(
                 "roost_replicas_unfilled", "Replicas here that are being filled and have no vote.",
                 Double(unfilledReplicas)),
@@ -157,7 +158,7 @@ extension Node {
         }
         families += [
             .gauge("roost_raft_term", "Term of the partition's group.", perPartition { Double($0.term) }),
-            .gauge("roost_raft_leader", "1 where this node leads.", perPartition { $0.leader == me ? 1 : 0 }),
+            .gauge("roost_raft_leader", "1 if this node leads.", perPartition { $0.leader == me ? 1 : 0 }),
             .gauge(
                 "roost_raft_lag_entries", "Committed entries not yet applied here.",
                 perPartition { Double($0.commitIndex - min($0.commitIndex, $0.appliedIndex)) }),
@@ -169,14 +170,14 @@ extension Node {
                         labels: [("partition", view.id.description)],
                         value: Double(view.lastIndex - min(view.lastIndex, slowest)))
                 }),
-            .gauge("roost_raft_hibernating", "1 where the group sleeps.", perPartition { $0.hibernating ? 1 : 0 }),
+            .gauge("roost_raft_hibernating", "1 if the group is hibernating.", perPartition { $0.hibernating ? 1 : 0 }),
         ]
         let links = context.transport.linkInfo()
         func perLink(_ value: (LinkInfo) -> Double) -> [Sample] {
             links.map { Sample(labels: [("peer", $0.node.name)], value: value($0)) }
         }
         families += [
-            .gauge("roost_link_up", "1 where the link to the peer is up.", perLink { $0.connected ? 1 : 0 }),
+            .gauge("roost_link_up", "1 if the link to the peer is up.", perLink { $0.connected ? 1 : 0 }),
             .gauge("roost_link_queue_bytes", "Bytes waiting for the peer.", perLink { Double($0.queuedBytes) }),
             .gauge(
                 "roost_link_round_trip_seconds", "Last round trip.",
@@ -193,7 +194,7 @@ extension Node {
                 }),
             .gauge(
                 "roost_swim_local_health",
-                "How little this node trusts its own verdicts: 0 is healthy, each point makes its timeouts longer.",
+                "SWIM's local health score: 0 is healthy, and each point lengthens this node's timeouts.",
                 Double(swim.healthScore)),
             .gauge(
                 "roost_presence_version", "Version of each node's part of the presence table.",

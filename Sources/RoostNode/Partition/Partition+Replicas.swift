@@ -127,7 +127,7 @@ extension Node {
             if let count = now[node] {
                 context.logger.notice("\(node): filling \(count) of its replicas from here")
             } else {
-                context.logger.notice("\(node): its replicas led here are filled")
+                context.logger.notice("\(node): its replicas that this node leads are filled")
             }
         }
         replicas.saidFilling = now

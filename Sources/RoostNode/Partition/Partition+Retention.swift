@@ -146,7 +146,7 @@ extension Node {
             .counter(
                 "roost_storage_given_back_bytes_total", "Bytes of the database given back to the file system.",
                 context.storage.store.bytesGivenBack),
-            .gauge("roost_storage_size_bytes", "Of the database, as the scrub saw it last.", Double(disk.bytes)),
+            .gauge("roost_storage_size_bytes", "Size of the database at the last scrub step.", Double(disk.bytes)),
         ]
     }
 }

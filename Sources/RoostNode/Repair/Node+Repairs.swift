@@ -103,7 +103,7 @@ extension Node {
             let isWhole = row.entry.index > 0 && row.checksum == EntryChecksum.of(row.entry, partition: id)
             if !isWhole {
                 context.logger.warning(
-                    "\(node): the row it sent of partition \(id), index \(row.entry.index) is damaged")
+                    "\(node): the row it sent for partition \(id), index \(row.entry.index) is damaged")
             }
             return isWhole
         }.map(\.entry)

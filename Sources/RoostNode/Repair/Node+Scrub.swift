@@ -98,11 +98,11 @@ extension Node {
         let view = storageView
         return [
             .counter(
-                "roost_internal_errors_total", "Faults of the program met by reads and writes of the database.",
+                "roost_internal_errors_total", "Database reads and writes that failed because of a bug.",
                 context.counters.internalErrors.value),
             .gauge("roost_storage_full", "1 while the disk is full or read-only.", view.isFull ? 1 : 0),
             .counter("roost_storage_damaged_rows_total", "Rows found damaged.", view.damagedRows),
-            .counter("roost_storage_repaired_rows_total", "Of these, written again.", view.repairedRows),
+            .counter("roost_storage_repaired_rows_total", "Damaged rows that were repaired.", view.repairedRows),
             .gauge(
                 "roost_storage_waiting_rows", "Damaged rows of the log not yet repaired from another replica.",
                 Double(view.waitingRows)),
@@ -112,7 +112,8 @@ extension Node {
             .counter("roost_scrub_rows_total", "Rows read and checked in the background.", view.scrubbedRows),
             .gauge("roost_scrub_progress", "Part of the pass that is done, 0 to 1.", view.scrubProgress),
             .gauge(
-                "roost_scrub_last_pass_timestamp_seconds", "When all rows had been checked; 0: not in this life.",
+                "roost_scrub_last_pass_timestamp_seconds",
+                "When the last full scrub ended; 0 if none has since the start.",
                 Double(view.lastScrubAt ?? 0) / 1e6),
         ]
     }

@@ -129,7 +129,7 @@ extension Node {
         // By force also where partitions have lost their majority: they are past help from here.
         guard silent > 0, !force else { return nil }
         return RingRefusal(
-            "\(silent) partitions have no leader, so nobody knows whether they can do without it: try again, "
+            "\(silent) partitions have no leader, so it is unknown whether they still need this node: try again, "
                 + "or remove it with --force", retry: true)
     }
 

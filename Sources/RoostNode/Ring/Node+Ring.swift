@@ -39,7 +39,7 @@ extension Node {
         guard spoken <= configuration.speaks else {
             return fail(
                 "the cluster speaks version \(spoken) of the peer protocol by now, this build only \(configuration.speaks): "
-                    + "it cannot read what the log has since then. Install the version that the other nodes have")
+                    + "it cannot read the newer log entries. Install the version that the other nodes have")
         }
         let members = Self.members(facts, configuration)
         for member in members where peers[member.node] == nil {

@@ -22,7 +22,7 @@ extension Session {
         if let wait = takeMessage(of: content.readableBytes) {
             guard !losesPatience() else { return }
             return refuse(
-                .rateLimited, "more messages or bytes a second than a user may send", id: change.id,
+                .rateLimited, "the user sends more messages or bytes a second than allowed", id: change.id,
                 retryAfter: UInt32(clamping: wait))
         }
         let id = change.id ?? makeMessageID()

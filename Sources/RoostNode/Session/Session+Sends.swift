@@ -116,7 +116,7 @@ extension Session {
             pendingSends -= item.frame.weight
             switch answer {
             case .welcome: propose(item.frame, to: conversation, peer: item.peer)
-            case .refused: refuse(.notAllowed, "to_user: they do not take messages from you", id: item.frame.id)
+            case .refused: refuse(.notAllowed, "to_user: they do not accept messages from you", id: item.frame.id)
             case .blocked: refuse(.notAllowed, "you have blocked this user", id: item.frame.id)
             case .unknownUser: refuse(.unknownUser, "to_user: there is no such user", id: item.frame.id)
             case .unavailable:

@@ -204,7 +204,7 @@ public enum ClientFrame: Sendable, Equatable {
                     id: id, conversation: try conversation(object, id), target: try seq(object, id),
                     kind: try change(op, object, id: id, text: text, contentLimit: contentLimit)))
         case "ping": return .ping
-        default: throw ClientFrameError(code: .unknownOp, detail: "there is no op of this name", id: id)
+        default: throw ClientFrameError(code: .unknownOp, detail: "unknown op", id: id)
         }
     }
 
@@ -272,7 +272,7 @@ public enum ClientFrame: Sendable, Equatable {
         guard let value = object[Key.seq] else {
             throw ClientFrameError(code: .missingField, detail: "seq is missing", id: id)
         }
-        guard let seq = object.seq(value) else { throw invalid("seq", "a whole number from 1 on", id) }
+        guard let seq = object.seq(value) else { throw invalid("seq", "a positive whole number", id) }
         return seq
     }
 

@@ -48,7 +48,7 @@ struct HistoryRoutes {
     private func some(_ text: String, _ id: ConversationID, _ context: APIContext) async throws -> Response {
         let seqs = text.split(separator: ",").map { UInt64($0) ?? 0 }
         guard (1...Self.maxSeqs).contains(seqs.count), seqs.allSatisfy({ (1..<UInt64(Int64.max)).contains($0) }) else {
-            throw Problem.invalid("seqs must be 1 to \(Self.maxSeqs) numbers with commas between them")
+            throw Problem.invalid("seqs must be 1 to \(Self.maxSeqs) numbers separated by commas")
         }
         let caller = try context.caller(calls: 1 + seqs.count / 10)
         var messages: [Message] = []

@@ -38,7 +38,7 @@ extension NodeService {
     func requireWelcome(_ guest: UserID, by host: UserID, as written: String) async throws {
         switch await knock(guest, at: host) {
         case .welcome: break
-        case .refused: throw Problem(.forbidden, "not_allowed", "\(written) takes no messages from you")
+        case .refused: throw Problem(.forbidden, "not_allowed", "\(written) does not accept messages from you")
         case .blocked: throw Problem(.blocked)
         case .unknownUser: throw Problem(.notFound, "unknown_user", "there is no such user: \(written)")
         case .unavailable: throw Problem(Rejection.unavailable)

@@ -83,7 +83,7 @@ package actor TokenAuthority {
 
     private func check(_ claims: TokenClaims, evenExpired: Bool) throws(Problem) -> Caller {
         guard claims.iss == Self.issuer, claims.aud == audience else {
-            throw .unauthorized("the token was issued for something else")
+            throw .unauthorized("the token was issued for another cluster or service")
         }
         let now = node.wall() / 1_000_000
         guard evenExpired || Int64(claims.exp) > now else { throw .unauthorized("the token has expired") }

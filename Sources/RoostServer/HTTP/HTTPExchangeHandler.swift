@@ -132,7 +132,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        let problem = Problem(.badRequest, "invalid_http", "this is not HTTP/1.1 as this server accepts it")
+        let problem = Problem(
+            .badRequest, "invalid_http", "the request is not valid HTTP/1.1, or its head is too large")
         switch state {
         case .waitingForHead, .gathering:
             guard error is HTTPParserError else { return context.close(promise: nil) }

@@ -123,7 +123,7 @@ extension APIContext {
     /// A message in the path.
     func seq(_ name: String) throws(Problem) -> UInt64 {
         guard let seq = parameters[name[...]].flatMap({ UInt64($0) }), Message.seqs.contains(seq) else {
-            throw .invalid("\(name) must be a whole number from 1 on")
+            throw .invalid("\(name) must be a positive whole number")
         }
         return seq
     }

@@ -114,7 +114,7 @@ final class PeerLinks {
         oldest.close()
     }
 
-    /// Nil while this node is going down.
+    /// Nil while this node is shutting down.
     var knowledge: PeerHandshake.Knowledge? {
         guard let identity = events?.identity() else { return nil }
         var rules = LinkRules(

@@ -188,7 +188,7 @@ struct GossipCluster {
             if let body = try? PeerFrameCodec.nextFrame(from: &copy) {
                 var body = body
                 let again = try? PeerFrameCodec.decode(&body)
-                if again != frame { failures.append("a frame is not what it was: \(frame)") }
+                if again != frame { failures.append("a frame changed in a round trip: \(frame)") }
             }
         }
         return bytes

@@ -22,7 +22,7 @@ extension GossipCluster {
 
     mutating func convergeWithoutCuts(samples: Int, into report: inout GossipReport) {
         report.add("presence", "a device that came or went is known everywhere", times: presenceChanges(samples))
-        report.add("member", "a member's news are known everywhere", times: memberChanges(samples))
+        report.add("member", "news of a member is known everywhere", times: memberChanges(samples))
     }
 
     private mutating func presenceChanges(_ samples: Int) -> [UInt64] {

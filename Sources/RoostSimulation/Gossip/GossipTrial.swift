@@ -280,13 +280,13 @@ package struct GossipRule: Sendable {
         GossipRule("left-forgotten", .leftForgotten, "a node that said goodbye is not dead"),
         GossipRule("death-on-trust", .deathOnTrust, "nobody takes a death on trust"),
         GossipRule("deaf-judges", .deafJudges, "a node that hears nobody judges nobody"),
-        GossipRule("life-ignored", .lifeIgnored, "a new life beats anything said about a former one"),
+        GossipRule("life-ignored", .lifeIgnored, "a higher epoch beats any rumour about a lower one"),
         GossipRule(
             "presence-gap-ignored", .presenceGapIgnored, "a delta is applied only if it continues the known version"),
         GossipRule("snapshot-torn", .snapshotTorn, "a snapshot is swapped in when it is complete"),
         GossipRule("digests-ignored", .digestsIgnored, "a node that is behind asks the owner"),
         GossipRule("dead-shown", .deadShown, "devices on a dead node are not shown"),
-        GossipRule("part-outlives-life", .partOutlivesLife, "a node's part ends with its life"),
+        GossipRule("part-outlives-life", .partOutlivesLife, "a node's presence entries end with its epoch"),
     ]
 
     /// What is broken in a run with this seed, and `nodes` nodes of which one message in a hundred is lost.
