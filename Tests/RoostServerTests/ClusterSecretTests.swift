@@ -66,7 +66,7 @@ import Testing
     /// Whoever answers at the address may say so, if nobody has to prove who he is.
     @Test func nobodyElseTellsThatItWasRemoved() async throws {
         try await pair((Self.secret, "fedcba9876543210"), removed: ["a"]) { a, b, _ in
-            while try await a.info().first?.lastError?.contains("proves no cluster secret") != true {
+            while try await a.info().first?.lastError?.contains("did not prove the cluster secret") != true {
                 try Task.checkCancellation()
             }
             a.peer.events.push(.down("nobody"))

@@ -13,9 +13,9 @@ struct WebSocketCommand: AsyncParsableCommand {
 
             \(TerminalLine.usage)
 
-            Messages there have their number in front. What is printed on a terminal counts as read. When the \
-            connection is lost, it goes on with another node. At the end of its input it waits until all is answered \
-            and what was unread has been printed, for 10 seconds at most.
+            Each message in that conversation is printed with its number. Messages printed on a terminal count as \
+            read. If the connection is lost, the client switches to another node. At the end of its input it waits up \
+            to 10 seconds until every line is answered and every unread message is printed.
             """)
 
     /// From the end of the input to the end of the command.

@@ -137,7 +137,7 @@ import Testing
         var (a, b) = (Self.dialling("a", to: "b", 7), Self.accepting("b", 8) { $0.removedNodes = ["a"] })
         Self.talk(&a, &b)
         #expect(!a.steps.contains(.removed))
-        #expect(a.reason?.contains("proves no cluster secret") == true)
+        #expect(a.reason?.contains("did not prove the cluster secret") == true)
     }
 
     @Test func aCertificateOfAnotherNodeMakesNoLink() {
@@ -148,7 +148,7 @@ import Testing
         (a, b) = (Self.dialling("a", to: "b", nil), Self.accepting("b", nil))
         Self.talk(&a, &b, names: (["a"], ["c"]))
         #expect(a.said.isEmpty)
-        #expect(a.reason?.contains("not of b") == true)
+        #expect(a.reason?.contains("not to b") == true)
     }
 
     private static let join = JoinHello(

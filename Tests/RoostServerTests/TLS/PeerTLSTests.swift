@@ -67,7 +67,7 @@ import Testing
             case .otherAuthorityListens: (try ca.peer("a"), try other.peer("b"), "does not know the CA")
             case .expired: (try ca.peer("a", daysAgo: 400), try ca.peer("b"), "expired")
             case .otherName: (try ca.peer("a", named: "c"), try ca.peer("b"), "certificate is not a's")
-            case .otherNameListens: (try ca.peer("a"), try ca.peer("b", named: "c"), "is of c, not of b")
+            case .otherNameListens: (try ca.peer("a"), try ca.peer("b", named: "c"), "belongs to c, not to b")
             case .plainDials: (nil, try ca.peer("b"), "speaks TLS")
             case .plainListens: (try ca.peer("a"), nil, "closed by the other end")
             }
