@@ -27,7 +27,7 @@ extension RoostClient {
         return try HTTPAnswers.decode(AccessToken.self, from: answer)
     }
 
-    /// Deletes the account for good. It leaves its groups, and its messages are removed, soon afterwards.
+    /// Deletes the account permanently. It leaves its groups, and its messages are removed, soon afterwards.
     /// - Parameter password: checked if it is given.
     public func deleteAccount(removingMessages: Bool, password: String? = nil, token: String) async throws(RoostError) {
         let target = "/api/me?messages=\(removingMessages ? "remove" : "keep")"
@@ -71,7 +71,7 @@ extension RoostClient {
     /// Changes the user's own settings for a conversation.
     /// - Parameters:
     ///   - mutedUntil: UNIX seconds; 0 unmutes it.
-    ///   - clearedTo: hides all messages up to this seq from the user, for good.
+    ///   - clearedTo: hides all messages up to this seq from the user, permanently.
     @discardableResult
     public func changeSettings(
         of id: ConversationID, mutedUntil: Double? = nil, isArchived: Bool? = nil, isPinned: Bool? = nil,

@@ -10,7 +10,7 @@ public final class RoostClient: Sendable {
     public let servers: [ServerAddress]
     private let http: HTTPClient
     let transport: HTTPTransport
-    /// Nil where no server is secure.
+    /// Nil if no server is secure.
     let tls: ClientTLS?
 
     /// - Parameters:
@@ -29,7 +29,7 @@ public final class RoostClient: Sendable {
         self.servers = addresses
         var configuration = HTTPClient.Configuration()
         configuration.timeout.connect = .seconds(5)
-        // A dead node is answered by asking the next, not by dialling it again.
+        // Fail over to the next node instead of redialling a dead one.
         configuration.connectionPool.retryConnectionEstablishment = false
         var tls = tls
         if tls == nil, addresses.contains(where: \.isSecure) { tls = try ClientTLS() }
@@ -39,7 +39,7 @@ public final class RoostClient: Sendable {
         transport = HTTPTransport(client: http, servers: addresses)
     }
 
-    /// For load: `http` says from which address, on which threads and over how many connections.
+    /// For load tests, which choose the source address, threads and connections through `http`.
     package init(server: ServerAddress, http: HTTPClient) {
         servers = [server]
         tls = nil
@@ -47,7 +47,7 @@ public final class RoostClient: Sendable {
         transport = HTTPTransport(client: http, servers: servers)
     }
 
-    /// Ends the HTTP connections. Sessions go on: they are closed by themselves.
+    /// Closes the HTTP connections. Sessions must be closed separately.
     public func shutdown() async { try? await http.shutdown() }
 
     // MARK: Accounts
@@ -62,10 +62,11 @@ public final class RoostClient: Sendable {
         return try HTTPAnswers.decode(Registration.self, from: answer)
     }
 
-    /// - Throws: `unauthorized` where name or password are wrong or the account is disabled.
     /// - Parameters:
-    ///   - device: the token is for this device alone, and ends with it; nil: for all of them.
-    ///   - former: the last token, expired or not: with it others' guesses at the password keep nobody out.
+    ///   - device: restricts the token to this device. Nil makes it valid for all.
+    ///   - former: the previous token, even if expired. With it, other people's password guesses cannot slow this
+    ///     login.
+    /// - Throws: `unauthorized` if the name or password is wrong, or the account is disabled.
     public func login(
         _ credentials: Credentials, device: DeviceID? = nil, former: AccessToken? = nil
     ) async throws(RoostError) -> AccessToken {
@@ -97,7 +98,7 @@ public final class RoostClient: Sendable {
         return try HTTPAnswers.decode(Conversation.self, from: answer)
     }
 
-    /// One's own, the latest activity first, at most 100 at a time. `cursor` is the `nextCursor` of the page before.
+    /// The user's conversations, most recently active first, at most 100 per page. Pass the last page's `nextCursor`.
     public func conversations(
         cursor: String? = nil, limit: Int = 50, token: String
     ) async throws(RoostError) -> ConversationPage {
@@ -128,7 +129,7 @@ public final class RoostClient: Sendable {
 
     // MARK: Reading
 
-    /// Newest first; with `after`, oldest first from behind that `seq`. At most 100.
+    /// Up to 100 messages, newest first. With `after`, oldest first, starting after that `seq`.
     public func history(
         of id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
     ) async throws(RoostError) -> [StoredMessage] {
@@ -138,8 +139,8 @@ public final class RoostClient: Sendable {
         return try await get("/api/conversations/\(id)/messages", query, token)
     }
 
-    /// One's own messages sent at or after `since` (UNIX seconds), those of a conversation oldest first. `cursor` is the
-    /// `nextCursor` of the page before.
+    /// Messages in the user's conversations sent at or after `since` (UNIX seconds), oldest first within each. Pass the
+    /// last page's `nextCursor`.
     public func sync(
         user: UserID, since: Double, cursor: String? = nil, limit: Int? = nil, token: String
     ) async throws(RoostError) -> SyncPage {
@@ -164,8 +165,8 @@ public final class RoostClient: Sendable {
         return try HTTPAnswers.decode(AccountSettings.self, from: answer)
     }
 
-    /// Any call of the API. `target` is path and query behind `/api`, with a leading slash. Asked again of other
-    /// servers only where that is safe: for GET.
+    /// Makes any API call. `target` is the path and query after `/api`, with a leading slash. Only GET is retried on
+    /// other servers.
     public func call(
         _ method: String, _ target: String, token: String?, body: [UInt8]? = nil
     ) async throws(RoostError) -> HTTPAnswer {
@@ -179,7 +180,7 @@ public final class RoostClient: Sendable {
         guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
     }
 
-    /// One's own.
+    /// The user's devices.
     public func devices(token: String) async throws(RoostError) -> [OwnDevice] {
         try await get("/api/devices", [], token)
     }

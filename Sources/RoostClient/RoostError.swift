@@ -34,9 +34,9 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
 
     public let code: Code
     public let detail: String
-    /// Trying again may help, and is safe: for a send with the same id.
+    /// A retry may succeed and is safe. A send must keep its id.
     public let retryable: Bool
-    /// How long to wait before, in milliseconds.
+    /// How long to wait before retrying.
     public let retryAfterMilliseconds: Int?
     /// The HTTP status, where an HTTP answer said so.
     public let status: Int?

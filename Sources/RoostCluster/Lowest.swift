@@ -1,4 +1,4 @@
-/// The lowest of many values, each once: one pass over all of them, in memory for twice those that are wanted.
+/// Finds the n lowest distinct values in one pass, with memory for 2n.
 package struct Lowest<Value: Comparable & Sendable>: Sendable {
     private let limit: Int
     private var kept: [Value] = []

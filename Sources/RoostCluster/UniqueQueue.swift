@@ -1,6 +1,6 @@
 internal import DequeModule
 
-/// First in, first out, each element once. What is removed from its middle leaves its place only when that is reached.
+/// A FIFO queue without duplicates. Removal from the middle is lazy.
 package struct UniqueQueue<Element: Hashable & Sendable>: Sendable {
     private var order: Deque<Element> = []
     private var members: Set<Element> = []

@@ -1,6 +1,6 @@
 internal import Crypto
 
-/// Comparing secrets without telling by the time it takes how much of them was right.
+/// Compares secrets without leaking through timing how much of them matched.
 package enum ConstantTime {
     /// Of a fixed length: comparing digests tells nothing of the length of a secret either.
     package static func digest(_ text: String) -> [UInt8] {

@@ -1,7 +1,7 @@
 /// A hybrid logical clock in one integer of microseconds since 1970 (after Kulkarni et al., "Logical Physical Clocks",
 /// 2014): max(now, last + 1, seen + 1). Exact in a double until the year 2255.
 ///
-/// That no single wrong clock drags it along is seen to where `wall` comes from (the node's clock watch).
+/// `ClockWatch` supplies `wall`, so that one wrong clock cannot drag it forward.
 public struct HybridLogicalClock: Sendable, Equatable {
     public private(set) var last: Int64
 
@@ -13,6 +13,6 @@ public struct HybridLogicalClock: Sendable, Equatable {
         return last
     }
 
-    /// Takes a stamp that stands in the log: it binds whatever the wall clock says, since the log's order is the truth.
+    /// Advances to a stamp from the log, whatever the wall clock says.
     public mutating func advance(to stamp: Int64) { last = max(last, stamp) }
 }

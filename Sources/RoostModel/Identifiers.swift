@@ -53,7 +53,7 @@ extension Identifier where Kind == ConversationKind {
 public struct DeviceID: Hashable, Sendable, Comparable, CustomStringConvertible {
     public let text: String
 
-    /// Nil where the text breaks the rule above.
+    /// Nil if the text breaks the rule above.
     public init?(_ text: String) {
         guard (1...64).contains(text.utf8.count) else { return nil }
         for byte in text.utf8 {
@@ -70,8 +70,8 @@ public struct DeviceID: Hashable, Sendable, Comparable, CustomStringConvertible 
     /// For text that was validated before it was stored or sent between nodes.
     public init(validated text: String) { self.text = text }
 
-    /// The user as a reader: up to where they have read a conversation is kept as the cursor of a device of this name,
-    /// which no client can have. A deletion comes from it where no device asked for it, but the message's time has come.
+    /// A pseudo-device that no client can use. Its cursor is the user's read mark. It is also the origin of deletions
+    /// of expired messages.
     public static let reader = DeviceID(validated: "*")
 
     public static func < (a: DeviceID, b: DeviceID) -> Bool { a.text < b.text }
@@ -98,7 +98,7 @@ public struct StoreID: Hashable, Sendable, Comparable, CustomStringConvertible {
     }
 }
 
-/// A node's life: max(stored + 1, UNIX seconds) at each start, synced before the node speaks.
+/// Identifies one run of a node: max(stored + 1, UNIX seconds), synced at startup before anything is sent.
 public typealias Epoch = UInt64
 
 /// One of the P replicated logs, 0 ..< P.
@@ -115,7 +115,7 @@ public struct PartitionID: Hashable, Sendable, Comparable, CustomStringConvertib
     }
 }
 
-/// A session's identity: the node's epoch and a counter would do; 64 random bits do without either.
+/// A session's identity: 64 random bits.
 public struct SessionID: Hashable, Sendable, Comparable, CustomStringConvertible {
     public let value: UInt64
     public init(_ value: UInt64) { self.value = value }

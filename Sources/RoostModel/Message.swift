@@ -2,7 +2,7 @@ public import NIOCore
 
 /// A message, or a change of an earlier one: an event of a conversation's log.
 public struct Message: Sendable, Equatable {
-    /// What a seq can be: tables have signed integers, and its neighbours are looked at.
+    /// Valid seqs. Both neighbours of each must fit SQLite's signed integers.
     public static let seqs: ClosedRange<UInt64> = 1...UInt64(Int64.max) - 1
 
     public var id: MessageID
@@ -19,9 +19,9 @@ public struct Message: Sendable, Equatable {
     /// Hybrid logical clock, microseconds since 1970.
     public var sentAt: Int64
     public var details: MessageDetails?
-    /// What has become of it since; nil for one that was never changed.
+    /// The result of later changes. Nil if there were none.
     public var state: MessageState?
-    /// Set where this is no message but a change of one.
+    /// Set if this event changes another message.
     public var change: MessageChange?
 
     public init(
@@ -108,7 +108,7 @@ public struct MessageChange: Sendable, Equatable {
     public enum Kind: Sendable, Equatable {
         /// Type and content of the event replace the message's.
         case edit
-        /// For everybody, and for good.
+        /// For everybody, and permanently.
         case delete
         case pin(Bool)
         case reactions(ReactionChange)
@@ -120,7 +120,7 @@ public struct MessageChange: Sendable, Equatable {
     }
     /// The seq of the message. A change of the conversation has its own seq here.
     public var target: UInt64
-    /// Who wrote it. That never changes: whoever proposes looks it up, and applying needs no look.
+    /// The target's sender. The leader looks it up, so that applying needs no database read.
     public var author: UserID
     public var kind: Kind
     public init(target: UInt64, author: UserID, kind: Kind) {
@@ -153,7 +153,7 @@ public struct RoleChange: Sendable, Equatable {
     }
 }
 
-/// Reactions of some users to a message, and what there are now of all.
+/// Some users' new reactions to a message, and the resulting totals.
 public struct ReactionChange: Sendable, Equatable {
     public var users: [UserReactions]
     public var counts: [ReactionCount]
@@ -197,7 +197,7 @@ public struct MessageState: Sendable, Equatable {
     public var isDeleted: Bool
     public var isPinned: Bool
     public var reactions: [ReactionCount]
-    /// Those of whoever asks.
+    /// The reactions of the user who reads the message.
     public var ownReactions: [String]
     public init(
         editedAt: Int64? = nil, isDeleted: Bool = false, isPinned: Bool = false, reactions: [ReactionCount] = [],

@@ -1,5 +1,5 @@
-/// Rules that are broken on purpose, to show that the simulator notices. Only a simulation can switch them on: neither
-/// the configuration's file nor anything on the wire knows of them. Off, each costs the test of a bit.
+/// Deliberate bugs, which prove that the simulator notices them. Only a simulation can enable them, never a
+/// configuration file or a peer. Each costs one bit test when off.
 package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package let rawValue: UInt64
     package init(rawValue: UInt64) { self.rawValue = rawValue }
@@ -24,7 +24,7 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package static let commitsOldTerms = Self(bit: 7)
     /// Reads are answered without a proof of leadership.
     package static let readsUnproven = Self(bit: 8)
-    /// Every "no" comes from the applied state of whoever thinks it leads.
+    /// A node that believes it leads refuses commands from its applied state, without confirming leadership.
     package static let refusesUnproven = Self(bit: 9)
     /// A leader answers changes of members and accounts when they are appended.
     package static let answersUncommitted = Self(bit: 32)
@@ -48,13 +48,13 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package static let callsApplyTwice = Self(bit: 29)
     /// Messages are old by the clock of the node that leads, right or wrong.
     package static let floorByLocalClock = Self(bit: 31)
-    /// Who was a member once reads everything.
+    /// Former members can read everything.
     package static let rangesIgnored = Self(bit: 16)
 
     // Changes of messages, and what is read.
     /// What has become of a message is not recorded.
     package static let changesForgotten = Self(bit: 33)
-    /// Whoever writes has not read what was there.
+    /// Sending does not move the sender's read mark.
     package static let ownUnread = Self(bit: 34)
     /// Read marks end with the process.
     package static let marksNotStored = Self(bit: 35)
@@ -102,7 +102,7 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package static let callsNeverRetried = Self(bit: 28)
 
     // Membership.
-    /// A node denies its death in the incarnation of which that was said.
+    /// A node refutes its death without raising its incarnation.
     package static let denialNotRaised = Self(bit: 40)
     /// An older incarnation is as good as a newer one.
     package static let incarnationIgnored = Self(bit: 41)
@@ -110,11 +110,11 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package static let deathsNotSpread = Self(bit: 42)
     /// A goodbye is not noted.
     package static let leftForgotten = Self(bit: 43)
-    /// Who is dead to another is dead here.
+    /// A rumour of a death is believed at once.
     package static let deathOnTrust = Self(bit: 44)
-    /// Who hears nobody judges all the same.
+    /// A cut-off node still declares others dead.
     package static let deafJudges = Self(bit: 45)
-    /// A new life of a node is taken for its former one.
+    /// A node's new epoch is mistaken for its old one.
     package static let lifeIgnored = Self(bit: 46)
 
     // Presence.
@@ -126,6 +126,6 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package static let digestsIgnored = Self(bit: 50)
     /// Devices at a dead node are shown.
     package static let deadShown = Self(bit: 51)
-    /// What is known of a node's part outlives the node's life.
+    /// A node's presence entries survive its restart.
     package static let partOutlivesLife = Self(bit: 52)
 }

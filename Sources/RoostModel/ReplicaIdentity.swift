@@ -1,16 +1,16 @@
-/// A replica that was removed from its group never comes back as the same Raft peer: its store id is a tombstone there.
-/// So that a node may be given the partition again, its replicas have numbered identities: number 0 is the store id
-/// itself, each later one is made of it. Whoever knows the store id can tell whose an identity is.
+/// A removed replica never returns as the same Raft peer, because its id is a tombstone. So that a node can get the
+/// partition again, its replicas have numbered identities: 0 is the store id, and later ones are derived from it.
+/// Anybody who knows the store id can recognise them.
 extension StoreID {
     /// Odd, and so a permutation of all 64-bit numbers; with its inverse.
     private static let step: UInt64 = 0x9e37_79b9_7f4a_7c15
     private static let inverse: UInt64 = 0xf1de_83e1_9937_733d
-    /// Numbers are below this: a node may be given a partition back so often.
+    /// How many times a node can be given the same partition.
     public static let replicaNumbers: UInt64 = 256
 
     public func replica(_ number: UInt64) -> StoreID { StoreID(value &+ number &* Self.step) }
 
-    /// The number of an identity of this store's; nil where it is another store's.
+    /// The number of an identity of this store's; nil if it is another store's.
     public func replicaNumber(of identity: StoreID) -> UInt64? {
         let number = (identity.value &- value) &* Self.inverse
         return number < Self.replicaNumbers ? number : nil

@@ -1,8 +1,7 @@
 package import RoostModel
 import RoostProtocol
 
-/// `cluster.json`: what founds a cluster, and every knob with its default. Durations are in milliseconds unless the
-/// name says otherwise; sizes in bytes.
+/// The contents of `cluster.json`, with every setting's default. Sizes are in bytes.
 package struct ClusterConfig: Sendable, Equatable {
     package struct Node: Sendable, Equatable {
         package var id: NodeID
@@ -10,7 +9,7 @@ package struct ClusterConfig: Sendable, Equatable {
         package var clientPort: Int
         package var peerPort: Int
         package var adminPort: Int
-        /// Absolute.
+        /// An absolute path.
         package var dataDirectory: String
         /// Where clients reach it, if not at its host and port.
         package var clientURL: String?
@@ -29,36 +28,35 @@ package struct ClusterConfig: Sendable, Equatable {
             self.clientURL = clientURL
         }
         package var peerAddress: String { "\(host):\(peerPort)" }
-        /// Absolute.
+        /// The absolute path of the node's certificate directory.
         package func certificates(_ security: Security) -> String { security.certificates ?? dataDirectory + "/tls" }
     }
 
     package struct Limits: Sendable, Equatable {
         /// Largest WebSocket frame (and message) a client may send.
         package var maxFrame = 65_536
-        /// Largest `content` of a message; the rest of its frame has the difference.
+        /// Largest `content` of a message. The difference to `maxFrame` is room for the other fields.
         package var maxContent = 61_440
         package var maxMembers = 1_024
         package var maxConversationsPerUser = 10_000
         package var maxDevicesPerUser = 32
-        /// A device not seen for so long is given up.
+        /// A device that has not connected for this long is removed.
         package var deviceExpirySeconds = 2_592_000
         package var maxHTTPBody = 262_144
         /// From accepting a connection to the end of its HTTP head.
         package var handshakeMilliseconds = 10_000
         package var maxConnections = 100_000
-        /// Sessions that a node opens; those beyond are told when to come back.
+        /// Clients above this rate are told when to retry.
         package var maxSessionOpensPerSecond = 250
         /// Unacknowledged messages per session.
         package var window = 256
-        /// Sends of one session not yet answered, each 4 KiB of contents counted as one more; beyond it the session's socket
-        /// is not read.
+        /// Unanswered sends of one session; every 4 KiB of content counts as one more. Above it the socket is not read.
         package var maxPendingSends = 256
         /// Users whom one session may watch.
         package var maxPresenceSubscriptions = 512
         /// Messages of all devices of one user at one node; 0: no limit. Five seconds' worth may come at once.
         package var messagesPerSecondUser = 100
-        /// The same of the bytes of their contents; two seconds' worth.
+        /// The same limit for bytes of content. Two seconds' worth may come at once.
         package var bytesPerSecondUser = 131_072
         /// Messages of one user times the devices they go to, at the node that leads the conversation; 0: no limit.
         package var deliveriesPerSecondUser = 10_000
@@ -73,9 +71,9 @@ package struct ClusterConfig: Sendable, Equatable {
         package var handshakesPerSecondAddress = 100
         /// Connections of one address at one node; 0: no limit.
         package var maxConnectionsPerAddress = 4_096
-        /// Whether limits by address alone hold on loopback too, where a proxy would be: 0 or 1.
+        /// 1 applies the per-address limits to loopback too, where all clients of a local proxy share one address.
         package var limitLoopback = 0
-        /// Characters of a password that a user chooses.
+        /// Minimum length of a password, in characters.
         package var passwordMin = 1
         /// Queue of one link to a peer; beyond it streams end and are opened again.
         package var maxLinkQueueBytes = 67_108_864
@@ -90,30 +88,30 @@ package struct ClusterConfig: Sendable, Equatable {
         package var probeTimeoutMilliseconds = 150
         /// Lowest suspicion timeout in probe periods, up to 10 nodes.
         package var suspicionPeriods = 4
-        /// The highest, unconfirmed, as a multiple of the lowest.
+        /// The timeout of an unconfirmed suspicion, as a multiple of the lowest.
         package var suspicionCeiling = 4
         package var gossipMilliseconds = 100
-        /// Between two summaries of what a node knows of members, each to a random other node.
+        /// How often a node sends a summary of its member list to a random peer.
         package var exchangeSeconds = 30
-        /// Unanswered that long, a proposal is sent again, to the leader as known then.
+        /// An unanswered proposal is resent to the current leader after this long.
         package var proposalRetryMilliseconds = 500
-        /// Unanswered that long, a send is `unavailable`.
+        /// An unanswered send fails as `unavailable` after this long.
         package var proposalTimeoutMilliseconds = 10_000
-        /// An HTTP call is answered within this, WebSocket upgrades too; 503 where what it needs does not answer.
+        /// HTTP calls and WebSocket upgrades that take longer get a 503.
         package var httpTimeoutMilliseconds = 5_000
         /// WebSocket ping interval.
         package var heartbeatSeconds = 30
-        /// A socket that took nothing for so long is closed with 4408.
+        /// A socket that accepts no data for this long is closed with 4408.
         package var writeTimeoutMilliseconds = 30_000
         package var presenceBatchMilliseconds = 30
-        /// Who is back within this was never offline, for those who watch him.
+        /// A user who reconnects within this time is not reported as offline.
         package var presenceDebounceMilliseconds = 3_000
-        /// Whether a session may still watch whom it watches is looked at so often.
+        /// How often a session's permission to watch users is checked again.
         package var presenceRecheckSeconds = 300
         package var cursorCommitMilliseconds = 1_000
         package var streamStatusMilliseconds = 1_000
         package var drainMilliseconds = 5_000
-        /// A node whose wall clock is off by more than this from the others' goes by theirs.
+        /// A node whose wall clock differs from its peers' by more than this uses their time.
         package var clockBoundMilliseconds = 5_000
         package init() {}
     }
@@ -135,31 +133,31 @@ package struct ClusterConfig: Sendable, Equatable {
         package var maxQueuedPasswordChecks = 128
         /// Address the admin endpoint listens on; other than loopback needs `admin_token`.
         package var adminHost = "127.0.0.1"
-        /// Further names by which operators reach it there, beside loopback's and the nodes' hosts.
+        /// Extra host names accepted on the admin port, besides loopback and the nodes' hosts.
         package var adminHosts: [String] = []
         package var adminToken: String?
-        /// Of web pages that may call the client port; `*`: all.
+        /// Origins of web pages that may call the client port. `*` allows all.
         package var allowedOrigins = ["*"]
         /// Addresses and networks of proxies in front of the client port.
         package var trustedProxies: [String] = []
-        /// Further ones, each of somebody, by whose name the audit log knows him; sorted by name.
+        /// Personal admin tokens, sorted by name. The name appears in the audit log.
         package var adminTokens: [AdminToken] = []
-        /// Absolute; nil where the cluster has no secret, and then nobody can join it.
+        /// An absolute path. Without a secret, no node can join the cluster.
         package var clusterSecretFile: String?
-        /// Between nodes, with certificates of the cluster's CA at both ends.
+        /// Mutual TLS between nodes, with certificates from the cluster's CA.
         package var peerTLS = true
         /// Absolute; nil: `tls` in the node's data directory. It holds `ca.pem`, `{node}.pem` and `{node}.key`.
         package var certificates: String?
-        /// Absolute, both or none: certificate chain and key of the client port, which speaks TLS then.
+        /// Absolute paths of the client port's certificate chain and key. Set both to enable TLS.
         package var clientCertificate: String?
         package var clientKey: String?
         /// The same for the admin port.
         package var adminCertificate: String?
         package var adminKey: String?
-        /// Between two looks at whether a certificate's file has changed.
+        /// How often certificate files are checked for changes.
         package var certificateCheckSeconds = 30
-        /// Absolute; not in the file: the directory of a CA out of which nodes get their certificates by themselves.
-        /// Nil where an operator issues them.
+        /// The absolute path of a CA from which nodes issue their own certificates. Nil if an operator issues them. Not
+        /// read from the file.
         package var localAuthority: String?
         package init() {}
     }
@@ -205,11 +203,11 @@ package struct ClusterConfig: Sendable, Equatable {
         /// Under load a batch may gather this long before it is synced.
         package var gatherMicroseconds = 0
         package var readerThreads = 2
-        /// What a node sends at most, per second, to replicas that are behind, beyond what its memory holds.
+        /// Rate limit for log entries that are read from disk for lagging replicas.
         package var catchUpBytesPerSecond = 16_777_216
-        /// In so many days all rows are read and checked; 0: never.
+        /// Every row is checked once in this many days. 0 turns scrubbing off.
         package var scrubDays = 7
-        /// At least so many a second, however small the database is.
+        /// The minimum scrub rate, however small the database is.
         package var scrubMinRowsPerSecond = 200
         /// Messages older than this are removed; 0: never.
         package var retentionSeconds = 0
@@ -235,7 +233,7 @@ package struct ClusterConfig: Sendable, Equatable {
     package var push = PushConfig()
     /// For simulations; nothing reads it from a file.
     package var planted: PlantedFaults = []
-    /// The highest version of the peer protocol that this node speaks; in simulations some are of other builds.
+    /// The highest peer protocol version that this node speaks. Simulations vary it.
     package var speaks = PeerFrameCodec.versions.upperBound
 
     package init(
@@ -252,7 +250,7 @@ package struct ClusterConfig: Sendable, Equatable {
         self.durability = durability
     }
 
-    /// What this replication does not survive, for the operator; nil from three replicas on.
+    /// A warning for the operator if there are fewer than three replicas.
     package var durabilityWarning: String? {
         switch replication {
         case 1:

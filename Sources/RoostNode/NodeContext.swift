@@ -13,16 +13,16 @@ package final class NodeContext: Sendable {
     package let storage: any Storage
     package let webhooks: any WebhookSender
     package let logger: Logger
-    /// Username -> user id; nil where it can't be a username. (Folding needs Unicode tables that pure modules lack.)
+    /// Username -> user id; nil if it can't be a username. (Folding needs Unicode tables that pure modules lack.)
     package let userID: @Sendable (String) -> UserID?
     /// Bytes that nobody can guess, for keys.
     package let secretBytes: @Sendable (Int) -> [UInt8]
     /// All actors of the node live on this executor and enter one another synchronously.
     package let executor: any SerialExecutor
     package let counters = NodeCounters()
-    /// What is taken off the own wall clock, microseconds: 0 unless the others' say that it is wrong.
+    /// Microseconds to subtract from the wall clock. 0 unless the peers' clocks show that it is wrong.
     let clockCorrection = Atomic<Int64>(0)
-    /// For all threads, up to a second behind `Node.clusterTime`.
+    /// Readable from any thread. Its correction lags `Node.clusterTime` by up to a second.
     package var clusterTime: Int64 { clock.wall() - clockCorrection.load(ordering: .relaxed) }
 
     package init(

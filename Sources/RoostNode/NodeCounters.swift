@@ -1,6 +1,6 @@
 package import Synchronization
 
-/// What the node counts of itself, for `/metrics`. Written on the core executor, read from anywhere.
+/// Counters for `/metrics`. Written on the core executor, read from anywhere.
 package final class NodeCounters: Sendable {
     package let sessionsOpened = Atomic<UInt64>(0)
     /// Told to come back later.
@@ -21,23 +21,23 @@ package final class NodeCounters: Sendable {
     package let presenceTold = Atomic<UInt64>(0)
     package let unavailable = Atomic<UInt64>(0)
     package let elections = Atomic<UInt64>(0)
-    /// Other nodes that were held for dead.
+    /// Times that another node was declared dead.
     package let deaths = Atomic<UInt64>(0)
     package let proposalsResent = Atomic<UInt64>(0)
     package let streamsReopened = Atomic<UInt64>(0)
     package let streamGaps = Atomic<UInt64>(0)
-    /// Sent to replicas that were behind what the leaders hold in memory.
+    /// Bytes read from disk for lagging replicas.
     package let catchUpBytes = Atomic<UInt64>(0)
-    /// Rows of the log found damaged, and of these written again from another replica.
+    /// Log rows found damaged, and rows repaired from another replica.
     package let damagedRows = Atomic<UInt64>(0)
     package let repairedRows = Atomic<UInt64>(0)
     /// What the retention did in the log of partitions here: floors raised, contents and ids removed.
     package let floorsRaised = Atomic<UInt64>(0)
     package let messagesRemoved = Atomic<UInt64>(0)
     package let idsForgotten = Atomic<UInt64>(0)
-    /// Partitions whose tables were made anew from their log.
+    /// Partitions whose tables were rebuilt from their log.
     package let statesRebuilt = Atomic<UInt64>(0)
-    /// What can't be, met by reads and writes of the database.
+    /// Impossible results of database reads and writes, which indicate a bug.
     package let internalErrors = Atomic<UInt64>(0)
 }
 

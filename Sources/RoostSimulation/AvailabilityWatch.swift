@@ -1,20 +1,18 @@
 import RoostModel
 import RoostNode
 
-/// Answers come in bounded time, whatever happens; and while few enough nodes are harmed, sends at the others are
-/// accepted.
+/// Checks that every send is answered in bounded time, and accepted while a majority is healthy.
 struct AvailabilityWatch {
     private let cluster: SimulationCluster
     private let isLoud: Bool
-    /// Longest wait for an answer of any kind, in nanoseconds of the node's running: the time a proposal may take, and
-    /// some.
+    /// The longest wait for any answer, in nanoseconds that the node was running: the proposal timeout plus a margin.
     private let answer: UInt64
     /// How long nothing must have changed before acceptance is due: a suspicion, an election, a reconnect.
     private let grace: UInt64
     /// How long an acceptance may take then.
     private let acceptance: UInt64 = 4_000_000_000
 
-    /// `isLoud`: whatever goes wrong, everybody learns of it at once.
+    /// `isLoud`: all faults of the run are detected at once.
     init(cluster: SimulationCluster, isLoud: Bool) {
         self.cluster = cluster
         self.isLoud = isLoud
@@ -22,7 +20,7 @@ struct AvailabilityWatch {
         answer = UInt64(cluster.configuration.timing.proposalTimeoutMilliseconds) * 1_000_000 + 3_000_000_000
     }
 
-    /// `unharmed`: nodes that a majority of every partition can be found among; nil where there may be none.
+    /// `unharmed`: nodes that a majority of every partition can be found among; nil if there may be none.
     func check(_ devices: [SimulationDevice], unharmed: [NodeID]?, since: UInt64) -> [Breach] {
         var found: [Breach] = []
         let isCalm = cluster.executor.now > since + grace + acceptance

@@ -8,12 +8,12 @@ struct ChangeOutbox {
 
     mutating func add(_ change: ClientChange) { waiting.append(change) }
 
-    /// Nil where the answer is to something else.
+    /// Nil if the answer is to something else.
     mutating func take(_ answer: AcceptedFrame) -> ClientChange? {
         waiting.firstIndex { $0.id == answer.id }.map { waiting.remove(at: $0) }
     }
 
-    /// Nil where the error is about something else. What may be tried again stays.
+    /// Nil if the error is about something else. What may be tried again stays.
     mutating func refused(_ error: ServerError) -> ClientChange? {
         guard let place = waiting.firstIndex(where: { $0.id == error.id }) else { return nil }
         return error.retryable ? waiting[place] : waiting.remove(at: place)

@@ -3,8 +3,8 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// What people have made of messages and how far they have read, as their clients were told. It shares nothing with the
-/// nodes: what these say is compared with it.
+/// A model of edits, reactions and read marks, built from what clients were told. The nodes' answers are compared with
+/// it.
 final class ChangeWatch: @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
 
@@ -32,7 +32,7 @@ final class ChangeWatch: @unchecked Sendable {
     }
 
     private let history: HistoryWatch
-    /// Of messages that somebody wanted to change.
+    /// Only for messages that somebody tried to change.
     private var texts: [ConversationID: [UInt64: Text]] = [:]
     private var gone: [ConversationID: Gone] = [:]
     /// Messages that were edited or deleted, with their senders, the last at the end.
@@ -40,9 +40,9 @@ final class ChangeWatch: @unchecked Sendable {
     private var reactions: [Place: Reactions] = [:]
     /// In the order in which they first got some.
     private var reacted: [ConversationID: [UInt64]] = [:]
-    /// How far users have read, as nodes said.
+    /// Read marks as reported by nodes.
     private var marks: [ConversationID: [UserID: UInt64]] = [:]
-    /// The same, as users said.
+    /// Read marks as set by users.
     private var asked: [ConversationID: [UserID: UInt64]] = [:]
 
     init(history: HistoryWatch) { self.history = history }
@@ -51,8 +51,7 @@ final class ChangeWatch: @unchecked Sendable {
 
     // MARK: What clients are told
 
-    /// Somebody is about to edit or delete their message, which said this at first. Of each message one change after the
-    /// other.
+    /// Records the original content before an edit or deletion. A message has one change in progress at a time.
     func begins(at place: Place, first content: ByteBuffer) {
         var text = texts[place.conversation]?[place.seq] ?? Text(hash: Self.hash(content))
         text.settledAt = nil
@@ -80,7 +79,7 @@ final class ChangeWatch: @unchecked Sendable {
         changed.append((place, user))
     }
 
-    /// - Parameter isKnown: nothing came of it; else an earlier attempt may have been accepted.
+    /// - Parameter isKnown: the change certainly failed. Otherwise an earlier attempt may have succeeded.
     func refused(_ change: ClientChange, isKnown: Bool, at time: UInt64) {
         let place = Place(conversation: change.conversation, seq: change.target)
         switch change.kind {
@@ -110,7 +109,7 @@ final class ChangeWatch: @unchecked Sendable {
 
     // MARK: What nodes say
 
-    /// What nobody may be told any more, from now on.
+    /// Contents that must never be served again.
     func gone(from conversation: ConversationID) -> Gone { gone[conversation] ?? [:] }
     func marks(in conversation: ConversationID) -> [UserID: UInt64] { marks[conversation] ?? [:] }
     func lastReacted(in conversation: ConversationID) -> [UInt64] { Array((reacted[conversation] ?? []).suffix(3)) }
@@ -124,9 +123,7 @@ final class ChangeWatch: @unchecked Sendable {
         }
     }
 
-    /// - Parameters:
-    ///   - marks: of when the read was called.
-    ///   - gone: the same.
+    /// `marks` and `gone` are the model's values from when the read began.
     func judge(_ found: ConversationSnapshot, after marks: [UserID: UInt64], without gone: Gone) {
         if let last = found.reading?.lastMessage { judge([last], of: found.id, without: gone) }
         for member in found.members {
@@ -139,7 +136,7 @@ final class ChangeWatch: @unchecked Sendable {
         }
     }
 
-    /// It has everything that there was when it began to connect, changes too.
+    /// Checks that the device has everything from before it connected, including changes.
     func caughtUp(_ device: SimulationDevice) {
         guard let askedAt = device.session?.askedAt else { return }
         for (conversation, gone) in gone.sorted(by: { $0.key < $1.key }) {
@@ -173,7 +170,7 @@ final class ChangeWatch: @unchecked Sendable {
         reactions[Place(conversation: message.conversation, seq: message.seq)] != nil
     }
 
-    /// Who has reacted how, as a node says, and how often, as the log has it.
+    /// Compares a node's list of reactions, and the log's counts, with the model.
     func breach(of answer: [UserReactions], to message: Message) -> Breach? {
         let place = Place(conversation: message.conversation, seq: message.seq)
         guard let known = reactions[place], !known.isUnsure, !message.isDeleted else { return nil }

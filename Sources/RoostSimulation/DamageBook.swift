@@ -3,14 +3,14 @@ import RoostModel
 import RoostNode
 import RoostStorage
 
-/// What was done to disks and is not mended yet. Damage is only inflicted where it is promised to heal: the disks of a
-/// partition that are blank, being filled or damaged are never a majority, nor what is left of one.
+/// Tracks unrepaired disk damage, so that faults stay within what Roost promises to survive: every partition keeps a
+/// majority of intact disks.
 struct DamageBook {
     private struct Damage {
         var node: NodeID
         var store: StoreID
         var partition: PartitionID
-        /// Of the log; nil: a table.
+        /// A log index, or nil for a state table.
         var index: UInt64?
     }
 
@@ -30,7 +30,7 @@ struct DamageBook {
     mutating func mayLose(_ node: NodeID) -> Bool {
         mend()
         let disks = cluster.disks()
-        // A partition that nobody can speak for may be down to its last disk.
+        // A partition with no running replica may be down to its last disk.
         guard disks.count == cluster.configuration.partitions else { return false }
         return disks.allSatisfy { partition, disks in
             !disks.wanted.contains(node) || isBearable(node, partition, disks)
@@ -47,8 +47,7 @@ struct DamageBook {
         hasLost = true
     }
 
-    /// Turns a bit over in a committed row that others have, or in one that may be given up; says where, nil where none
-    /// may be.
+    /// Flips a bit in a row that is replicated or uncommitted. Returns where, or nil if no row is safe to damage.
     mutating func flipBit(at node: NodeID, using generator: inout SeededGenerator) throws -> String? {
         mend()
         let candidates = cluster.disks().filter { $0.value.wanted.contains(node) && isBearable(node, $0.key, $0.value) }
@@ -96,7 +95,7 @@ struct DamageBook {
         }
     }
 
-    /// No disk is lost or damaged; what that takes is looked at once a second.
+    /// Whether all disks are intact. Rechecked once a second.
     mutating func isWhole() -> Bool {
         if cluster.condemned.count != seenCondemned {
             seenCondemned = cluster.condemned.count
@@ -108,7 +107,7 @@ struct DamageBook {
         return unmended().isEmpty
     }
 
-    /// A line for each.
+    /// One line per unrepaired damage.
     mutating func unmended() -> [String] {
         mend()
         var found = damages.map { damage in

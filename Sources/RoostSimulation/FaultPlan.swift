@@ -10,9 +10,9 @@ package struct FaultPlan: Sendable {
         case crashAll = "crash-all"
         /// SIGTERM: the node drains, ends and comes back.
         case drain
-        /// A node stands still (SIGSTOP), and goes on.
+        /// A node is paused (SIGSTOP), then resumed.
         case pause
-        /// A connection is lost, and made anew.
+        /// A connection is lost and re-established.
         case lostConnection = "lost-connection"
         /// A link is cut, and both ends know.
         case cut
@@ -38,9 +38,9 @@ package struct FaultPlan: Sendable {
         case fullDisk = "full-disk"
         /// A node's disk is replaced by a blank one.
         case wipe
-        /// The disk that was replaced last is put back for a while: nobody should, and nothing may come of it.
+        /// A replaced disk is put back for a while. This operator mistake must do no harm.
         case oldDisk = "old-disk"
-        /// A bit of a row of the log is turned over, or a row of a table that is derived from it.
+        /// A bit is flipped in a log row, or a state row is damaged.
         case flippedBit = "flipped-bit"
         /// A new node joins, with a disk of its own.
         case join
@@ -51,7 +51,7 @@ package struct FaultPlan: Sendable {
 
         /// Mistakes of operators: off until a run asks for them.
         package static let mistakes: [Kind] = [.oldDisk]
-        /// Those that everybody learns of at once.
+        /// Faults that other nodes detect at once.
         package static let loud: Set<Kind> = [
             .crash, .crashAll, .drain, .failedSync, .lostConnection, .lostDelivery, .cut,
         ]
@@ -75,9 +75,9 @@ package struct FaultPlan: Sendable {
     package var latency: ClosedRange<UInt64> = 50_000...1_000_000
     /// Of all disks, in nanoseconds.
     package var commit: ClosedRange<UInt64> = 100_000...1_500_000
-    /// In a thousand.
+    /// Per thousand.
     package var duplicates: UInt64 = 0
-    /// What is removed after a while, and how fast damage is looked for.
+    /// Retention and scrub settings.
     package var durability = ClusterConfig.Durability()
     /// A device not seen for so long is given up, in seconds; nil: it never is within a run.
     package var deviceExpiry: Int?
@@ -91,7 +91,7 @@ package struct FaultPlan: Sendable {
     ) -> FaultPlan {
         var plan = FaultPlan()
         func random(_ range: ClosedRange<UInt64>) -> UInt64 { .random(in: range, using: &generator) }
-        // Even on a scale of doublings: 1.5 s to 48 s, or as the scenario has it.
+        // Log-uniform from 1.5 s to 48 s, unless the scenario says otherwise.
         let doublings = scenario.doublings
         plan.gap = 1_500 << random(doublings)
         plan.gap += random(0...plan.gap)
@@ -110,14 +110,14 @@ package struct FaultPlan: Sendable {
             let weight = random(0...2) == 0 ? 0 : kind.weight * (1 << random(0...3))
             if weight > 0 { plan.kinds.append(Weighted(kind: kind, weight: weight)) }
         }
-        // What clocks that jump together do says nothing of a rule for one that is wrong.
+        // Clock jumps would mask what the wrong-clock fault tests.
         if scenario == .clocks, random(0...1) == 0 { plan.kinds.removeAll { $0.kind == .clockJump } }
         if plan.kinds.contains(where: { $0.kind == .clockJump }) { plan.kinds.removeAll { $0.kind == .wrongClock } }
         plan.drawRetention(using: &generator)
         return plan
     }
 
-    /// Nothing goes wrong that some learn of late.
+    /// Whether all of the plan's faults are detected at once.
     package var isLoud: Bool { kinds.allSatisfy { Kind.loud.contains($0.kind) } }
 
     private mutating func drawRetention(using generator: inout SeededGenerator) {
@@ -126,7 +126,7 @@ package struct FaultPlan: Sendable {
         if has(.flippedBit) { durability.scrubMinRowsPerSecond = 500 << random(0...3) }
         guard random(0...1) == 0 else { return }
         durability.retentionSeconds = [2, 10, 40][random(0...2)]
-        // By clocks that jump together, any time may have passed: then only what is right at any time is drawn.
+        // With clock jumps any amount of time may seem to pass, so skip settings that depend on it.
         guard !has(.clockJump) else { return }
         // Longer than any send is under way, pauses and cuts included.
         if random(0...1) == 0 { durability.idRetentionSeconds = 240 }
@@ -205,11 +205,11 @@ package enum Scenario: String, Sendable, CaseIterable {
 
     /// Users change and read what can be changed, more than they write to each other.
     var prefersCalls: Bool { self == .calls }
-    /// Members come and go more often, and whoever was just taken into a group says something in it, maybe at a node that
-    /// has not heard of anything for a while.
+    /// Membership changes more often, and a new member writes to the group at once, possibly through a node whose state
+    /// is stale.
     var newcomersSpeak: Bool { self == .pauses || self == .partitions }
 
-    /// How much longer than otherwise users wait between two deeds.
+    /// The factor by which users wait longer between actions.
     var patience: Int { self == .idle ? 60 : 1 }
 
     /// The mean gap between faults is 1.5 s doubled so often.

@@ -3,11 +3,10 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// What clients saw, all of them together: one order of every conversation, reads that see what was done before them,
-/// one account per name.
+/// Checks what all clients saw: one order per conversation, reads that see earlier writes, and one account per name.
 ///
-/// Histories are logs that only grow, so a sound check is simple: a read holds everything that anybody knew of when it
-/// was called, in the one order of all. Memberships and accounts are registers, and judged as linearizable or not.
+/// Histories only grow, so a read must contain everything known when it began, in the common order. Memberships and
+/// accounts are registers, and are checked for linearizability.
 package final class HistoryWatch: @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
     enum Register: Hashable {
@@ -36,7 +35,7 @@ package final class HistoryWatch: @unchecked Sendable {
     package private(set) var breaches: [Breach] = []
     package private(set) var reads = 0
 
-    /// For how long a message certainly stays, in microseconds; nil: for good.
+    /// For how long a message certainly stays, in microseconds; nil: forever.
     var keeps: Int64?
 
     package init(cluster: SimulationCluster) { self.cluster = cluster }
@@ -143,7 +142,7 @@ package final class HistoryWatch: @unchecked Sendable {
         answers(call, found.members.contains { $0.user == guest && $0.current } ? 1 : 0)
     }
 
-    /// A send of a guest was refused since he was no member: at some moment between the two that was so.
+    /// A send was refused as `not_member`, so the user was not a member at some moment during the call.
     func refused(_ sent: SimulationDevice.Sent, of user: UserID, as code: ErrorCode) {
         guard code == .notMember, let conversation = sent.send.conversation else { return }
         let register = Register.member(conversation, user)
@@ -152,7 +151,7 @@ package final class HistoryWatch: @unchecked Sendable {
         registers[register]?.answer(number, at: cluster.executor.now)
     }
 
-    /// Not read: only "unavailable" is no lie, since what is asked for exists.
+    /// Checks a failed read. The data exists, so only `unavailable` is acceptable.
     func deny<Answer>(_ answer: Result<Answer, Rejection>, _ call: Call) {
         if case .failure(.unavailable) = answer { return }
         broke(.linearizable, "\(call.register) is denied: \(answer)")

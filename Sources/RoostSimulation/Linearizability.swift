@@ -29,7 +29,7 @@ package struct RegisterHistory: Sendable {
 
     package var isFull: Bool { operations.count >= Self.limit }
 
-    /// The number of the operation, to be answered under; nil where there is no room.
+    /// Returns the operation's number, which its answer must quote; nil if the history is full.
     package mutating func call(_ action: Action, at time: UInt64) -> Int? {
         guard !isFull else { return nil }
         operations.append(Operation(action, called: time, answered: nil))

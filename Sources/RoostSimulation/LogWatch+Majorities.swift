@@ -2,17 +2,17 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// What stands on a majority of the disks that have a vote.
+/// Checks which entries are on a majority of the voting disks.
 ///
-/// A disk that was lost counts with what it held: it may have said so before, and its word may still be under way. That
-/// not too many are lost at once is the nemesis' part (`DamageBook`).
+/// A lost disk counts with what it held, because its confirmation may still be in flight. `DamageBook` ensures that not
+/// too many are lost at once.
 extension LogWatch {
     private func quorums(of partition: PartitionID) -> [Quorum] {
         if let known = quorums[partition] { return known }
         var found: [Quorum] = []
         for node in replicas.keys.sorted() {
             guard let voters = replicas[node]?[partition]?.configurations.last?.voters else { continue }
-            // Of an even number a leader may be taking one away, which no disk shows yet.
+            // With an even number, the leader may be removing a voter in an entry that is on no disk yet.
             let quorum = Quorum(voters: voters, size: (voters.count + 1) / 2)
             if !found.contains(quorum) { found.append(quorum) }
         }

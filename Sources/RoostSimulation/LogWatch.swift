@@ -5,11 +5,10 @@ import RoostNode
 import RoostProtocol
 import RoostStorage
 
-/// Knows what is synced on every disk of the cluster, by watching the commits, and holds what the nodes say against it:
-/// Raft's invariants, "synced before said", and that what is accepted stands on a majority.
+/// Watches every commit to know what is synced on each disk, and checks the nodes' messages against it: Raft's
+/// invariants, "synced before sent", and that accepted entries are on a majority.
 ///
-/// It is told before anybody else can know, asks no node but for the log of a new leader, and shares no code with them
-/// but the types and codecs.
+/// It shares only types and codecs with the nodes, and asks them for nothing but a new leader's log.
 package final class LogWatch: @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
     struct Item: Equatable {
@@ -18,7 +17,7 @@ package final class LogWatch: @unchecked Sendable {
     }
     /// One partition on one disk.
     struct Replica {
-        /// By index - 1; nil where it came before this watch.
+        /// By index - 1; nil if it came before this watch.
         var log: [Item?] = []
         var hardState = RaftHardState()
         var applied: UInt64 = 0
@@ -58,7 +57,7 @@ package final class LogWatch: @unchecked Sendable {
     private let cluster: SimulationCluster
     private(set) var stores: [NodeID: StoreID] = [:]
     private(set) var replicas: [NodeID: [PartitionID: Replica]] = [:]
-    /// What was ever synced at a place, and after which term it stood.
+    /// Every entry ever synced, with the term of its predecessor.
     private var known: [Place: (item: Item, previous: UInt64)] = [:]
     /// Where a message was ever synced.
     private var messages: [Identity: [(place: Place, item: Item)]] = [:]
@@ -71,9 +70,9 @@ package final class LogWatch: @unchecked Sendable {
     private var peers = PeerWatch()
     /// Disks that are not in their machines, or gone with them.
     private(set) var shelf: [StoreID: [PartitionID: Replica]] = [:]
-    /// By index - 1: what once stood on a majority of the disks that counted then. One of them may be lost since.
+    /// Entries that were once on a majority, by index - 1. Some of those disks may be lost by now.
     var established: [PartitionID: [Item?]] = [:]
-    /// Disks that count, by the newest configuration of each replica; made anew when one changes.
+    /// The disks that count towards a quorum, by each replica's newest configuration. Recomputed when one changes.
     var quorums: [PartitionID: [Quorum]] = [:]
     let majority: Int
     package private(set) var breaches: [Breach] = []
@@ -137,7 +136,7 @@ package final class LogWatch: @unchecked Sendable {
         for entry in write.entries { establish(Int(entry.index), replica.log[Int(entry.index) - 1], write.partition) }
     }
 
-    /// With a row that comes from another replica go those that cannot stand beside it: what is left is on the disk.
+    /// A repair may also remove conflicting rows, so read back what is on the disk.
     private func repaired(_ write: PartitionWrite, at node: NodeID) {
         guard let stored = try? cluster.disk(of: node)?.loadPartition(write.partition) else { return }
         replicas[node]?[write.partition]?.truncate(to: Int(stored.lastIndex))
@@ -206,7 +205,7 @@ package final class LogWatch: @unchecked Sendable {
         commits[partition] = max(commits[partition] ?? 0, index)
     }
 
-    /// The same for an entry whose content the retention removed: it is compared without, by the hash that stands for it.
+    /// Entries are compared in stripped form, so that retention does not make them differ.
     private static func item(_ entry: RaftEntry) -> (Item, Command?) {
         var payload = entry.payload
         let stamped = entry.stamped
@@ -284,7 +283,7 @@ package final class LogWatch: @unchecked Sendable {
         }
         leaders[term] = sender
         cluster.note("\(sender.node) leads partition \(term.partition) in term \(term.term)")
-        // By log matching the last entry applied of a former term stands for all before it.
+        // By log matching, checking the last applied entry of an earlier term covers all entries before it.
         guard let list = applied[term.partition],
             let place = list.lastIndex(where: { $0.map { $0.term < term.term } ?? false }), let item = list[place]
         else { return }
@@ -304,7 +303,7 @@ package final class LogWatch: @unchecked Sendable {
     private func committed(_ index: UInt64, _ partition: PartitionID, by sender: RaftPeer, countedIn term: UInt64?) {
         guard index > commits[partition] ?? 0 else { return }
         commits[partition] = index
-        // The leader may not have synced it itself, so whatever stands on a majority counts.
+        // The leader may not have synced it yet, so any entry on a majority counts.
         var items: [Item] = []
         for node in replicas.keys.sorted() {
             guard let log = replicas[node]?[partition]?.log, log.count >= index, let item = log[Int(index) - 1] else {
@@ -317,7 +316,7 @@ package final class LogWatch: @unchecked Sendable {
             return broke(
                 .durable, "\(sender.node) commits \(index) of partition \(partition), synced on \(standing)")
         }
-        // What nobody knew of before it has counted itself: that is only right for entries of its own term.
+        // The leader committed this by counting, which is allowed only for entries of its own term.
         if let term, item.term < term {
             broke(.leaderCompleteness, "\(sender.node) commits \(index) of term \(item.term) by counting in \(term)")
         }
@@ -325,13 +324,13 @@ package final class LogWatch: @unchecked Sendable {
 
     // MARK: What clients are told
 
-    /// The message is accepted now: it must stand on a majority.
+    /// Checks that a message is on a majority at the moment it is accepted.
     package func accepted(_ id: MessageID, in conversation: ConversationID, from sender: UserID) {
         let identity = Identity(conversation: conversation, sender: sender, id: id)
         mustStand("\(id) is accepted", messages[identity] ?? [])
     }
 
-    /// Somebody is told now that his account is made.
+    /// The same check for a new account.
     func made(_ account: AccountRecord) {
         let creation = Creation(user: account.user, passwordHash: account.passwordHash)
         mustStand("\(account.username) is made", creations[creation] ?? [])

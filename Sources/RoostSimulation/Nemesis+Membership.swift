@@ -1,7 +1,7 @@
 package import RoostModel
 import RoostNode
 
-/// Nodes come and go, two at a time at most, and whoever takes part in it may be killed in the middle.
+/// Adds and removes nodes, at most two at a time. Any node involved may be killed midway.
 extension Nemesis {
     /// A change of the ring that is under way.
     package struct Move {
@@ -9,7 +9,7 @@ extension Nemesis {
         package var node: NodeID
     }
 
-    /// Most nodes that there are at a time, and that there ever are.
+    /// The most nodes at one time, and over the whole run.
     private static let mostNodes = 7
     private static let mostEver = 16
 
@@ -22,7 +22,7 @@ extension Nemesis {
     }
 
     func inflict(membership kind: FaultPlan.Kind, _ node: NodeID) throws {
-        // At times a second one comes before the first is over. Of two dead ones the second would take data with it.
+        // Sometimes two changes overlap, but never two removals: the second would lose data.
         let isSecond = moves.count == 1 && moves[0].node != node && (kind != .remove || moves[0].kind != .remove)
         guard moves.isEmpty ? cluster.isSettled : isSecond else { return }
         let staying = cluster.nodeIDs.count { id in !moves.contains { $0.kind == .leave && $0.node == id } }

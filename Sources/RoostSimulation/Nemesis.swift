@@ -2,12 +2,12 @@ package import RoostModel
 import RoostNode
 import RoostStorage
 
-/// Does to a cluster what a fault plan says, and undoes it.
+/// Injects the faults of a plan into a cluster, and undoes them.
 package final class Nemesis: @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
     private struct Active {
         var kind: FaultPlan.Kind
-        /// Harmed by it, as far as one can say: they may be missing from every majority.
+        /// The affected nodes, which may be missing from any majority.
         var nodes: [NodeID]
         var end: UInt64
         var undo: () throws -> Void
@@ -69,7 +69,7 @@ package final class Nemesis: @unchecked Sendable {
         }
     }
 
-    /// Ends everything: from here on the cluster has to come right by itself.
+    /// Ends all faults. From here on the cluster must recover by itself.
     package func heal() throws {
         isOver = true
         for fault in active { try undo(fault) }
@@ -96,7 +96,7 @@ package final class Nemesis: @unchecked Sendable {
 
     // MARK: Who is well
 
-    /// Nodes that no fault touches, where so few are touched that every partition has a majority among them; nil where
+    /// Nodes that no fault touches, where so few are touched that every partition has a majority among them; nil if
     /// that is not so, or where links or disks are slow.
     package var unharmed: [NodeID]? {
         guard isWhole else { return nil }
@@ -133,7 +133,7 @@ package final class Nemesis: @unchecked Sendable {
     // MARK: Faults
 
     private func begin(_ kind: FaultPlan.Kind, _ nodes: [NodeID], _ undo: @escaping () throws -> Void) {
-        // Mostly short, sometimes long; one who stands still for minutes is all that happens to a run.
+        // Mostly short, sometimes long. A pause of minutes would take up the whole run.
         let isPause = kind == .pause
         let isLong = random(0...(isPause ? 15 : 3)) == 0
         let longest = isPause ? max(plan.lasts.upperBound, 120_000) : plan.lasts.upperBound
@@ -149,7 +149,7 @@ package final class Nemesis: @unchecked Sendable {
     private func inflict(_ kind: FaultPlan.Kind) throws {
         let nodes = cluster.nodeIDs.shuffled(using: &generator)
         guard let node = nodes.first, let other = nodes.dropFirst().first else { return }
-        // Nobody else is missing while one of the others may be wrong about the time.
+        // No other faults while a clock is wrong.
         if active.contains(where: { $0.kind == .wrongClock }) { return }
         var harmed = Set(active.flatMap(\.nodes))
         // It will not be back, and its replicas are not elsewhere yet.
@@ -157,7 +157,7 @@ package final class Nemesis: @unchecked Sendable {
         if plan.sparesMajority {
             switch kind {
             case .crashAll, .split: return
-            // Of links and pauses any end may turn out to be the one that is missing.
+            // With link faults and pauses, either end may be the one that drops out.
             default: if harmed.union([node]).count > tolerable { return }
             }
         }
@@ -182,7 +182,7 @@ package final class Nemesis: @unchecked Sendable {
         changedAt = cluster.executor.now
     }
 
-    /// The node that comes or goes, or any other that gives or takes, once every other time.
+    /// Half of the time, kills a node that is involved in the change.
     func killInTheMiddle() {
         guard let move = moves.last, random(0...1) == 0 else { return }
         let victim = random(0...1) == 0 ? move.node : cluster.nodeIDs.randomElement(using: &generator) ?? move.node
@@ -228,7 +228,7 @@ package final class Nemesis: @unchecked Sendable {
             try cluster.wipe(node)
             begin(kind, [node]) { [cluster] in try cluster.start(node) }
         case .oldDisk:
-            // The new one must not be missed.
+            // The cluster must be able to do without the new disk.
             guard active.isEmpty, try cluster.exchangeDisk(node) else { return }
             damage.lost(node)
             begin(kind, [node]) { [cluster] in
@@ -301,7 +301,7 @@ package final class Nemesis: @unchecked Sendable {
             cluster.note("fault: flipped-bit \(place)")
             counts[kind, default: 0] += 1
         case .wrongClock:
-            // All must have heard of each other's clocks: a node with one other knows not who is wrong.
+            // All nodes must know each other's clocks: with one peer, a node cannot tell who is wrong.
             guard active.isEmpty, cluster.executor.now > changedAt + 3_000_000_000 else { return }
             let tenDays: Int64 = 864_000_000_000
             cluster.setWallOffset(node, Int64.random(in: -tenDays...tenDays, using: &generator))

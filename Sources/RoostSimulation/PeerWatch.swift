@@ -1,18 +1,17 @@
 import RoostModel
 import RoostProtocol
 
-/// What a Raft peer, a node and its store, owes to what it said before: it keeps what it confirmed, and once it was
-/// removed it never comes back. Told of the disks and the frames by `LogWatch`.
+/// Checks that a Raft peer keeps what it has confirmed, and never returns after its removal. `LogWatch` feeds it.
 struct PeerWatch {
     private struct Place: Hashable {
         var partition: PartitionID
         var index: UInt64
         var term: UInt64
     }
-    /// How far each peer said that it has the log, less what it truncated since.
+    /// The log index each peer has confirmed, lowered if it truncated since.
     private var confirmed: [RaftPeer: [PartitionID: UInt64]] = [:]
     private var configurations: [Place: RaftConfiguration] = [:]
-    /// Who has a vote by the last configuration applied anywhere, and all that had one before.
+    /// The voters of the latest configuration applied anywhere, and all earlier voters.
     private var voters: [PartitionID: Set<RaftPeer>] = [:]
     private var removed: [PartitionID: Set<RaftPeer>] = [:]
 
@@ -45,7 +44,7 @@ struct PeerWatch {
         confirmed[peer, default: [:]][partition] = max(confirmed[peer]?[partition] ?? 0, index)
     }
 
-    /// How far a peer that votes or confirms had confirmed, where it has less.
+    /// If the peer has fewer entries than it confirmed, returns how many it confirmed.
     func lacks(_ peer: RaftPeer, _ partition: PartitionID, has count: Int) -> UInt64? {
         guard let said = confirmed[peer]?[partition], UInt64(count) < said else { return nil }
         return said

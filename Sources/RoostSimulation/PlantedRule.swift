@@ -1,6 +1,6 @@
 package import RoostModel
 
-/// A rule that can be broken on purpose, and under which trouble a breach shows.
+/// A rule that can be broken on purpose, and the scenario that exposes it.
 package struct PlantedRule: Sendable {
     /// As the command line names it.
     package var name: String

@@ -1,4 +1,4 @@
-/// What a run is held to: the promises of the system by their short names, and the rules of Raft beneath them.
+/// What a run checks: Roost's guarantees, and the Raft properties beneath them.
 package enum Promise: String, Sendable, CaseIterable, Comparable {
     /// Accepted means synced on a majority, and nothing accepted is ever lost.
     case durable
@@ -6,9 +6,9 @@ package enum Promise: String, Sendable, CaseIterable, Comparable {
     case atLeastOnce = "at-least-once"
     /// Never twice and never out of order within a session.
     case sessionOrder = "session-order"
-    /// One order of a conversation for all, in which what a session sent stands as it was sent.
+    /// Everybody sees a conversation in the same order, and each session's sends keep their order.
     case oneOrder = "one-order"
-    /// Sent again with its id it is one message.
+    /// A send that is repeated with the same id is one message.
     case idempotentSend = "idempotent-send"
     /// Answers in bounded time, and acceptance while a majority is well.
     case available
@@ -18,7 +18,7 @@ package enum Promise: String, Sendable, CaseIterable, Comparable {
     case oneAccount = "one-account"
     /// A webhook gets every accepted message, in order, and under the same id if it comes again.
     case webhooks
-    /// Who watches a user is told how he stands, never the same twice in a row, and offline only when he stays away.
+    /// Watchers learn a user's state, never twice in a row, and see them offline only after the debounce.
     case presence
     /// Once an edit or a deletion is accepted, nobody gets what was there before.
     case erased
@@ -28,7 +28,7 @@ package enum Promise: String, Sendable, CaseIterable, Comparable {
     case readMarks = "read-marks"
     /// A user's reactions to a message are those that were accepted last.
     case reactions
-    /// After the faults everything comes right by itself.
+    /// The cluster recovers by itself after the faults.
     case selfHealing = "self-healing"
 
     /// One leader per term (Ongaro 2014, figure 3.2, as the next three).
@@ -40,7 +40,7 @@ package enum Promise: String, Sendable, CaseIterable, Comparable {
     case syncedFirst = "synced-first"
     /// Reads of history, membership and accounts see what was done before them, and nothing that is undone.
     case linearizable
-    /// What the machines say of themselves.
+    /// The state machines' own invariants.
     case invariant
 
     package static func < (a: Promise, b: Promise) -> Bool { a.rawValue < b.rawValue }

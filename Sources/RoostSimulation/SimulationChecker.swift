@@ -2,13 +2,12 @@ import RoostModel
 import RoostNode
 import RoostProtocol
 
-/// Judges from outside what a cluster promised: by what devices sent, were answered and were sent, against what stands
-/// in the logs in the end.
+/// Checks the guarantees from outside, by comparing what devices sent and received with the final logs.
 package struct SimulationChecker {
     private typealias Log = [Node.LedMessage]
     private let cluster: SimulationCluster
     private let devices: [SimulationDevice]
-    /// Devices may be given up, and lose what the retention removes: what they are told of is not missing.
+    /// Devices may expire and lose messages to retention. Losses that they are told about are not breaches.
     private let mayExpire: Bool
 
     package init(_ cluster: SimulationCluster, _ devices: [SimulationDevice], mayExpire: Bool = false) {
@@ -64,7 +63,7 @@ package struct SimulationChecker {
         return found
     }
 
-    /// What the leaders have; what the retention removed from there as the devices remember it, nil where none does.
+    /// The leaders' logs, with removed messages filled in from what devices remember.
     private func completed(_ stored: [ConversationID: Log]) -> ([ConversationID: Log], [Breach]) {
         var logs = stored
         var found: [Breach] = []
@@ -90,7 +89,7 @@ package struct SimulationChecker {
                 for message in messages { known[conversation, default: [:]][message.seq] = message }
             }
             for item in device.sent {
-                // Whoever was sent it knows more of it.
+                // A device that received the message has more details.
                 guard let answer = device.accepted[item.id], known[answer.conversation]?[answer.seq] == nil else {
                     continue
                 }
@@ -123,7 +122,7 @@ package struct SimulationChecker {
             {
                 found.append(Breach(.durable, "accepted \(item.id) as \(answer.seq), and it is \(logged.seq)"))
             }
-            // Of one who was out for a while, what was refused may be accepted when it is sent again, after what followed.
+            // For a user who left and returned, a refused send may be accepted on a retry, after later ones.
             let always =
                 wasAlwaysIn[answer.conversation] ?? log.allSatisfy { $0.readers.contains(device.user) }
             wasAlwaysIn[answer.conversation] = always
@@ -131,8 +130,8 @@ package struct SimulationChecker {
                 seq: logged.seq, sent: item.at, unknownAt: device.unknownAt[item.id])
             if always, !isInOrder { found.append(Breach(.oneOrder, "\(logged.seq) was sent later than what follows")) }
         }
-        // A refusal speaks of one attempt. What became of earlier ones is not known: one may still be under way, and come
-        // when its sender is a member again.
+        // A refusal covers one attempt. An earlier one may still be in flight, and succeed once its sender is a member
+        // again.
         for id in device.refused.keys.sorted()
         where device.attempted[id] ?? 0 < 2 && places.values.contains(where: { $0[id] != nil }) {
             found.append(Breach(.idempotentSend, "refused \(id) is in the log"))
@@ -173,7 +172,7 @@ package struct SimulationChecker {
         return found
     }
 
-    /// Messages that are still there say what they say in the log, as far as the user may read all that came after them.
+    /// Checks that the device shows each message in its final state, if its user may read all later changes.
     private func breachesOfChanges(to device: SimulationDevice, _ logs: [ConversationID: Log]) -> [Breach] {
         // One that was given up may have lost a change.
         guard device.start == .all, device.reconnects, !mayExpire else { return [] }
@@ -189,15 +188,15 @@ package struct SimulationChecker {
     }
 }
 
-/// The order of one device's sends to one conversation, asked in the order of sending.
+/// Checks the order of one device's sends to one conversation. Feed it in sending order.
 ///
-/// One whose outcome is unknown is sent again, and then stands behind whatever was under way when the client heard so: a
-/// node can't tell a send that crossed this answer from one that was meant to follow it.
+/// A send with an unknown outcome is retried, and may land after sends that were in flight at the time: a node cannot
+/// tell those from sends meant to follow it.
 private struct SendOrderCheck {
     private var last: UInt64 = 0
     private var repeated: [(seq: UInt64, unknownAt: UInt64)] = []
 
-    /// False where it stands before one that was sent earlier.
+    /// False if it precedes a message that was sent earlier.
     mutating func take(seq: UInt64, sent: UInt64, unknownAt: UInt64?) -> Bool {
         let isInOrder = seq > last && !repeated.contains { $0.seq > seq && $0.unknownAt < sent }
         if let unknownAt { repeated.append((seq, unknownAt)) } else { last = max(last, seq) }

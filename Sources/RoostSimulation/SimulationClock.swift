@@ -9,7 +9,7 @@ package final class SimulationTimer: ScheduledTimer, @unchecked Sendable {
 }
 
 /// One node's clocks: a monotonic one that may run fast or slow, and a wall clock that may be off. Timers of a node that
-/// was killed never fire; those of one that stands still fire when it goes on.
+/// was killed never fire; those of one that is paused fire when it resumes.
 package final class SimulationClock: NodeClock, @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
     private let executor: SimulationExecutor

@@ -8,7 +8,7 @@ extension SimulationCluster {
     package struct Disks: Sendable {
         /// Nodes that should hold a replica.
         package var wanted: [NodeID] = []
-        /// Of these, whose present disk has no vote: blank, or being filled.
+        /// Wanted nodes whose disk has no vote, because it is blank or being filled.
         package var lost: [NodeID] = []
         /// By the newest committed configuration.
         package var voters: [NodeID] = []
@@ -16,8 +16,8 @@ extension SimulationCluster {
         package var committed: UInt64 = 0
     }
 
-    /// Of each partition of which some replica runs and knows a committed configuration. An old one tells no less: a disk
-    /// that had a vote keeps it until it is another one.
+    /// For each partition with a running replica that knows a committed configuration. An old configuration is good
+    /// enough, because a disk keeps its vote until it is replaced.
     package func disks() -> [PartitionID: Disks] {
         var newest: [PartitionID: Node.ReplicaView] = [:]
         var committed: [PartitionID: UInt64] = [:]

@@ -5,10 +5,10 @@ import RoostStorage
 
 /// Nodes that join, leave and are removed while the cluster runs.
 extension SimulationCluster {
-    /// Between two tries of what an operator or a starting process asks for.
+    /// The delay between attempts to join, leave or remove.
     private static let retry: UInt64 = 500_000_000
 
-    /// A new machine. Its node asks to be taken in, again and again until it is, and starts.
+    /// Adds a machine, whose node keeps asking to join and then starts.
     package func join(_ id: NodeID) throws {
         guard try prepareToJoin(id) else { return }
         note("\(id) wants to join")
@@ -43,7 +43,7 @@ extension SimulationCluster {
         }
     }
 
-    /// The machine is gone for good, and the operator says so.
+    /// The machine is gone permanently, and the operator says so.
     package func remove(_ id: NodeID) {
         kill(id)
         note("\(id) is gone for good")
@@ -80,7 +80,7 @@ extension SimulationCluster {
     /// Every node that is there has the same ring, and all replicas are where it wants them.
     package var isSettled: Bool { unsettled().isEmpty }
 
-    /// What is not so yet.
+    /// Describes what has not settled yet.
     package func unsettled() -> [String] {
         var found: [String] = []
         if isAnybodyJoining { found.append("somebody joins") }

@@ -10,7 +10,7 @@ extension SimulationCluster {
         }
     }
 
-    /// Seqs of the conversation whose content stands on the disk of each node that runs and has a replica.
+    /// For each running replica, the seqs whose content is on its disk.
     package func storedSeqs(of conversation: ConversationID) -> [[UInt64]] {
         nodeIDs.compactMap { running[$0] }.map { life in
             let found = try? life.storage.database.messages(

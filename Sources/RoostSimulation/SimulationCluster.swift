@@ -15,14 +15,14 @@ package final class SimulationCluster: @unchecked Sendable {
         package var clock: SimulationClock
         package var storage: SimulationStorage
         package var gate: SimulationGate
-        /// Why the process has to end, by its own word.
+        /// The reason that the process gave for exiting.
         package var failure: String?
     }
 
     /// What outlives a process.
     private struct Machine {
         var disk: SQLiteStore
-        /// The one that was replaced last.
+        /// The most recently replaced disk.
         var former: SQLiteStore?
         var behaviour = DiskBehaviour()
         /// Of the monotonic clock, in parts per million.
@@ -31,7 +31,7 @@ package final class SimulationCluster: @unchecked Sendable {
         var wallOffset: Int64 = 0
         /// It lost a database that was damaged: it founds nothing any more.
         var hasSetAside = false
-        /// Makes its ports.
+        /// Determines its port numbers.
         var number = 0
     }
 
@@ -45,25 +45,25 @@ package final class SimulationCluster: @unchecked Sendable {
     private var joining: Set<NodeID> = []
     /// Nodes that were asked to leave.
     var leavers: Set<NodeID> = []
-    /// What operators ask for until it is done.
+    /// Operator requests that are still being retried.
     var deedsUnderWay = 0
     /// How many nodes there ever were.
     package private(set) var nodesEver: Int
     private var machines: [NodeID: Machine] = [:]
     private var sessions: [NodeID: [SimulationSession]] = [:]
     package private(set) var running: [NodeID: Running] = [:]
-    /// What each node's disk is known as; nil where it is blank, or to be set aside.
+    /// Each node's store id; nil if its disk is blank or will be set aside.
     package private(set) var stores: [NodeID: StoreID] = [:]
     /// Lost their disk since they last started.
     private var isBlank: Set<NodeID> = []
-    /// What nodes that were not made to said when they ended.
+    /// The reasons for unexpected exits.
     package private(set) var failures: [String] = []
-    /// Nodes of which a table was damaged: one that meets it while it writes ends, and makes the tables anew at its start.
+    /// Nodes with a damaged table. One that hits it during a write exits, and rebuilds at its next start.
     package var damagedTables: Set<NodeID> = []
     /// Why nodes ended whose database is to be set aside; they start again blank.
     package private(set) var condemned: [NodeID: String] = [:]
     private let logger: Logger
-    /// Nodes whose build is another from their next start on: the highest version of the peer protocol that it speaks.
+    /// The highest protocol version that each node speaks from its next start on.
     package var builds: [NodeID: UInt16] = [:]
     /// A line of everything that happens, where it is wanted.
     package var trace: ((String) -> Void)? {
@@ -73,7 +73,7 @@ package final class SimulationCluster: @unchecked Sendable {
     package var onSynced: ((NodeID, [PartitionWrite]) -> Void)?
     /// A node begins with a disk, blank or not.
     package var onStart: ((NodeID, StoreID, _ isBlank: Bool) -> Void)?
-    /// A node is gone for good, and its disk with it.
+    /// A node is gone permanently, and its disk with it.
     package var onGone: ((NodeID) -> Void)?
 
     package init(
@@ -88,7 +88,7 @@ package final class SimulationCluster: @unchecked Sendable {
         let list = (1...nodes).map { Self.node(NodeID("node-\($0)"), number: $0) }
         var configuration = ClusterConfig(
             cluster: "simulated", replication: replication ?? min(3, nodes), partitions: partitions, nodes: list)
-        // Every message would be indexed on every node; whoever looks for some switches it on.
+        // Indexing is slow, so only tests of search enable it.
         configuration.searches = false
         configure(&configuration)
         self.configuration = configuration
@@ -155,7 +155,7 @@ package final class SimulationCluster: @unchecked Sendable {
         }
     }
 
-    /// The process ends itself: at once, as far as others see. Only where its disk was made to fail that is as it should.
+    /// The process exits by itself. That is expected only after an injected disk fault.
     private func ended(_ id: NodeID, _ line: String) {
         guard var life = running[id], life.failure == nil else { return }
         life.failure = line
@@ -191,7 +191,7 @@ package final class SimulationCluster: @unchecked Sendable {
         }
     }
 
-    /// The node's data is gone for good; it comes back blank.
+    /// The node's data is gone permanently; it comes back blank.
     package func wipe(_ id: NodeID) throws {
         kill(id)
         note("\(id) loses its disk")
@@ -206,7 +206,7 @@ package final class SimulationCluster: @unchecked Sendable {
         isBlank.insert(id)
     }
 
-    /// The disk that was replaced last is put back, and the present one kept; false where there is none, or nothing on it.
+    /// The disk that was replaced last is put back, and the present one kept; false if there is none, or nothing on it.
     package func exchangeDisk(_ id: NodeID) throws -> Bool {
         guard let machine = machines[id], let former = machine.former, former.condemned == nil, !isBlank.contains(id),
             try former.loadFacts() != nil
@@ -221,7 +221,7 @@ package final class SimulationCluster: @unchecked Sendable {
 
     // MARK: Membership
 
-    /// False where the node is there already.
+    /// False if the node is there already.
     func prepareToJoin(_ id: NodeID) throws -> Bool {
         guard !nodeIDs.contains(id), joining.insert(id).inserted else { return false }
         nodesEver += 1
@@ -364,8 +364,7 @@ package final class SimulationCluster: @unchecked Sendable {
         }
     }
 
-    /// Asks a node something, as a client's request would: it waits while the process stands still. Nothing comes back
-    /// from one that ended meanwhile.
+    /// Calls a node as a client's request would. Waits while the process is paused, and never answers if it ends first.
     package func ask<T: Sendable>(
         _ id: NodeID, _ body: @escaping @Sendable (Node) async -> T, then end: @escaping @Sendable (T) -> Void
     ) {

@@ -3,8 +3,8 @@ package import RoostModel
 package import RoostNode
 package import RoostProtocol
 
-/// A device as a client library would run it, over all its sessions: connects, sends again with the same id what was
-/// not answered, in order, and keeps what it was sent, once each.
+/// A device as a client library runs it: reconnects, resends unanswered messages in order under the same ids, and drops
+/// duplicates.
 package final class SimulationDevice: @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
     package struct Sent {
@@ -63,13 +63,13 @@ package final class SimulationDevice: @unchecked Sendable {
     private var broken: [Breach] = []
     /// Messages that were accepted before and are sent once more.
     private var repeated: [MessageID: AcceptedFrame] = [:]
-    /// Ids that stand for other messages.
+    /// Ids deliberately reused for different content.
     private var reused: [MessageID: Int] = [:]
     package var onAccepted: ((SimulationDevice, Sent, AcceptedFrame) -> Void)?
     package var onChanged: ((SimulationDevice, ClientChange) -> Void)?
-    /// Refused for good, after whatever many attempts.
+    /// Refused permanently, after any number of attempts.
     package var onChangeRefused: ((SimulationDevice, ClientChange) -> Void)?
-    /// Refused for good, after whatever many attempts.
+    /// Refused permanently, after any number of attempts.
     package var onRefused: ((SimulationDevice, Sent, ErrorCode) -> Void)?
     /// Whom it watches, in all its sessions.
     package private(set) var watched: [UserID] = []
@@ -88,14 +88,14 @@ package final class SimulationDevice: @unchecked Sendable {
 
     package var isConnected: Bool { session != nil }
     package var isCaughtUp: Bool { session?.isCaughtUp ?? false }
-    /// As the device shows it by now; nil where it was not sent it.
+    /// The message as the device shows it now; nil if it never received it.
     package func message(_ seq: UInt64, in conversation: ConversationID) -> Message? {
         places[conversation]?[seq].flatMap { received[conversation]?[$0] }
     }
     /// Since when its oldest send has waited for its acceptance, in virtual nanoseconds.
     package var waitingSince: UInt64? { outbox.first?.at }
 
-    /// Of all it was told.
+    /// A hash of everything it has received.
     package var digest: UInt64 {
         var digest = UInt64(accepted.count)
         for item in sent { digest = StableHash.mix(digest ^ (accepted[item.id]?.seq ?? 0)) }
@@ -154,7 +154,7 @@ package final class SimulationDevice: @unchecked Sendable {
         }
     }
 
-    /// A connection to a node that died is refused, however far it was; one to a node that stands still is given up.
+    /// Fails a connection attempt if the node dies, and abandons it if the node is paused.
     private func watch(_ number: UInt64, _ node: Node, at target: NodeID, tries: Int = 0) {
         cluster.executor.schedule(after: 500_000_000) { [weak self] in
             guard let self, self.attempt == number else { return }
@@ -208,7 +208,7 @@ package final class SimulationDevice: @unchecked Sendable {
         }
     }
 
-    /// Slow no more, in this session either.
+    /// Stops acknowledging slowly, including in the current session.
     package func hurry() {
         acknowledgeAfter = 100_000...3_000_000
         session?.acknowledgeAfter = 100_000...3_000_000
@@ -245,7 +245,7 @@ package final class SimulationDevice: @unchecked Sendable {
         session.watch(watched, id: id)
     }
 
-    /// True where the error is about what it watches.
+    /// True if the error is about what it watches.
     private func refusedWatch(_ error: ServerError) -> Bool {
         guard error.id != nil, error.id == watchID else { return false }
         guard error.retryable else { return true }
@@ -280,7 +280,7 @@ package final class SimulationDevice: @unchecked Sendable {
         return id
     }
 
-    /// Once more what was accepted, by this or another device of the user: the same answer is due.
+    /// Resends an accepted message, perhaps another device's. The answer must be the same.
     package func repeatSend(_ send: ClientSend, answered: AcceptedFrame) {
         repeated[answered.id] = answered
         session?.send([send])

@@ -5,8 +5,7 @@ package import RoostModel
 /// Events of one instant run in the order of a number drawn for each, jobs that are ready before time goes on. So a seed
 /// is a run, and another seed another order of everything that has no order.
 package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked Sendable {
-    // Unchecked: everything happens on the one thread that calls `run`; whoever else enqueues a job breaks the rule, and
-    // `run` says so.
+    // Unchecked: everything runs on the thread that calls `run`, which reports any job enqueued from another thread.
 
     private struct Event {
         var time: UInt64

@@ -1,6 +1,5 @@
-/// Whether a simulated process gets the processor. While it does not (SIGSTOP), everything that would happen in it is
-/// kept, and happens in its order when it goes on; its timers before or after what its clients and its disk have for it.
-/// What other nodes sent comes before all that or behind it (`SimulationCluster.resume`).
+/// Pauses a simulated process, like SIGSTOP. Its events are queued and run in order when it resumes, with its timers
+/// either first or last. Frames from other nodes come before or after all of them (`SimulationCluster.resume`).
 package final class SimulationGate: @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
     private let executor: SimulationExecutor
@@ -13,7 +12,7 @@ package final class SimulationGate: @unchecked Sendable {
 
     package var isPaused: Bool { since != nil }
 
-    /// Virtual nanoseconds for which the process stood still so far.
+    /// Total virtual nanoseconds the process has been paused.
     package var paused: UInt64 { total + (since.map { executor.now - $0 } ?? 0) }
 
     package func pause() { if since == nil { since = executor.now } }
@@ -28,7 +27,7 @@ package final class SimulationGate: @unchecked Sendable {
         executor.perform { for item in bodies { pass(isTimer: item.isTimer, item.body) } }
     }
 
-    /// Runs `body` now, or when the process goes on; never once it is gone.
+    /// Runs `body` now, or when the process resumes; never after it has ended.
     package func pass(isTimer: Bool = false, _ body: @escaping @Sendable () -> Void) {
         guard !isClosed else { return }
         if since == nil { body() } else { held.append((isTimer, body)) }

@@ -36,17 +36,17 @@ package final class SimulationNetwork: @unchecked Sendable {
 
     fileprivate let executor: SimulationExecutor
     private var ends: [NodeID: any LinkEvents] = [:]
-    /// Which life of a link it is: what was sent on an older one never arrives.
+    /// Each link's generation. Frames sent on an older one never arrive.
     private var lives: [Pair: UInt64] = [:]
     private var up: Set<Pair> = []
     private var cut: Set<Pair> = []
     /// Directions in which nothing arrives, and nobody is told.
     private var silent: Set<Side> = []
-    /// Processes that stand still.
+    /// Paused processes.
     private var frozen: Set<NodeID> = []
-    /// What was sent in silence, until that or the link ends.
+    /// Frames held back until the silence or the link ends.
     private var held: [Pair: [Batch]] = [:]
-    /// Which silence of a pair it is.
+    /// Counts each pair's silences.
     private var silences: [Pair: UInt64] = [:]
     /// Ends that were told of a link and not of its end.
     private var told: Set<Side> = []
@@ -55,12 +55,12 @@ package final class SimulationNetwork: @unchecked Sendable {
     private var slow: [Side: ClosedRange<UInt64>] = [:]
     /// Directions whose next delivery is lost within the sender.
     private var losing: Set<Side> = []
-    /// The last batches that arrived on a link, to come again when it is made anew.
+    /// The latest batches that arrived on a link, to be repeated after a reconnect.
     private var recent: [Side: [ByteBuffer]] = [:]
 
     /// Nanoseconds from sending to arriving, where the link is not slow.
     package var latency: ClosedRange<UInt64> = 50_000...1_000_000
-    /// In a thousand: how often what was last sent on a link is sent again on the next.
+    /// Per thousand: how often a link's last frames are repeated on the next link.
     package var duplicates: UInt64 = 0
     /// A line of everything that arrives, where it is wanted.
     package var trace: ((String) -> Void)?
@@ -95,7 +95,7 @@ package final class SimulationNetwork: @unchecked Sendable {
         }
     }
 
-    /// The process stands still: it takes nothing in, and the others notice only by silence.
+    /// Pauses the process: it receives nothing, and others notice only its silence.
     package func freeze(_ node: NodeID) {
         guard ends[node] != nil, frozen.insert(node).inserted else { return }
         for other in ends.keys.sorted() where other != node { blockageChanged(Pair(node, other)) }
@@ -113,7 +113,7 @@ package final class SimulationNetwork: @unchecked Sendable {
 
     // MARK: Links
 
-    /// The connection is lost, and made anew.
+    /// Drops the connection, which then reconnects.
     package func drop(_ a: NodeID, _ b: NodeID) { end(Pair(a, b), reason: "connection reset") }
 
     /// The link breaks, and both ends notice.
@@ -255,7 +255,7 @@ package final class SimulationNetwork: @unchecked Sendable {
         }
     }
 
-    /// Links to nodes that are none of the cluster's any more end.
+    /// Ends links to nodes that are no longer members.
     fileprivate func peersChanged(of node: NodeID) {
         guard let known = ends[node]?.identity().peers else { return }
         for pair in up.sorted(by: { ($0.a, $0.b) < ($1.a, $1.b) }) where pair.a == node || pair.b == node {
@@ -271,7 +271,7 @@ package final class SimulationNetwork: @unchecked Sendable {
         trace?("unlink \(pair.a) \(pair.b): \(reason)")
         let life = lives[pair]
         for side in pair.sides {
-            // The kernel of one that is gone says so, where that arrives.
+            // A dead process's kernel resets the connection, if packets get through.
             let isMute = ends[side.other] == nil && silent.contains(Side(node: side.other, other: side.node))
             executor.schedule(after: isMute ? Self.silence : executor.random(0...5_000_000)) { [self] in
                 if lives[pair] == life { tellEnd(side, reason: reason) }
@@ -286,7 +286,7 @@ package final class SimulationNetwork: @unchecked Sendable {
 
     fileprivate func send(_ list: [PeerFrame], from: NodeID, to: NodeID, lane: PeerLane) -> Bool {
         let pair = Pair(from, to)
-        // Who has not heard of a link's end sends into nothing.
+        // A node that has not noticed the link's end keeps sending, and the frames are lost.
         guard up.contains(pair) else { return told.contains(Side(node: from, other: to)) }
         onSend?(from, to, list)
         let list = withoutLost(list, Side(node: from, other: to))

@@ -1,7 +1,7 @@
-/// What a run came to.
+/// The result of a run.
 package struct SimulationReport: Sendable {
     package var seed: UInt64
-    /// Sorted; empty where every promise held.
+    /// Sorted; empty if every promise held.
     package var breaches: [Breach] = []
     package var virtualMilliseconds: UInt64 = 0
     package var steps: UInt64 = 0

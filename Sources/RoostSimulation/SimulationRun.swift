@@ -118,7 +118,7 @@ package struct SimulationRun {
 
     private mutating func check() {
         breaches += watch.breaches + history.breaches + cluster.checkInvariants() + workload.breachesOfPresence()
-        // Nothing is done to disks that asks for that.
+        // No injected fault should make a node set its database aside.
         breaches += cluster.condemned.sorted { $0.key < $1.key }.map {
             Breach(.selfHealing, "the database of \($0.key) is set aside: \($0.value)")
         }
@@ -171,7 +171,7 @@ package struct SimulationRun {
         }
     }
 
-    /// The last deliveries of all get lost, no link breaks, and nothing follows: the leaders' word of their streams tells.
+    /// Drops the final deliveries without breaking a link. Only the stream status can reveal the loss.
     private mutating func losesTheLast(_ checker: SimulationChecker) {
         guard options.allowed.contains(.lostDelivery), let device = workload.devices.first else { return }
         for a in cluster.nodeIDs {
@@ -182,7 +182,7 @@ package struct SimulationRun {
         cluster.network.loseNone()
     }
 
-    /// What is sent while sessions open reaches them, though nothing follows.
+    /// Checks that messages sent while sessions open arrive, even if no later message follows.
     private mutating func meetsAgain(_ checker: SimulationChecker) {
         workload.meetAgain(milliseconds: 1_000)
         breaches += checker.settle(milliseconds: 20_000)
@@ -230,7 +230,7 @@ package struct SimulationRun {
                 .compactMap { $0.split(separator: " ").first.flatMap { UserID(String($0)) } })
     }
 
-    /// All was acknowledged: who connects now has nothing to be told again, once cursors are committed.
+    /// Checks that acknowledged messages are not redelivered once cursors are committed.
     private mutating func forgetsNothing() {
         // What a device that is given up had acknowledged is forgotten with it.
         guard plan.deviceExpiry == nil else { return }

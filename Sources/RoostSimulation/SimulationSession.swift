@@ -3,12 +3,12 @@ package import RoostModel
 package import RoostNode
 package import RoostProtocol
 
-/// A device's connection in a simulation: takes frames in as a client would, acknowledges by itself, and judges what it
-/// is sent: numbers without gaps, every conversation in order, no more than a window outstanding.
+/// A simulated device's connection. It receives and acknowledges frames like a client, and checks them: no gaps in
+/// delivery numbers, each conversation in order, at most one window outstanding.
 package final class SimulationSession: SessionSocket, @unchecked Sendable {
     // Unchecked: touched by the simulation's one thread only.
     private let executor: SimulationExecutor
-    /// Of the node: what a client sends waits while the node stands still.
+    /// The node's gate: the client's frames wait while the node is paused.
     private let gate: SimulationGate
     /// Most that may be outstanding.
     private let window: Int
@@ -55,7 +55,7 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
     private var owedPong: ByteBuffer?
     private var acknowledged: UInt64 = 0
     private var lastSeqs: [ConversationID: UInt64] = [:]
-    /// Sends of this session that are not answered: when they were sent, and how long the node had stood still by then.
+    /// Unanswered sends: when each was sent, and the node's total pause time at that moment.
     private var unanswered: [MessageID: (sent: UInt64, paused: UInt64)] = [:]
 
     package init(executor: SimulationExecutor, window: Int = 256, gate: SimulationGate? = nil) {

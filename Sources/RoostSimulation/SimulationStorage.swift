@@ -34,7 +34,7 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
     private var queue: [Item] = []
     private var underWay: [Item] = []
     private var busy = false
-    /// Everything queued may wait for a write that may not.
+    /// All queued writes are lazy.
     private var allMayWait = true
     private var waiting: SimulationTimer?
     private var crashed = false
@@ -45,7 +45,7 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
     private var counted = StorageMetrics()
     /// Commits that were made to fail.
     package private(set) var failures = 0
-    /// The file is no database any more.
+    /// Every read and write fails as corrupt.
     var isCorrupt = false
 
     package init(database: SQLiteStore, executor: SimulationExecutor, gate: SimulationGate? = nil) {
@@ -75,7 +75,7 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
         }
     }
 
-    /// What is queued is lost, what was under way by chance, and nobody is told.
+    /// Queued writes are lost, and the commit in progress may be. No completion runs.
     package func crash() {
         guard !crashed else { return }
         crashed = true
@@ -144,7 +144,7 @@ package final class SimulationStorage: Storage, @unchecked Sendable {
         underWay = queue
         queue.removeAll()
         allMayWait = true
-        // Synced in the first half of what is left, told in the second: a crash may come between.
+        // Sync and completion are separate events, so that a crash can come between them.
         executor.schedule(after: executor.random(0...20_000)) { [self] in sync() }
     }
 

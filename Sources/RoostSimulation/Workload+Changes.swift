@@ -15,7 +15,7 @@ extension Workload {
         }
         device.onReceipts = { [changes] in changes.told($0) }
         device.onCaughtUp = { [weak self] device in
-            // Of what the retention removes, and of what happens in a group after they left it, people are told nothing.
+            // Skip cases that users are not told about: retention, and changes after they left a group.
             guard let self, history.keeps == nil, regulars.contains(device.user) else { return }
             changes.caughtUp(device)
         }
@@ -79,7 +79,7 @@ extension Workload {
         }
     }
 
-    /// As it stands in a list of conversations.
+    /// Reads the group as it appears in the conversation list.
     func lookAtGroup() {
         guard let group = pick(groups), let reader = pick(regulars) else { return }
         let (marks, gone) = (changes.marks(in: group), changes.gone(from: group))
@@ -94,7 +94,7 @@ extension Workload {
 
     /// Marks, counts, texts and reactions are those that people were told, whichever node their devices are at.
     package func breachesOfChanges(milliseconds: UInt64 = 20_000) -> [Breach] {
-        // Before anybody reads anew: what was read once stays read.
+        // Before any new read marks: checks that none moved backwards.
         _ = readings()
         let end = cluster.executor.now + milliseconds * 1_000_000
         var found: [Breach] = []
@@ -144,7 +144,7 @@ extension Workload {
             .map(\.breach)
     }
 
-    /// Unread is what others wrote after the user's mark, and that is where they said, or wrote themselves.
+    /// Unread messages are other people's messages above the read mark, which reading and sending both move.
     private func breach(
         of group: ConversationSnapshot, to device: SimulationDevice, _ log: [Node.LedMessage]
     ) -> Breach? {

@@ -18,12 +18,12 @@ package final class Workload {
     /// Of each group: the owner, who changes members, and those who come and go.
     private var owner: UserID
     private var guests: [UserID] = []
-    /// Makes what is written differ.
+    /// Makes each content unique.
     var count = 0
     private var races = 0
-    /// How long after a message its id is surely known, in nanoseconds; nil: for good.
+    /// How long after a message its id is surely known, in nanoseconds; nil: forever.
     var repeatsWithin: UInt64?
-    /// Mean virtual milliseconds between two deeds.
+    /// Mean virtual milliseconds between actions.
     private let pace: UInt64
     private let prefersCalls: Bool
     private let newcomersSpeak: Bool
@@ -55,7 +55,7 @@ package final class Workload {
 
     // MARK: Before the faults
 
-    /// Accounts, conversations and devices; false where the cluster did not take them.
+    /// Accounts, conversations and devices; false if the cluster did not take them.
     package func prepare() -> Bool {
         let users = random(3...8)
         names = (0..<users).map { "user-\($0)" }
@@ -127,7 +127,7 @@ package final class Workload {
 
     // MARK: During the faults
 
-    /// When the next deed is due.
+    /// The delay until the next action.
     package func nextDelay() -> UInt64 { UInt64(random(0...Int(2 * pace * 1_000_000))) }
 
     package func act() {
@@ -222,14 +222,14 @@ package final class Workload {
     private var stranger: UserID { UserID(foldedUsername: "judged") }
     private var presenceBreaches: [Breach] = []
 
-    /// Offline is not said before the debounce is over: not of one whom the node that says it had connected itself.
+    /// Checks that a node does not report its own former session as offline before the debounce ends.
     private func judge(_ told: PresenceFrame, at device: SimulationDevice) {
         func broke(_ text: String) {
             presenceBreaches.append(Breach(.presence, "\(device.user) \(device.device): \(told.user) \(text)"))
         }
         if told.user == stranger { broke("is a stranger") }
         guard !told.status.isOnline, let home = device.home else { return }
-        // Less what a clock may be fast.
+        // Allow for a fast clock.
         let debounce = UInt64(cluster.configuration.timing.presenceDebounceMilliseconds) * 950_000
         for other in devices where other.user == told.user {
             for session in other.sessions.suffix(8) where session.node == home && session.welcome != nil {
@@ -239,7 +239,7 @@ package final class Workload {
         }
     }
 
-    /// What holds of presence so far, and, at rest, whether everybody knows how those stand whom he watches.
+    /// Presence breaches so far. At rest, also checks that every watcher knows the true state.
     func breachesOfPresence(atRest online: Set<UserID>? = nil) -> [Breach] {
         guard let online else { return presenceBreaches }
         return presenceBreaches
@@ -305,8 +305,8 @@ package final class Workload {
         }
     }
 
-    /// Accounts that do nothing else, so that nobody's sessions end by it. One after the other: the more happens to one at
-    /// a time, the less is possible.
+    /// Uses dedicated accounts, so that no sessions are closed. Concentrating on one at a time makes the check
+    /// stricter.
     private static let judged = (0..<6).map { "judged-\($0)" }
 
     private var judgedUser: UserID? {
@@ -369,7 +369,7 @@ package final class Workload {
     /// One message to all.
     package func sayLast(_ device: SimulationDevice) { if let group = groups.first { device.send(to: group, "last") } }
 
-    /// All devices connect anew, at moments of their own, and write to each other meanwhile.
+    /// All devices reconnect at random times while writing to each other.
     package func meetAgain(milliseconds: UInt64) {
         for device in devices {
             let times = (0..<4).map { _ in UInt64(random(0...Int(milliseconds))) }

@@ -8,7 +8,7 @@ import RoostModel
 struct BoundStatement {
     private let statement: Statement
     private var index: CInt = 0
-    /// Of what was bound since `reset(_:)`.
+    /// Covers the values bound since `reset(_:)`.
     private var checksum: RowChecksum?
 
     init(_ db: Database, _ sql: String) throws {
@@ -64,7 +64,7 @@ struct BoundStatement {
         try bindValue(text)
     }
 
-    /// NULL where it is empty.
+    /// An empty buffer is stored as NULL.
     mutating func bind(_ buffer: ByteBuffer?) throws {
         guard let buffer, buffer.readableBytes > 0 else { return bindNull() }
         try buffer.withUnsafeReadableBytes { try bind($0) }
@@ -132,7 +132,7 @@ extension Row {
         return UUID128(high: high, low: low)
     }
 
-    /// Empty where the column is NULL.
+    /// Empty if the column is NULL.
     func buffer(_ index: Int) throws(StoreError) -> ByteBuffer {
         do {
             return try withUnsafeData(atIndex: index) { data in

@@ -2,8 +2,8 @@ import Foundation
 import GRDB
 import RoostModel
 
-/// The tables beside `log` whose rows end with a CRC-32C of all columns before it, in the order given here. The first
-/// columns are the primary key.
+/// Every table but `log` whose rows end with a CRC-32C of the other columns, in the order given here. The primary key
+/// comes first.
 enum CheckedTable: UInt64, CaseIterable, Sendable {
     case facts = 1
     case hardState, applied, accounts, devices, signingKeys, apiKeys
@@ -16,9 +16,9 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
 
     var name: String { layout.name }
     var columns: [String] { layout.columns }
-    /// How many columns are the key.
+    /// The number of columns in the primary key.
     var keyCount: Int { layout.keys }
-    /// A row of it says by its first column whose it is: a partition, or the key of a conversation.
+    /// Whether the first column is a conversation's key rather than a partition.
     var isByConversation: Bool { (Self.conversations.rawValue...Self.messageIDs.rawValue).contains(rawValue) }
 
     private var layout: (name: String, keys: Int, columns: [String]) {
@@ -70,7 +70,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
     /// Its columns and the checksum, for a SELECT.
     func selected(as alias: String) -> String { (columns + ["crc"]).map { "\(alias).\($0)" }.joined(separator: ", ") }
 
-    /// Made once: statements are found by their text.
+    /// Built once, because the statement cache is keyed by SQL text.
     var insert: String { Self.inserts[Int(rawValue) - 1] }
 
     private static let inserts: [String] = allCases.map { table in
@@ -80,7 +80,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
     }
 }
 
-/// The checksum of a row, column by column. What a column's type was goes in with it, so that damage cannot change it.
+/// A row's checksum, built column by column. It covers each column's type too.
 struct RowChecksum {
     private var crc = CRC32C()
 
@@ -104,7 +104,7 @@ struct RowChecksum {
         case .int64(let integer): add(integer)
         case .string(let text): add(text: text)
         case .blob(let data): data.withUnsafeBytes { add(blob: $0) }
-        // No column is one: it was damaged, and no row is written that matches this.
+        // No column holds a real number, so this is damage. No valid row has this checksum.
         case .double(let number): add(0, tag: 3 ^ number.bitPattern, .init(start: nil, count: 0))
         }
     }
@@ -116,7 +116,7 @@ struct RowChecksum {
 }
 
 extension Row {
-    /// Whether the row of `table` that begins with the column `first` is as it was written.
+    /// Whether the checksum matches. The table's columns start at `first`.
     func isWhole(_ table: CheckedTable, first: Int = 0) -> Bool {
         var checksum = RowChecksum(table)
         let end = first + table.columns.count
@@ -126,7 +126,7 @@ extension Row {
         return crc == checksum.value
     }
 
-    /// Throws `.damagedState` where the row is not as it was written.
+    /// Throws `.damagedState` if the checksum does not match.
     func check(_ table: CheckedTable, of partition: PartitionID, first: Int = 0) throws(StoreError) {
         guard !isWhole(table, first: first) else { return }
         throw .damagedState(partition, "partition \(partition), \(table.name): a row's checksum does not match")

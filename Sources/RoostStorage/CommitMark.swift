@@ -2,12 +2,12 @@ import Foundation
 import RoostModel
 import Synchronization
 
-/// How far a database has come by the word of a file beside it, `roost.mark`: whose it is, and the number of its newest
-/// commit. A database with less was cut short, or is an older one ([0010](../../docs/decisions/0010-commit-mark.md)).
+/// `roost.mark`, a file beside the database that records its store id and latest commit number. A database with fewer
+/// commits was truncated or replaced by an older copy ([0010](../../docs/decisions/0010-commit-mark.md)).
 ///
-/// Written after each commit, never before, so it is never ahead of what is synced. Not synced with each: what a
-/// process wrote outlives its death, and after a power cut the mark is at most a second older than the database.
-/// Whatever fails here leaves it older: then less is noticed, and nothing else goes wrong.
+/// The mark is written after each commit, so it is never ahead of the database. It is synced once a second: it survives
+/// a crash of the process, and lags by a second at most after a power cut. Errors are ignored, because a stale mark
+/// only detects less.
 final class CommitMark: Sendable {
     struct Value: Sendable, Equatable {
         var store: StoreID
@@ -34,10 +34,10 @@ final class CommitMark: Sendable {
 
     deinit { if let descriptor = state.withLock({ $0.descriptor }) { Foundation.close(descriptor) } }
 
-    /// Whose commits are counted from now on.
+    /// Sets the store whose commits are recorded.
     func begin(_ store: StoreID) { state.withLock { $0.store = store } }
 
-    /// Nil where there is none, or none that is whole.
+    /// Nil if the file is missing or damaged.
     func read() -> Value? {
         guard let data = FileManager.default.contents(atPath: path), data.count >= 32 else { return nil }
         let words = data.withUnsafeBytes { bytes in
@@ -47,7 +47,7 @@ final class CommitMark: Sendable {
         return Value(store: StoreID(words[1]), commit: words[2])
     }
 
-    /// The commit is synced.
+    /// Call after the commit is synced.
     func confirm(_ commit: UInt64) {
         state.withLock { state in
             guard let store = state.store else { return }
@@ -88,7 +88,7 @@ final class CommitMark: Sendable {
 }
 
 extension SQLiteStore {
-    /// What this database lacks of what it confirmed; nil where it lacks nothing that is known of.
+    /// Describes confirmed commits that the database has lost. Nil if no loss is detected.
     package func loss() throws(StoreError) -> String? {
         let facts = try loadFacts()
         guard let mark = mark?.read() else { return nil }

@@ -14,7 +14,7 @@ enum Connections {
     static func openWriter(path: String, options: SQLiteStore.Options) throws -> DatabaseQueue {
         let writer = try DatabaseQueue(path: path, configuration: configuration(options))
         try writer.inDatabase { db in
-            // Counts only in a database that has nothing in it yet.
+            // Only takes effect in an empty database.
             try db.execute(sql: "PRAGMA auto_vacuum = INCREMENTAL")
             guard try String.fetchOne(db, sql: "PRAGMA journal_mode = WAL") == "wal" else {
                 throw StoreError.failed("\(path): no write-ahead log on this file system")
@@ -25,7 +25,7 @@ enum Connections {
                     PRAGMA journal_size_limit = \(64 << 20);
                     """)
             try WriteAheadLog.begin(db, checkpointPages: options.checkpointPages)
-            // Beneath the size that the database has, SQLite takes that size as the bound.
+            // If the database is already larger, SQLite uses its current size as the limit.
             if let pages = options.maxPages { try db.execute(sql: "PRAGMA max_page_count = \(pages)") }
         }
         return writer
@@ -52,7 +52,7 @@ enum Connections {
     }
 }
 
-/// Connections for reads: a caller gets the one that fewest others use or wait for.
+/// Read connections. A caller gets the least busy one.
 final class ReaderPool: Sendable {
     private let connections: [DatabaseQueue]
     private let users: Mutex<[Int]>

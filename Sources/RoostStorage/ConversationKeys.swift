@@ -8,16 +8,16 @@ struct ConversationKey: Hashable, Sendable {
     var id: ConversationID
 }
 
-/// (partition, conversation) -> its integer key, for the conversations used lately. Only keys that are committed.
+/// Caches the integer keys of recently used conversations. Holds committed keys only.
 final class ConversationKeys: Sendable {
     struct Known: Sendable {
         var key: Int64
-        /// Of the row last written in `conversations`, so that an unchanged one is not written again; 0 for unknown.
+        /// Hash of the last row written to `conversations`, to skip rewriting it unchanged. 0 if unknown.
         var fingerprint: UInt64
     }
 
-    /// Two generations: what is used moves to the young one, and when that is full the old one is dropped. So between
-    /// half and all of `capacity` is kept, and no list is maintained at each use.
+    /// A cheap LRU: a used entry moves to `young`, and when that is full, `old` is dropped. The cache holds between
+    /// half and all of `capacity`.
     private struct Generations {
         var young: [ConversationKey: Known] = [:]
         var old: [ConversationKey: Known] = [:]
@@ -36,7 +36,7 @@ final class ConversationKeys: Sendable {
         }
     }
 
-    /// Does not replace what is known with a fingerprint by the same without.
+    /// An entry without a fingerprint never replaces an existing one.
     func insert(_ known: Known, for conversation: ConversationKey) {
         generations.withLock { generations in
             if known.fingerprint == 0, generations.young[conversation] != nil { return }
@@ -58,7 +58,7 @@ final class ConversationKeys: Sendable {
 }
 
 extension ConversationKeys {
-    /// From the table.
+    /// Reads the key from the table, bypassing the cache.
     static func select(_ conversation: ConversationKey, _ db: Database) throws -> Int64? {
         let rows = try db.rows(Self.selectKey, conversation.partition, conversation.id)
         guard let row = try rows.next() else { return nil }
@@ -71,7 +71,7 @@ extension ConversationKeys {
         WHERE k.partition = ? AND k.id = ?
         """
 
-    /// The key of a committed conversation, from memory or the table; nil where there are no rows of it.
+    /// The key of a committed conversation, from memory or the table; nil if there are no rows of it.
     func key(_ conversation: ConversationKey, _ db: Database) throws -> Int64? {
         if let known = find(conversation) { return known.key }
         guard let key = try Self.select(conversation, db) else { return nil }

@@ -1,7 +1,7 @@
 import Foundation
 
-/// A database that can't be trusted any more is set aside: renamed, never deleted. A file in the directory says that it
-/// is to be done, so that it is done at the next start where the process ends first.
+/// A database that cannot be trusted is set aside: renamed, never deleted. A marker file records the decision, so the
+/// next start carries it out if the process dies first.
 package enum DataDirectory {
     static let database = "roost.db"
     private static let mark = "set-aside"
@@ -21,7 +21,7 @@ package enum DataDirectory {
         return text.split(separator: "\n").first.map(String.init) ?? "no reason was written"
     }
 
-    /// It is not to be set aside after all: an operator goes on with it.
+    /// Removes the marker, because an operator has chosen to keep the database.
     package static func pardon(_ directory: String) throws(StoreError) {
         guard unlink("\(directory)/\(mark)") == 0 else {
             if errno == ENOENT { return }
@@ -41,7 +41,7 @@ package enum DataDirectory {
         FileManager.default.fileExists(atPath: "\(directory)/\(database)") || hasSetAside(directory)
     }
 
-    /// Why no MiB more can be written there, found out by trying; nil where it can.
+    /// Tries to allocate 1 MiB in the directory. Returns the errno, or nil on success.
     static func refusal(_ directory: String) -> CInt? {
         let path = "\(directory)/roost.probe"
         let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -53,8 +53,8 @@ package enum DataDirectory {
         return reason == 0 ? nil : reason
     }
 
-    /// Whether the file system takes no files any more. Where it does after a sync, it had not given up before, and a file
-    /// that had grown is synced as the sync said.
+    /// Whether the file system has turned read-only or fails with I/O errors. If it still works after a sync, that sync
+    /// can be trusted, even for a file that grew.
     package static func hasGivenUp(_ directory: String) -> Bool {
         refusal(directory).map { $0 == EROFS || $0 == EIO } ?? false
     }
@@ -74,13 +74,13 @@ package enum DataDirectory {
         do {
             try files.createDirectory(
                 atPath: target, withIntermediateDirectories: false, attributes: [.posixPermissions: 0o700])
-            // The main file last: while it is there the rest belongs to it.
+            // Move the main file last, so that its side files are never left without it.
             var names = try files.contentsOfDirectory(atPath: directory).filter { $0.hasPrefix(Distrusted.prefix) }
             names += ["-wal", "-shm", "-journal", ""].map { database + $0 } + [CommitMark.name]
             for name in names.sorted(by: >) where files.fileExists(atPath: "\(directory)/\(name)") {
                 try files.moveItem(atPath: "\(directory)/\(name)", toPath: "\(target)/\(name)")
             }
-            // Gone, the mark says that all is done.
+            // Moving the marker completes the job.
             try files.moveItem(atPath: "\(directory)/\(mark)", toPath: "\(target)/reason")
         } catch {
             throw StoreError(error, of: "\(directory): the damaged database can't be set aside")

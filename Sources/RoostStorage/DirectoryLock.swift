@@ -27,12 +27,12 @@ final class DirectoryLock: Sendable {
     }
 
     deinit {
-        // A child of this process that has not come to its `exec` yet has the descriptor too.
+        // Unlock explicitly: a forked child shares the descriptor until it calls `exec`.
         flock(descriptor, LOCK_UN)
         close(descriptor)
     }
 
-    /// Makes the names of newly made files durable, in the directory and of it.
+    /// Syncs the directory and its parent, so that new file names survive a power cut.
     static func syncNames(_ directory: String) throws(StoreError) {
         for path in [directory, directory + "/.."] {
             let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)

@@ -2,11 +2,11 @@ import Foundation
 import RoostModel
 import Synchronization
 
-/// Partitions whose tables are known to be damaged and are made anew from the log when they are loaded next. A file
-/// for each keeps it known where the process ends first.
+/// Partitions whose state tables are damaged and must be rebuilt from the log at the next load. A marker file for each
+/// keeps this across restarts.
 final class Distrusted: Sendable {
     private let directory: String?
-    /// With the reason.
+    /// The value is the reason.
     private let partitions: Mutex<[PartitionID: String]>
 
     /// `directory`: nil in memory.
@@ -28,11 +28,11 @@ final class Distrusted: Sendable {
             return partitions[partition] == nil
         }
         guard isFirst, let path = path(partition) else { return }
-        // Where it can't be written the damage is met again.
+        // If this fails, the damage is simply found again.
         _ = FileManager.default.createFile(atPath: path, contents: nil)
     }
 
-    /// Its tables were cleared.
+    /// Call after the partition's tables are cleared.
     func trust(_ partition: PartitionID) {
         guard partitions.withLock({ $0.removeValue(forKey: partition) }) != nil, let path = path(partition) else {
             return

@@ -1,11 +1,11 @@
 import NIOCore
 package import RoostModel
 
-/// A partition whose replica was removed from its group: what is here of it goes, and only a later replica, under
-/// another identity, may take part in the group again.
+/// A partition whose local replica was removed from its Raft group. Its data is deleted, and the node can rejoin the
+/// group only under a new replica identity.
 package struct GivenBack: Sendable, Equatable {
     package var partition: PartitionID
-    /// The lowest number (see `StoreID.replica`) of a replica that may come.
+    /// The lowest number that a future replica may have (see `StoreID.replica`).
     package var number: UInt64
     /// Until its rows are gone.
     package var isBeingDeleted: Bool
@@ -17,7 +17,7 @@ package struct GivenBack: Sendable, Equatable {
 
     private static let size = 5
 
-    /// Of each its partition, number (2 bytes each) and whether it is being deleted (1 byte).
+    /// Per item: partition (2 bytes), number (2 bytes), deletion flag (1 byte).
     static func encode(_ list: [GivenBack]) -> ByteBuffer {
         var buffer = ByteBuffer()
         for item in list {

@@ -9,7 +9,7 @@ struct LogPosition: Equatable {
 
     let rowID: Int64
 
-    /// An index above the bound is taken as the bound: nothing stands there.
+    /// Larger indexes are clamped to `maxIndex`, which is never used.
     init(_ partition: PartitionID, _ index: UInt64) {
         rowID = Int64(partition.value) << Self.indexBits | Int64(min(index, Self.maxIndex))
     }

@@ -3,7 +3,7 @@ import NIOCore
 package import RoostModel
 package import RoostProtocol
 
-/// What a replica's answer with an entry carries, and its row in the log.
+/// The checksum of a log row. It also travels with entries sent for a repair.
 package enum EntryChecksum {
     package static func of(_ entry: RaftEntry, partition: PartitionID) -> UInt32 {
         LogRow.checksum(
@@ -11,7 +11,7 @@ package enum EntryChecksum {
     }
 }
 
-/// A row of `log`, which carries a CRC-32C of all it says: position, term, kind and body.
+/// A row of `log`. Its CRC-32C covers position, term, kind and body.
 enum LogRow {
     static let columns = "position, term, kind, crc, body"
     static let insert = "INSERT INTO log (position, term, kind, crc, body) VALUES (?, ?, ?, ?, ?)"

@@ -2,11 +2,11 @@ import GRDB
 import RoostModel
 import RoostProtocol
 
-/// What Raft wants to know of a log when the node starts, as far as damaged rows leave it known.
+/// Reads what Raft needs to know about a log at startup, working around damaged rows.
 struct LogSurvey {
     private let db: Database
     private let partition: PartitionID
-    /// 0 where the log is empty.
+    /// 0 if the log is empty.
     private(set) var lastIndex: UInt64 = 0
     private(set) var termRuns: [(firstIndex: UInt64, term: UInt64)] = []
     private(set) var configurations: [RaftEntry] = []
@@ -14,9 +14,9 @@ struct LogSurvey {
     private(set) var missing: Set<LogDamage> = []
     private(set) var holes: Set<LogDamage> = []
 
-    /// Rows not known to be committed, which are all read; with a state that is to be made anew that may be all.
+    /// How many possibly uncommitted rows are checked. Before a rebuild, that would otherwise be the whole log.
     private static let maxTail: UInt64 = 200_000
-    /// How far the neighbours of a damaged row are looked at.
+    /// How many neighbours of a damaged row are examined on each side.
     private static let reach: UInt64 = 128
 
     init(_ db: Database, _ partition: PartitionID) {
@@ -38,7 +38,7 @@ struct LogSurvey {
         ).map { LogPosition(rowID: $0).index } ?? 0
     }
 
-    /// What is not committed stands perhaps nowhere else, and Raft counts on it.
+    /// Uncommitted entries may exist nowhere else, and Raft relies on them.
     private mutating func checkTail(after appliedIndex: UInt64) throws {
         let first = max(appliedIndex, lastIndex > Self.maxTail ? lastIndex - Self.maxTail : 0) + 1
         guard first <= lastIndex else { return }
@@ -61,8 +61,8 @@ struct LogSurvey {
         }
     }
 
-    /// Terms never go down along a log, so that the end of a run is found by bisection: a start reads a few rows of
-    /// each term and not the whole log. Ends before an entry whose term is not known.
+    /// Terms never decrease along a log, so bisection finds the end of each run without reading the whole log. Stops
+    /// before an entry whose term is unknown.
     private mutating func readTermRuns() throws {
         var first: UInt64 = 1
         var last = lastIndex
@@ -87,7 +87,7 @@ struct LogSurvey {
         }
     }
 
-    /// Of a damaged row: that of its neighbours, where they agree. Nil where they do not.
+    /// A damaged row gets the term of its neighbours if they agree, otherwise nil.
     private mutating func term(at index: UInt64) throws -> UInt64? {
         if case .success(let term)? = try rows(index...index).first?.result { return term }
         let low = index > Self.reach ? index - Self.reach : 1

@@ -5,8 +5,8 @@ package struct MessageQuery: Sendable {
     package enum Wanted: Sendable {
         /// Messages as they are now, for a reader, or for nobody in particular.
         case messages(for: UserID?)
-        /// What a device of this user has to be told: messages as they are now, and changes of earlier ones. A change that a
-        /// later one has replaced is left out, and so is one of a message that stands in the same page.
+        /// Events for a device of this user: messages in their current state, and changes to earlier ones. Superseded
+        /// changes and changes to messages in the same page are omitted.
         case events(for: UserID)
         /// For feeds: messages as they are now, and all changes except edits whose text is gone.
         case everything
@@ -18,18 +18,18 @@ package struct MessageQuery: Sendable {
     package var after: UInt64
     package var before: UInt64
     package var descending: Bool
-    /// Messages to pass over first.
+    /// The number of messages to skip.
     package var skip: Int
     package var limit: Int
-    /// Of contents, about.
+    /// Approximate limit on the total size of contents.
     package var maxBytes: Int
-    /// The time of now, microseconds since 1970: messages that have to go by then look as if they were deleted.
+    /// The current time in microseconds since 1970. Expired messages appear as deleted.
     package var time: Int64
-    /// Changes above it are not for the reader.
+    /// The reader may not see changes above this seq.
     package var changesEnd: UInt64
     /// Seqs of messages to leave out; sorted.
     package var hidden: [UInt64]
-    /// - Parameter time: 0 for messages as they stand in the tables.
+    /// - Parameter time: 0 ignores expiry.
     package init(
         partition: PartitionID, conversation: ConversationID, wanted: Wanted, at time: Int64, after: UInt64,
         before: UInt64, descending: Bool = false, skip: Int = 0, limit: Int, maxBytes: Int, changesEnd: UInt64 = .max,
@@ -53,12 +53,11 @@ package struct MessageQuery: Sendable {
 package struct MessagePage: Sendable {
     package var messages: [LoggedMessage] = []
     package var skipped = 0
-    /// The last seq looked at; 0 where there was none.
+    /// The last seq looked at; 0 if there was none.
     package var reached: UInt64 = 0
-    /// Nothing is left between there and the end of what was asked for.
+    /// The page reaches the end of the requested range.
     package var isWhole = true
-    /// Something stands there without its content, and what took its place is not known here yet: only the leader can say
-    /// what it is now.
+    /// A row was stripped, but this replica has not applied its replacement yet. Ask the leader.
     package var isBehind = false
     package init() {}
 }

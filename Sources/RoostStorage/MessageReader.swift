@@ -3,7 +3,7 @@ import NIOCore
 import RoostModel
 import RoostProtocol
 
-/// What has become of a message, as `message_changes` has it. Numbers stand in tables.
+/// The `kind` column of `message_changes`. The raw values are stored on disk.
 enum ChangeKind: Int64 {
     case edit = 1
     case delete = 2
@@ -37,7 +37,7 @@ struct MessageReader {
     private let partition: PartitionID
     private let conversation: ConversationID
     private let key: Int64
-    /// Most conversations have none, and then none is looked for.
+    /// Saves the lookups in conversations without any, which most are.
     private let hasChanges: Bool
     private let hasExpiring: Bool
 
@@ -106,7 +106,7 @@ struct MessageReader {
         }
     }
 
-    /// Nil for what nobody needs: what was removed since the caller looked where the floor is, or was overtaken.
+    /// Nil for an event that was superseded, or removed by retention after the caller checked the floor.
     private func event(_ row: Row, _ query: MessageQuery, isBehind: inout Bool) throws -> LoggedMessage? {
         try row.check(.messages, of: partition)
         let (seq, index) = (try row.bits(1), try row.bits(2))
@@ -152,7 +152,7 @@ struct MessageReader {
         return Message(change, of: conversation, number: try row.bits(5), sentAt: try row.integer(3))
     }
 
-    /// What a message was like then. Text that has been replaced since is gone, and with it, for such a reader, the message.
+    /// The changes up to `end`. If the text was edited later, the old text is gone and the message appears deleted.
     private static func changes(_ changes: Changes, through end: UInt64) -> Changes {
         var known = changes.filter { $0.value.seq <= end || $0.key == .delete }
         if let edit = changes[.edit], edit.seq > end { known[.delete] = (edit.seq, ByteBuffer()) }
@@ -184,8 +184,7 @@ struct MessageReader {
         message.state = state == MessageState() ? nil : state
     }
 
-    /// Whether a device that reads on from `after` needs no word of the change: there is a later one, or the message stands
-    /// in this very page, as it is now.
+    /// Whether the change can be skipped: a later one supersedes it, or this page already has the updated message.
     private func isOvertaken(_ change: MessageChange, _ seq: UInt64, _ query: MessageQuery) throws -> Bool {
         switch query.wanted {
         case .messages: return false
@@ -213,7 +212,7 @@ struct MessageReader {
         return found
     }
 
-    /// When the message has to go, microseconds since 1970; nil where it stays, or is gone.
+    /// When the message expires, in microseconds since 1970. Nil if it never does or is already deleted.
     private func expiry(of seq: UInt64) throws -> Int64? {
         guard hasExpiring else { return nil }
         let table = CheckedTable.expiring
@@ -236,7 +235,7 @@ struct MessageReader {
 
     /// An event by its seq, and when it was sent.
     private func command(_ seq: UInt64) throws -> (SendCommand, Int64) {
-        // A statement of its own: the page's is still at its row.
+        // Needs a separate statement, because the page's cursor is still open.
         let rows = try db.rows(Self.select + " AND m.seq = ?3", LogPosition(partition, 0), key, seq)
         guard let row = try rows.next() else {
             throw try SeqSearch(db, partition, key).verdict(on: "seq \(seq) is not found")

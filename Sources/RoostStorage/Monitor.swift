@@ -1,10 +1,10 @@
 import Foundation
 
-/// A value guarded by a lock that threads can wait at. On the monotonic clock, so that a set wall clock delays nobody.
+/// A value behind a mutex and a condition variable. Timeouts use the monotonic clock.
 final class Monitor<Value>: @unchecked Sendable {
     enum Verdict<Result> {
         case done(Result)
-        /// Look again at this time (`Monotonic.now`), or only when the value has changed.
+        /// Check again when signalled, or at this `Monotonic.now` at the latest.
         case wait(until: UInt64?)
     }
 

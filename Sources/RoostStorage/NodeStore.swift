@@ -14,7 +14,7 @@ package struct PartitionWrite: Sendable {
     package var truncateFrom: UInt64?
     package var entries: [RaftEntry]
     package var changes: [StateChange]
-    /// The state tables are as of this entry once the batch is written.
+    /// The last entry that the state tables reflect after this write.
     package var appliedIndex: UInt64?
     /// The newest HLC stamp up to `appliedIndex`.
     package var lastStamp: Int64?
@@ -35,18 +35,18 @@ package struct PartitionWrite: Sendable {
     }
 }
 
-/// Facts of the node itself, outside any partition.
+/// The node's own persistent state, outside any partition.
 package struct NodeFacts: Sendable, Equatable {
     package var store: StoreID
     package var epoch: Epoch
-    /// Promised, but not known to hold.
+    /// A founding record that this node has agreed to, but that is not confirmed yet.
     package var promised: FoundingRecord?
     package var founded: FoundingRecord?
-    /// The newest one heard of; nil before there is one newer than the founding.
+    /// The newest ring seen. Nil until it first changes after the founding.
     package var ring: Ring?
     /// Ascending by partition.
     package var givenBack: [GivenBack]
-    /// A database before this one was set aside: this node takes part in no founding, it joins what was founded.
+    /// An earlier database was set aside, so this node may join a cluster but not found one.
     package var joinsOnly: Bool
     package init(
         store: StoreID, epoch: Epoch, promised: FoundingRecord? = nil, founded: FoundingRecord? = nil,
@@ -77,17 +77,16 @@ package struct RestoredPartition: Sendable {
     /// Configuration entries in the log, ascending.
     package var configurations: [RaftEntry]
     package var state: StateSnapshot
-    /// Why `state` is empty although there are tables: a row of them is damaged. They are to be cleared and made anew.
+    /// Set if a state row is damaged. `state` is then empty, and the tables must be rebuilt.
     package var stateDamage: String?
-    /// Rows of the log without which a Raft group cannot begin: their term is not known, they hold a configuration, or
-    /// they may not be committed. Where there are any, runs and configurations are not complete.
+    /// Damaged rows that Raft cannot start without: their term is unknown, they hold a configuration, or they may be
+    /// uncommitted. If there are any, `termRuns` and `configurations` are incomplete.
     package var missing: [LogDamage] = []
-    /// Other rows met that are damaged.
+    /// Other damaged rows found on the way.
     package var holes: [LogDamage] = []
 }
 
-/// A node's database, synchronous. Writes are called by one thread (the writer) at a time, reads by any.
-/// Seam: `SQLiteStore` in production and in simulation, under a different executor.
+/// Synchronous access to a node's database. One thread writes; any thread may read.
 package protocol NodeStore: KnownMessages, Sendable {
     // Writer.
     /// All writes of the batch in one transaction, synced (`synchronous=FULL`) when this returns.
@@ -97,8 +96,7 @@ package protocol NodeStore: KnownMessages, Sendable {
     // Readers.
     func loadFacts() throws(StoreError) -> NodeFacts?
     func loadPartition(_ partition: PartitionID) throws(StoreError) -> RestoredPartition
-    /// Entries `from ... through`, ascending, stopping before `maxBytes` is exceeded but at least one, or before one
-    /// that is damaged.
+    /// Entries `from ... through` in order. Stops before a damaged one, or before exceeding `maxBytes` once it has one.
     func entries(
         partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
     ) throws(StoreError) -> [RaftEntry]
@@ -112,47 +110,46 @@ package protocol NodeStore: KnownMessages, Sendable {
     func reactions(
         partition: PartitionID, conversation: ConversationID, target: UInt64
     ) throws(StoreError) -> [UserReactions]
-    /// Messages that have to go at `time` or before, and when the next one has to; at most `limit`, from either end.
+    /// Up to `limit` messages that have expired by `time`, and the earliest expiry time.
     func expiring(
         partition: PartitionID, by time: Int64, newestFirst: Bool, limit: Int
     ) throws(StoreError) -> ExpiringMessages
-    /// How many messages, and mentions of the user among them, stand above `seq`.
+    /// Counts the messages in `range`, and those that mention the user.
     func unread(
         partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64]
     ) throws(StoreError) -> (messages: UInt64, mentions: UInt64)
-    /// The highest seq whose message was sent before `stamp`; 0 where there is none.
+    /// The highest seq whose message was sent before `stamp`; 0 if there is none.
     func lastSeq(partition: PartitionID, conversation: ConversationID, sentBefore stamp: Int64) throws(StoreError)
         -> UInt64
-    /// The highest seq whose entry is at or below `index`; 0 where there is none.
+    /// The highest seq whose entry is at or below `index`; 0 if there is none.
     func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError)
         -> UInt64
     /// The first page of events in a range of applied entries. `time` is as in `MessageQuery`.
     func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
     /// `StableHash` of the id of every message in the partition's tables, in no order.
     func messageHashes(partition: PartitionID) throws(StoreError) -> [UInt64]
-    /// Whose username, name or a word of it begins so, in the order of these; at most `limit`. The state may know better.
+    /// Users whose username, name or a word of their name has this prefix, sorted by the match. May lag the state.
     func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID]
     /// Messages with certain words, as far as they are indexed.
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage
-    /// Indexes what the log of one partition has had since: about `maxBytes` of it. Returns how much that was; 0 where
-    /// nothing is left to do.
+    /// Indexes about `maxBytes` of one partition's new entries. Returns the bytes read, or 0 if up to date.
     func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int
     /// Rows of messages with this id (an id may be used by several senders).
     func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow]
 
-    /// How far the partition's tables are.
+    /// The last entry that the partition's tables reflect.
     func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64
     /// Checks the rows that follow `place`, about `limit` of them and `maxBytes` of bodies.
     func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep
-    /// Why the tables of a partition are not to be trusted, where a lookup or a write met a damaged row of them: what was
-    /// decided by lookups since is void, and they are to be cleared.
+    /// The reason, if a lookup or write found a damaged state row. Decisions based on later lookups are void, and the
+    /// tables must be rebuilt.
     func distrust(of partition: PartitionID) -> String?
     /// The database can't be trusted any more: nothing is written from now on, and the next start sets it aside.
     func condemn(_ reason: String)
-    /// Bytes of the database.
+    /// The size of the database in bytes.
     func size() throws(StoreError) -> UInt64
 
-    /// Given back to the file system since it was opened.
+    /// Bytes returned to the file system since the store was opened.
     var bytesGivenBack: UInt64 { get }
 
     /// Calls after it fail.

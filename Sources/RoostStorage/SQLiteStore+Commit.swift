@@ -5,8 +5,7 @@ package import RoostModel
 import RoostProtocol
 import Synchronization
 
-/// What a commit writes of one partition beside its log, gathered from all its writes in the batch: of rows that later
-/// ones replace only the last is written.
+/// One partition's writes in a batch, merged, apart from log entries. Only the last version of a row is written.
 private struct Gathered {
     var hardState: RaftHardState?
     var changes: [StateChange] = []
@@ -27,25 +26,25 @@ private struct Gathered {
 }
 
 extension SQLiteStore {
-    /// After an error other than `.full` nothing is known of the disk, and every later commit throws it again.
+    /// After any error but `.full` the state of the disk is unknown, and every later commit throws the same error.
     package func commit(_ writes: [PartitionWrite]) throws(StoreError) {
         if !writes.isEmpty { try commit(writes, facts: nil) }
     }
 
-    /// Facts too, in the same transaction.
+    /// Also saves `facts` in the same transaction.
     package func commit(_ writes: [PartitionWrite], facts: NodeFacts?) throws(StoreError) {
         if let facts { mark?.begin(facts.store) }
         var times = syncTimes.withLock { $0 }
         times.now = wall()
         let cleared = writes.filter(\.clearsState).map(\.partition)
-        // A reader may have looked up a key meanwhile, with what was known of its row.
+        // A reader may have cached a key with a stale fingerprint in the meantime.
         defer { if !cleared.isEmpty { keys.removeAll() } }
         var vacuumed: UInt64 = 0
         try writeTransaction { db in
             if let facts { try Self.write(facts, db) }
             var order: [PartitionID] = []
             var gathered: [PartitionID: Gathered] = [:]
-            // Rows of what was cleared are not to be taken for written.
+            // Clear the key cache too, or deleted rows would count as already written.
             for partition in cleared { try deleteState(of: partition, db) }
             if !cleared.isEmpty { keys.removeAll() }
             try writeLog(writes, db)
@@ -84,8 +83,7 @@ extension SQLiteStore {
         try commit([PartitionWrite(partition: partition, clearsState: true)])
     }
 
-    /// The integer keys of conversations stay, or one that is remembered somewhere could become another's; but for
-    /// those whose rows are damaged.
+    /// Keeps undamaged conversation keys. Otherwise a cached key could be reused for another conversation.
     private func deleteState(of partition: PartitionID, _ db: Database) throws {
         let own = [Int64(partition.value)] as StatementArguments
         var damaged: [Int64] = []
@@ -149,7 +147,7 @@ extension SQLiteStore {
         }
     }
 
-    /// Bytes by which the database gets smaller.
+    /// Returns free pages to the file system, and reports their size in bytes.
     private static func giveBack(_ db: Database) throws -> UInt64 {
         func pages() throws -> Int64 { try Int64.fetchOne(db, sql: "PRAGMA page_count") ?? 0 }
         let before = try pages()
@@ -162,7 +160,7 @@ extension SQLiteStore {
         try db.insert(.commits, 1, number)
     }
 
-    /// 0 before the first, nil where the row is damaged.
+    /// 0 before the first, nil if the row is damaged.
     static func commitNumber(_ db: Database) throws -> UInt64? {
         let table = CheckedTable.commits
         guard let row = try Row.fetchOne(db, sql: "SELECT \(table.selected(as: "t")) FROM \(table.name) t") else {
@@ -175,7 +173,7 @@ extension SQLiteStore {
         try db.insert(.hardState, partition, state.term, state.vote?.node.name, state.vote?.store.value)
     }
 
-    /// What is nil stays as it is.
+    /// A nil argument keeps the stored value.
     private func writeApplied(_ index: UInt64?, _ stamp: Int64?, _ partition: PartitionID, _ db: Database) throws {
         var index = index.map { Int64(bitPattern: $0) }
         var stamp = stamp

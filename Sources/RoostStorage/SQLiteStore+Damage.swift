@@ -3,9 +3,8 @@ import GRDB
 package import RoostModel
 
 extension SQLiteStore {
-    /// Turns over one bit of a log row's body, as a failing disk would: for simulations and tests. Which row of the
-    /// partition, up to an index, and which bit is chosen by a number; returns the index, nil where there is no row with
-    /// a body.
+    /// Simulates a failing disk: flips one bit in a log row's body. `number` picks the row and the bit. Returns the
+    /// row's index, or nil if no row in the range has a body.
     package func flipBit(
         partition: PartitionID, after first: UInt64, through last: UInt64, choosing number: UInt64
     ) throws(StoreError) -> UInt64? {

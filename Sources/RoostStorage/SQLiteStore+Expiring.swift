@@ -2,7 +2,7 @@ import GRDB
 import RoostConsensus
 package import RoostModel
 
-/// What has to go because its time has come.
+/// Expired messages that have not been deleted yet.
 package struct ExpiringMessages: Sendable {
     package struct Item: Sendable, Equatable {
         package var conversation: ConversationID
@@ -10,7 +10,7 @@ package struct ExpiringMessages: Sendable {
         package var sender: UserID
     }
     package var due: [Item] = []
-    /// When the first of all has to go, due ones included; nil where none does.
+    /// The earliest expiry time, including those in `due`. Nil if nothing expires.
     package var next: Int64?
     package init() {}
 }
@@ -42,7 +42,7 @@ extension SQLiteStore {
 }
 
 extension StateRowWriter {
-    /// It goes with the deletion, or with the retention.
+    /// The row is removed when the message is deleted or retention removes it.
     func writeExpiry(of row: MessageRow, _ key: Int64, _ partition: PartitionID) throws {
         try db.insert(.expiring, key, row.seq, partition, row.expiresAt, row.sender)
     }

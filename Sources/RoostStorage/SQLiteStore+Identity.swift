@@ -3,15 +3,13 @@ package import RoostConsensus
 package import RoostModel
 package import RoostProtocol
 
-/// Finding messages by their id: a hash of it is in `message_ids`, id and sender stand in the log.
+/// Finds messages by id. `message_ids` holds a hash of the id; the id itself and the sender are in the log.
 extension SQLiteStore {
-    /// Synchronous, on a connection of its own; a few microseconds where the pages are in memory.
+    /// Runs synchronously on a dedicated connection, in a few microseconds if the pages are cached.
     ///
-    /// A row of the log that is damaged counts as the message asked for: its hash of 64 bits and its conversation
-    /// agree, and "unknown" would number the message a second time. Where the tables can't be read, nil is no answer:
-    /// `distrust(of:)` says so from then on, and they are made anew. Where pages of the file are damaged, that finds them.
-    /// Any other failure poisons the store (no commit succeeds any more) and calls `lookupFailed`. Nil once the store is
-    /// closed: then nothing is decided any more.
+    /// A damaged log row counts as a match: its 64-bit hash and conversation agree, and "unknown" would store the
+    /// message twice. If the tables are damaged, the result is nil and `distrust(of:)` reports that it is void. Any
+    /// other failure blocks all further commits and calls `lookupFailed`. Returns nil after the store is closed.
     package func knownMessage(
         partition: PartitionID, conversation: ConversationID, sender: UserID, id: MessageID
     ) -> MessageRow? {

@@ -2,7 +2,7 @@ import Foundation
 import GRDB
 package import RoostModel
 
-/// For checks: of replicas against each other, of tables against the log, of how the database was opened.
+/// Inspection and fault injection, for tests and simulations.
 extension SQLiteStore {
     /// The state tables of a partition as text, a line a row, sorted within a table, conversations by id: equal on
     /// all replicas that have applied the same entries, and after a replay of the log.
@@ -24,19 +24,19 @@ extension SQLiteStore {
         }
     }
 
-    /// What a setting is on the connection that writes.
+    /// The value of a pragma on the writer's connection.
     package func writerSetting(_ pragma: String) throws(StoreError) -> String? {
         try mappingErrors(directory: directory) {
             try writer.inDatabase { try String.fetchOne($0, sql: "PRAGMA \(pragma)") }
         }
     }
 
-    /// SQLite's own check of the file's structure; empty where all is well.
+    /// SQLite's own check of the file's structure; empty if all is well.
     package func structuralDamage() throws(StoreError) -> [String] {
         try read { db in try String.fetchAll(db, sql: "PRAGMA quick_check").filter { $0 != "ok" } }
     }
 
-    /// For faults on purpose: one bit of the row's body, or of its checksum where it has none. False without a row.
+    /// Flips one bit of the row's body, or changes its checksum if it has no body. False if there is no such row.
     package func flipBit(partition: PartitionID, index: UInt64) throws(StoreError) -> Bool {
         try mappingErrors(directory: directory, writer) {
             try writer.inTransaction { db in
@@ -54,7 +54,7 @@ extension SQLiteStore {
         }
     }
 
-    /// For faults on purpose: a row of a state table no longer matches its checksum. False where there is none.
+    /// Breaks the checksum of a row in a state table. False if there is no row.
     package func damageState(partition: PartitionID, table: String) throws(StoreError) -> Bool {
         try mappingErrors(directory: directory, writer) {
             try writer.inDatabase { db in
@@ -71,7 +71,7 @@ extension SQLiteStore {
         }
     }
 
-    /// For faults on purpose: of a table that stands nowhere else, `facts` or `hard_state`.
+    /// Breaks the checksums of a table that cannot be rebuilt: `facts` or `hard_state`.
     package func damageTruth(table: String) throws(StoreError) -> Bool {
         try mappingErrors(directory: directory, writer) {
             try writer.inDatabase { db in

@@ -5,7 +5,7 @@ package import RoostModel
 package import RoostProtocol
 
 extension SQLiteStore {
-    /// Ends before a row that is damaged or missing where later ones stand; throws `.damagedEntry` if it is the first.
+    /// Stops before a damaged row or a gap. Throws `.damagedEntry` if that is the first row.
     package func entries(
         partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
     ) throws(StoreError) -> [RaftEntry] {

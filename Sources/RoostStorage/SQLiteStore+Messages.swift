@@ -56,7 +56,7 @@ extension SQLiteStore {
             let seq = range.after
             let end = min(range.through ?? .max, bounds.upperBound)
             guard end > seq, end >= bounds.lowerBound else { return (0, 0) }
-            // What is below all rows was removed, and nobody reads it any more.
+            // Messages below the first row were removed and do not count as unread.
             let read = seq < bounds.lowerBound ? try search.before(bounds.lowerBound) : try search.row(seq).number
             let hidden = hidden.filter { $0 > seq && $0 >= bounds.lowerBound && $0 <= end }
             let all = try search.row(end).number - read
@@ -77,7 +77,7 @@ extension SQLiteStore {
 }
 
 extension SendCommand {
-    /// From a log row whose columns begin at `first`; NULL there for a row that is missing.
+    /// Decodes the log row whose columns start at `first`. They are NULL if the row is missing.
     init(_ row: Row, position: LogPosition, first: Int) throws(StoreError) {
         guard !row.isNull(first) else { throw LogRow.missing(position) }
         guard let send = try LogRow.read(row, position: position, first: first).stamped?.command.sending else {
@@ -90,7 +90,7 @@ extension SendCommand {
 /// Searches a conversation's rows in `messages`, where a later seq has a later time and no lower number.
 struct SeqSearch {
     struct Entry {
-        /// In the log.
+        /// The index of its log entry.
         var index: UInt64
         var sentAt: Int64
         var number: UInt64
@@ -107,15 +107,15 @@ struct SeqSearch {
         self.key = key
     }
 
-    /// The lowest and highest seq; nil where there are no messages.
+    /// The lowest and highest seq; nil if there are no messages.
     func bounds() throws -> ClosedRange<UInt64>? {
         guard let low = try edge("min"), let high = try edge("max") else { return nil }
-        // Read without their checksums.
+        // These were read without verifying checksums.
         guard 0 < low, low <= high else { throw try verdict(on: "seqs from \(low) to \(high)") }
         return low...high
     }
 
-    /// The last seq of those for which `isBefore` holds, which are the first of all.
+    /// Bisects for the last seq that satisfies `isBefore`, which must hold for a prefix of the rows.
     func last(_ isBefore: (Entry) -> Bool) throws -> UInt64 {
         guard let bounds = try bounds() else { return 0 }
         var low = bounds.lowerBound - 1
@@ -124,7 +124,7 @@ struct SeqSearch {
             let middle = high - (high - low) / 2
             if isBefore(try row(middle)) { low = middle } else { high = middle - 1 }
         }
-        // What is below all rows was removed, and came before what is there.
+        // Removed messages count as "before".
         return low
     }
 
@@ -153,8 +153,8 @@ struct SeqSearch {
             isMessage: try row.bits(6) == 0)
     }
 
-    /// What to throw where a read came upon what can't be. That is damage only if the conversation's rows show it by
-    /// themselves: one is not as it was written, or one is missing between two others.
+    /// Chooses the error for an impossible read result. It counts as damage only if the conversation's rows prove it,
+    /// by a wrong checksum or a gap.
     func verdict(on finding: String) throws -> StoreError {
         let table = CheckedTable.messages
         let rows = try db.rows(

@@ -6,8 +6,8 @@ extension SQLiteStore {
         package var directory: String
     }
 
-    /// As the initialiser, but a database that is damaged beyond what other replicas can mend, that lacks what it had
-    /// confirmed, or that was condemned in its last life, is set aside, and the store begins blank.
+    /// Opens the store. If the database is beyond repair, has lost confirmed commits or was condemned by the previous
+    /// run, it is set aside and the store starts empty.
     package static func openOrSetAside(
         directory: String, options: Options = Options(),
         lookupFailed: @escaping @Sendable (StoreError) -> Void = { _ in }

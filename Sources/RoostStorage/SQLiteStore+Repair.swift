@@ -5,8 +5,8 @@ import RoostModel
 import RoostProtocol
 
 extension SQLiteStore {
-    /// An entry of another replica, without the text that was removed here: one that has not come that far still has it.
-    /// What is not applied here yet keeps its text, and loses it when the removal is applied.
+    /// Strips an entry from another replica if its text was already removed here: that replica may lag behind. A
+    /// removal that is not applied yet will strip it later.
     func withoutRemoved(_ entry: RaftEntry, _ partition: PartitionID, _ db: Database) throws -> RaftEntry {
         guard let command = entry.stamped?.command,
             let stripped = entry.stripped(hash: command.sending.map { ContentHash.of($0) } ?? 0)
@@ -14,7 +14,7 @@ extension SQLiteStore {
         do {
             guard try isRemoved(command, at: entry.index, partition, db) else { return entry }
         } catch StoreError.damagedState(_, let text) {
-            // The tables are made anew from the log, and that removes it again.
+            // Rebuilding the tables from the log will strip it again.
             distrusted.distrust(partition, because: text)
             return entry
         }
@@ -36,7 +36,7 @@ extension SQLiteStore {
         guard let key = try ConversationKeys.select(conversation, db) else { return true }
         let search = SeqSearch(db, partition, key)
         let seq = try search.last { $0.index <= index }
-        // Its id is forgotten already, or it made no message.
+        // Either its id has expired, or the send never became a message.
         guard let bounds = try search.bounds(), bounds.contains(seq), try search.row(seq).index == index else {
             return true
         }
@@ -60,7 +60,7 @@ extension SQLiteStore {
         return try row.decoded(2) as FileRecord
     }
 
-    /// Up to which seq the retention has removed what was said.
+    /// The highest seq removed by retention.
     private static func floor(of key: Int64, _ partition: PartitionID, _ db: Database) throws -> UInt64 {
         let table = CheckedTable.conversations
         let rows = try db.rows("SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE t.conversation = ?", key)
@@ -70,18 +70,17 @@ extension SQLiteStore {
     }
 }
 
-/// Entries that are known to be committed take the place of damaged rows.
+/// Replaces damaged rows with entries that are known to be committed.
 ///
-/// While a group runs, each has the term that the group knows for its index, and only its row changes. Before it runs,
-/// the damaged row may have been of a history that was given up: then so are the neighbours that cannot stand beside a
-/// committed entry, since terms never go down along a log. Raft would remove them at the first append; so they are
-/// removed here. What follows with the same or a later term is left to Raft.
+/// In a running group the terms match, so only that row changes. At startup, the damaged row may belong to an abandoned
+/// branch of the log. Terms never decrease along a log, so neighbours that break this order are abandoned too, and are
+/// removed as Raft would at the first append. Later rows with the same or a higher term are left to Raft.
 enum LogRepair {
     static func write(_ entry: RaftEntry, _ partition: PartitionID, _ db: Database) throws {
         if let before = try term(entry.index - 1, partition, db), before > entry.term {
             return try remove(from: try firstAbove(entry.term, entry.index - 1, partition, db), partition, db)
         }
-        // A whole row of another term is of a history that was given up, and so is all that stands behind it.
+        // An intact row with another term is on an abandoned branch, and so is everything after it.
         if let own = try term(entry.index, partition, db), own != entry.term {
             try remove(from: entry.index, partition, db)
         }
@@ -99,7 +98,7 @@ enum LogRepair {
             LogPosition(partition, .max))
     }
 
-    /// Nil where there is no whole row.
+    /// Nil if the row is missing or damaged.
     private static func term(_ index: UInt64, _ partition: PartitionID, _ db: Database) throws -> UInt64? {
         let position = LogPosition(partition, index)
         let rows = try db.rows("SELECT \(LogRow.columns) FROM log WHERE position = ?", position)
@@ -107,20 +106,20 @@ enum LogRepair {
         return try? LogRow.read(row, position: position).term
     }
 
-    /// The begin of the rows up to `index` with a term above `term`: those of one history, few as they are uncommitted.
+    /// The start of the run of rows up to `index` with a term above `term`. They are uncommitted, so there are few.
     private static func firstAbove(
         _ term: UInt64, _ index: UInt64, _ partition: PartitionID, _ db: Database
     ) throws -> UInt64 {
         var first = index
         while first > 1 {
-            // A damaged one stays until it is known what stood there: it may have been committed.
+            // Keep a damaged row until it is repaired: it may have been committed.
             guard let before = try self.term(first - 1, partition, db), before > term else { break }
             first -= 1
         }
         return first
     }
 
-    /// No peer has an entry of a term that it has not heard of. It has voted for nobody in that term.
+    /// A peer's term is never below that of its entries. It has not voted in the new term.
     private static func raiseTerm(to term: UInt64, _ partition: PartitionID, _ db: Database) throws {
         let former = try SQLiteStore.hardState(of: partition, db)
         guard former.term < term else { return }

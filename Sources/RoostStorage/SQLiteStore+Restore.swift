@@ -22,7 +22,7 @@ extension SQLiteStore {
         }
     }
 
-    /// Of a partition that was never written: everything empty. Damage to what can be had again is told, not thrown.
+    /// Empty for a partition that was never written. Repairable damage is reported in the result, not thrown.
     package func loadPartition(_ partition: PartitionID) throws(StoreError) -> RestoredPartition {
         try readSnapshot { db in
             let hardState = try Self.hardState(of: partition, db)

@@ -36,7 +36,7 @@ extension SQLiteStore {
             let position = LogPosition(rowID: try row.integer(0))
             let before = LogPosition(rowID: last)
             let first = position.partition == before.partition ? before.index + 1 : 1
-            // Of a wide gap only the first: when they are back, more is found.
+            // Report only the start of a wide gap. The next pass finds the rest.
             for index in (first..<max(first, position.index)).prefix(limit) {
                 step.entries.append(LogDamage(position.partition, index, .missing))
             }

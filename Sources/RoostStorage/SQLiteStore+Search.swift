@@ -10,7 +10,7 @@ package struct SearchQuery: Sendable {
     package var partition: PartitionID
     package var text: String
     package var user: UserID
-    /// Where, and what they may read there.
+    /// The conversations to search, with the ranges that the user may read.
     package var places: [(conversation: ConversationID, ranges: [SeqRange])]
     /// Only what was sent earlier.
     package var before: Int64
@@ -32,7 +32,7 @@ package struct SearchQuery: Sendable {
 }
 
 extension SQLiteStore {
-    /// Of contents in a page, and of one message at least.
+    /// Limit on the contents of a page. A page always fits one message.
     private static let pageBytes = 256 << 10
 
     private struct Found {
@@ -108,7 +108,7 @@ extension SQLiteStore {
         do throws(StoreError) {
             entries = try self.entries(partition: partition, from: indexed + 1, through: applied, maxBytes: maxBytes)
         } catch {
-            // Skip the entry: if no replica can repair it, indexing would stop here for good.
+            // Skip the entry: if no replica can repair it, indexing would stop here permanently.
             if case .damagedEntry(let damage) = error {
                 try searchIndex.write([], partition, through: damage.index, of: store)
             }
@@ -133,7 +133,7 @@ extension SQLiteStore {
                 }
             }
         }
-        // What has no content any more was replaced or removed by an entry that follows.
+        // A stripped entry is replaced or removed by a later one.
         guard let send = command.sending, send.removedHash == nil,
             let key = try keys.key(ConversationKey(partition: partition, id: send.conversation), db),
             let seq = try seq(of: send, at: entry.index, key, db)
@@ -146,7 +146,7 @@ extension SQLiteStore {
         }
     }
 
-    /// Nil where the entry was refused, or is a copy.
+    /// Nil if the entry was refused, or is a copy.
     private func seq(of send: SendCommand, at index: UInt64, _ key: Int64, _ db: Database) throws -> UInt64? {
         return try db.firstInteger(
             """

@@ -2,15 +2,15 @@ import GRDB
 package import RoostModel
 import RoostProtocol
 
-/// Since when entries are synced here, to the second: a row of `syncs` for the first entry of each second in which a
-/// partition's log grows. So it costs one narrow row a second and partition at most, and none where nothing is sent.
+/// Records when entries were synced, to the second. `syncs` gets one row per partition for each second in which its log
+/// grows.
 struct SyncTimes: Sendable {
     /// What one row covers, microseconds.
     private static let grain: Int64 = 1_000_000
 
     /// Microseconds since 1970.
     var now: Int64 = 0
-    /// When the newest row of each partition was begun in this life of the process.
+    /// When this process last wrote a row for each partition.
     private var begun: [PartitionID: Int64] = [:]
 
     mutating func write(_ write: PartitionWrite, _ db: Database) throws {

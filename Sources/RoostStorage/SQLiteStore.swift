@@ -12,11 +12,10 @@ package final class SQLiteStore: NodeStore {
     package struct Options: Sendable {
         /// Connections for reads beside the writer's and that of `knownMessage`.
         package var readers = 2
-        /// Page cache of the writer, and of each other connection, in KiB. With 64 MiB a commit costs no less: behind it
-        /// stands the system's.
+        /// Page cache in KiB, for the writer and for each reader. More does not help: the kernel caches the file too.
         package var writerCacheKiB = 16 << 10
         package var readerCacheKiB = 4 << 10
-        /// Pages of 4 KiB in the write-ahead log from which a commit moves them to the database: 16 MiB.
+        /// Checkpoint once the write-ahead log has this many 4 KiB pages (16 MiB).
         package var checkpointPages = 4096
         /// Longest wait for another connection's lock, in seconds. Only opening and checkpoints take one.
         package var busySeconds = 5.0
@@ -29,18 +28,18 @@ package final class SQLiteStore: NodeStore {
         package init() {}
     }
 
-    /// Nil in memory.
+    /// Nil for an in-memory database.
     let directory: String?
     let writer: DatabaseQueue
     let lookups: DatabaseQueue
     let readers: ReaderPool
     let keys: ConversationKeys
-    /// Set when a lookup failed whose answer decided something: see `knownMessage`.
+    /// Once set, every commit fails with this error. See `knownMessage`.
     let poison = Mutex<StoreError?>(nil)
     let wall: @Sendable () -> Int64
     let syncTimes = Mutex(SyncTimes())
     let distrusted: Distrusted
-    /// Nil in memory.
+    /// Nil for an in-memory database.
     let mark: CommitMark?
     /// The number of the newest commit.
     let commits: Mutex<UInt64>
@@ -51,11 +50,11 @@ package final class SQLiteStore: NodeStore {
     private let lookupFailed: @Sendable (StoreError) -> Void
     private let lock: DirectoryLock?
 
-    /// Opens or makes the database in `directory`, which is made where it is missing. Throws `.failed` where another
-    /// node has it open, `.corrupt` where it is no database, `.full` where the disk is full or read-only.
+    /// Opens the database in `directory`, creating both if needed. Throws `.failed` if another node has it open,
+    /// `.corrupt` if it is not a database, and `.full` if the disk is full or read-only.
     ///
-    /// `lookupFailed` is called when `knownMessage` could not read, for another reason than what is in the database: its
-    /// caller can't be told, so the process should end before it goes on. Whatever it does, nothing is written any more.
+    /// `lookupFailed` is called if `knownMessage` fails for a reason other than damaged rows. Its caller cannot see the
+    /// error, so the process should exit. Nothing more is written either way.
     package convenience init(
         directory: String, options: Options = Options(),
         lookupFailed: @escaping @Sendable (StoreError) -> Void = { _ in }
@@ -86,7 +85,7 @@ package final class SQLiteStore: NodeStore {
             let readers = try (0..<max(1, options.readers) + 1).map { _ in
                 try Connections.openReader(path: path, options: options)
             }
-            // A damaged number is made anew by the next commit.
+            // The next commit rewrites a damaged number.
             let number = try writer.inDatabase { try Self.commitNumber($0) } ?? mark.read()?.commit ?? 0
             return (writer, readers, number)
         }

@@ -1,15 +1,14 @@
 import GRDB
 
-/// The tables of `roost.db`. All partitions share them.
+/// The tables of `roost.db`, shared by all partitions.
 ///
-/// `log`, `hard_state` and `facts` are the truth; `syncs` says since when the log has it, `commits`
-/// how many commits there were. All other tables are derived
-/// from the log: `applied` tells up to which entry, and deleting them all and replaying the log gives the same rows.
-/// Every row carries a CRC-32C: see `LogRow` and `CheckedTable`.
+/// `log`, `hard_state` and `facts` are the source of truth. `syncs` records when entries were synced, and `commits`
+/// counts commits. All other tables are derived from the log up to the entry in `applied`: replaying the log recreates
+/// the same rows. Rows carry a CRC-32C (see `LogRow` and `CheckedTable`).
 ///
-/// Integers without sign (hashes, session and store ids) are kept by their bit pattern. UUIDs are blobs of 16 bytes in
-/// network order. A conversation has a small integer key, local to this database, so that big tables stay narrow. Its
-/// last seq and time are those of its newest message, so that a message costs no update of its conversation's row.
+/// Unsigned integers are stored by bit pattern, UUIDs as 16 bytes in network order. Each conversation has a small
+/// integer key, local to this database, to keep big tables narrow. Its last seq and time come from its newest message,
+/// so a send does not update the conversation's row.
 enum Schema {
     static func prepare(_ writer: some DatabaseWriter) throws {
         guard try writer.read({ try !migrator.hasBeenSuperseded($0) }) else {

@@ -1,6 +1,6 @@
 package import RoostModel
 
-/// How far a scrub of the database is: after this row. Tables are read one after the other, the log first.
+/// The last row that a scrub has checked. Tables are read in order, starting with the log.
 package struct ScrubPlace: Sendable, Equatable {
     enum Key: Sendable, Equatable {
         case integer(Int64)
@@ -10,7 +10,7 @@ package struct ScrubPlace: Sendable, Equatable {
 
     /// 0 is the log, others as `CheckedTable`.
     var table: UInt64
-    /// Of the row before; empty at the table's begin.
+    /// The key of the last row checked. Empty at the start of a table.
     var key: [Key]
 
     init(table: UInt64, key: [Key] = []) {
@@ -18,14 +18,14 @@ package struct ScrubPlace: Sendable, Equatable {
         self.key = key
     }
 
-    /// At the begin of the partition's log.
+    /// The start of the partition's log.
     package init(logOf partition: PartitionID) {
         self.init(table: 0, key: [.integer(LogPosition(partition, 0).rowID)])
     }
 
     package static let start = ScrubPlace(table: 0)
 
-    /// In the log, and at or behind the begin of the partition's.
+    /// Whether the scrub has reached or passed the start of the partition's log.
     package func hasReached(_ partition: PartitionID) -> Bool {
         guard table == 0 else { return true }
         guard case .integer(let row)? = key.first else { return false }
@@ -38,9 +38,9 @@ package struct ScrubStep: Sendable {
     /// Where the next one begins; nil at the end of the last table.
     package var next: ScrubPlace?
     package var rows = 0
-    /// Rows of the log.
+    /// Damaged log rows.
     package var entries: [LogDamage] = []
-    /// Rows derived from a log: of which partition, nil where that is not known, and which.
+    /// Damaged state rows: the partition, if known, and a description.
     package var states: [(partition: PartitionID?, text: String)] = []
     /// Partitions whose term and vote are damaged.
     package var hardStates: [PartitionID] = []

@@ -4,11 +4,11 @@ import RoostConsensus
 import RoostModel
 import Synchronization
 
-/// Which messages have which words: a database of its own, so that writing it delays no commit of the node's. It is
-/// derived from the logs and remembers how far. A crash may set it back a little, and where it is damaged it is made anew.
+/// The full-text index. It is a separate database, so that writing it never delays a commit. It is derived from the
+/// logs: after a crash it catches up, and if it is damaged it is rebuilt.
 ///
-/// Each partition has a table. Each word stands there with its conversation's key before it: what a search costs depends
-/// on the conversations that it looks at, and not on what others write.
+/// Each partition has a table, and each word is prefixed with its conversation's key. The cost of a search therefore
+/// depends only on the conversations that it covers.
 final class SearchIndex: Sendable {
     /// Gives one row new words. Without words, it deletes the rows.
     struct Change {
@@ -92,7 +92,7 @@ final class SearchIndex: Sendable {
         }
     }
 
-    /// Seqs within the ranges and up to `last`, highest first, of messages that have words which begin so.
+    /// Seqs of messages that match all prefixes, within `ranges` and up to `last`, highest first.
     func seqs(
         _ beginnings: Set<String>, in key: Int64, _ partition: PartitionID, _ ranges: [SeqRange], through last: UInt64,
         limit: Int
@@ -128,14 +128,14 @@ final class SearchIndex: Sendable {
         }
     }
 
-    /// With its files. The next use begins anew.
+    /// Deletes the index and its files. The next use starts a new one.
     func drop() {
         close()
         guard let directory else { return }
         for suffix in ["", "-wal", "-shm"] { unlink("\(directory)/\(Self.name)\(suffix)") }
     }
 
-    /// An error is told as one that may pass: the node goes on without its index, where it would end for its own database.
+    /// Reports every error as temporary, because a node can run without its index.
     private func use<T>(_ body: (Database) throws -> T) throws(StoreError) -> T {
         do {
             return try queue().inDatabase(body)

@@ -3,10 +3,10 @@ import GRDB
 package import RoostModel
 import RoostProtocol
 
-/// As what a name is found: whatever its case, accents and width are. Only rows of `names` and what is looked for are
-/// mapped by it, so another version of Unicode finds some names less and breaks nothing.
+/// Normalises names for search, ignoring case, accents and width. Only `names` and queries use it, so a new Unicode
+/// version can at worst miss some names.
 enum SearchKey {
-    /// Words of a name by which it is found, beside its beginning.
+    /// How many words of a name are searchable.
     private static let maxWords = 4
 
     static func fold(_ text: String) -> String {

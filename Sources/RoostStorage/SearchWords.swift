@@ -1,7 +1,6 @@
-/// The words by which a text is found, whatever their case, accents and width. Where a script writes no spaces, each
-/// ideograph is one.
+/// Splits a text into search words, ignoring case, accents and width. Each ideograph counts as a word.
 package enum SearchWords {
-    /// Characters of a text that are looked at, and about how many bytes of a word.
+    /// Limits: characters of a text, and approximate bytes of a word.
     private static let maxText = 10_000
     private static let maxWord = 64
 

@@ -4,8 +4,8 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// Reads the state tables of one partition, each in the order of its key. Throws `.damagedState` at a row that is not
-/// as it was written, `.internalError` at one that is and can't be decoded.
+/// Reads one partition's state tables in key order. Throws `.damagedState` for a wrong checksum, and `.internalError`
+/// for an intact row that cannot be decoded.
 struct StateReader {
     private let db: Database
     private let partition: PartitionID
@@ -171,7 +171,7 @@ struct StateReader {
         }
     }
 
-    /// Columns of `conversation_keys` with its checksum, which stand first in a row of `keyed`.
+    /// The columns of `conversation_keys` and its checksum, which come first in a row of `keyed`.
     private static let keyColumns = CheckedTable.conversationKeys.columns.count + 1
 
     private func partitioned<T>(_ table: CheckedTable, by order: String, _ decode: (Row) throws -> T) throws -> [T] {

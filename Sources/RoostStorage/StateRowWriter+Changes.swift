@@ -4,7 +4,7 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// What changes make of messages. What a change replaces goes from the log in the same transaction.
+/// Stores changes to messages. Replaced text is stripped from the log in the same transaction.
 extension StateRowWriter {
     mutating func write(_ row: ChangeRow, _ partition: PartitionID) throws {
         let key = try known(row.conversation, partition).key
@@ -30,7 +30,7 @@ extension StateRowWriter {
         try db.insert(.messageChanges, key, target, ChangeKind(row.change).rawValue, row.seq, value)
     }
 
-    /// Of the message itself, and of the edit that has replaced it so far.
+    /// Strips the original message and its latest edit.
     private mutating func stripText(
         of target: UInt64, in conversation: ConversationID, _ key: Int64, _ partition: PartitionID
     ) throws {
@@ -52,7 +52,7 @@ extension StateRowWriter {
         try db.insert(.reactions, key, target, set.user, ReactionText.join(set.emoji))
     }
 
-    /// Of messages that are no more.
+    /// Deletes the rows that belong to removed messages.
     func forgetChanges(through last: UInt64, from first: UInt64, _ key: Int64) throws {
         try forget("message_changes", "target", through: last, from: first, key)
         try forget("reactions", "target", through: last, from: first, key)

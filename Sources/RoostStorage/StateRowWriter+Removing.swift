@@ -2,7 +2,7 @@ import GRDB
 import RoostModel
 import RoostProtocol
 
-/// Rows that go.
+/// Deletes state rows.
 extension StateRowWriter {
 
     func forget(_ call: UInt64, of caller: RaftPeer, _ partition: PartitionID) throws {

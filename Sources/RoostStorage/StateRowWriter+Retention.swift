@@ -4,20 +4,19 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// What the retention removes. Part of the transaction that records the entry which said so, so that log and tables
-/// agree after a crash at any moment.
+/// Retention. It runs in the transaction that applies its entry, so log and tables agree after any crash.
 extension StateRowWriter {
     /// Pages of 4 KiB given back to the file system in one transaction.
     static let pagesACommit = 1_000
 
-    /// The entries of these messages are written again without type and content, under a checksum of what is left. Rows
-    /// that are damaged or missing are left to be found by whoever reads them.
+    /// Rewrites these messages' log entries without type and content. Skips damaged or missing rows, which a later read
+    /// will report.
     mutating func strip(_ range: SeqRange, of conversation: ConversationID, _ partition: PartitionID) throws {
         let key = try known(conversation, partition).key
         try strip(try entries(range, key, partition).map { ($0.entry, $0.contentHash) }, partition)
     }
 
-    /// The same of one entry, a send that made no message.
+    /// Strips a single send that did not become a message.
     mutating func strip(_ index: UInt64, hash: UInt64, _ partition: PartitionID) throws {
         let position = LogPosition(partition, index)
         let rows = try db.rows("SELECT \(LogRow.columns) FROM log WHERE position = ?", position)
@@ -31,7 +30,7 @@ extension StateRowWriter {
     private mutating func strip(_ items: [(entry: RaftEntry, hash: UInt64)], _ partition: PartitionID) throws {
         hasRemoved = true
         var stripped: [RaftEntry] = []
-        // Deleted first, and then written again: pages are merged where rows are deleted, never where they shrink.
+        // Delete and reinsert: SQLite merges pages when rows are deleted, but not when they shrink.
         for (entry, hash) in items {
             guard let entry = entry.stripped(hash: hash) else { continue }
             stripped.append(entry)
@@ -65,7 +64,7 @@ extension StateRowWriter {
             """, LogPosition(partition, 0), key, range.after + 1, range.through ?? range.after)
         var found: [(seq: UInt64, contentHash: UInt64, entry: RaftEntry)] = []
         while let row = try rows.next() {
-            // A damaged one would name another's entry.
+            // A damaged row could point to another message's entry.
             try row.check(.messages, of: partition)
             let position = LogPosition(partition, try row.bits(2))
             let first = CheckedTable.messages.columns.count + 1

@@ -6,7 +6,7 @@ import RoostProtocol
 
 /// Writes rows of the state tables within one transaction.
 struct StateRowWriter {
-    /// Keys made or found on the way, in that order: known to others only once they are committed.
+    /// Keys created or read in this transaction. They enter the shared cache only after the commit.
     private(set) var fresh: [(ConversationKey, ConversationKeys.Known)] = []
 
     /// Something was removed: there may be pages to give back.
@@ -223,7 +223,7 @@ extension StateRowWriter {
         }
     }
 
-    /// Of the columns of `conversations`; never 0.
+    /// A hash of the columns of `conversations`. Never 0.
     private static func fingerprint(_ row: ConversationRow) -> UInt64 {
         var hash = StableHash.mix(row.parametersHash ^ UInt64(row.type.rawValue) ^ UInt64(row.ttl) << 8)
         hash = StableHash.mix(hash ^ UInt64(bitPattern: row.createdAt))

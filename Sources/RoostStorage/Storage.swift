@@ -4,15 +4,15 @@ package import RoostModel
 package struct PendingWrite: Sendable {
     package enum Urgency: Sendable {
         case now
-        /// Waits up to 50 ms for company.
+        /// Waits up to 50 ms to share a transaction.
         case soon
-        /// Waits up to 5 s for a sync that another one brings.
+        /// Waits up to 5 s for another write to cause a sync.
         case whenever
     }
 
     package var write: PartitionWrite
     package var urgency: Urgency
-    /// For whoever makes writes: those of a partition stand on disk in the order in which they were made.
+    /// Assigned by the caller, to keep a partition's writes in order.
     package var number: UInt64 = 0
     /// Success means synced.
     package var completion: @Sendable (Result<Void, StoreError>) -> Void
@@ -26,34 +26,31 @@ package struct PendingWrite: Sendable {
     }
 }
 
-/// A node's database as its actors use it: nothing here waits. Completions are called on the node's core executor, in
-/// the order of submission, but for refusals, which come at once. `ThreadedStorage` in production; the simulator has
-/// its own.
+/// Non-blocking access to a node's database. Completions run on the core executor in submission order, except refusals,
+/// which come at once. `ThreadedStorage` implements it in production; the simulator has its own.
 package protocol Storage: AnyObject, Sendable {
     /// For synchronous lookups by key only (`knownMessage`), and for loading before the node runs.
     var store: any NodeStore { get }
 
-    /// Queues writes, which are gathered with others into one transaction.
+    /// Queues writes, to be batched into transactions.
     ///
-    /// While the disk is full they wait, and `onStall` hears of it. `.full` means that the queue is at its bound: the
-    /// write is refused, and so is what is submitted for its partition from then on, until `resume`, or later entries
-    /// and rows would follow a hole. After `.failed` and `.corrupt` every write is refused for good.
+    /// While the disk is full they wait, and `onStall` is called. `.full` means that the queue is full. All later
+    /// writes for that partition are then refused until `resume`, so that its log gets no gap. After `.failed` or
+    /// `.corrupt`, every write is refused.
     func submit(_ writes: [PendingWrite])
 
     /// After `.full`: the caller submits again, from the first write of this partition that was refused.
     func resume(_ partition: PartitionID)
 
-    /// `handler` is called on the core executor with the reason when writes begin to wait for space, and with nil when
-    /// they go on. Set before the first write.
+    /// `handler` is called on the core executor: with the reason when writes start to wait for space, and with nil when
+    /// they resume. Set it before the first write.
     func onStall(_ handler: @escaping @Sendable (StoreError?) -> Void)
 
-    /// In order with the writes, in a transaction of its own. `.full` where the disk is.
+    /// Runs in order with other writes, in a separate transaction. Fails with `.full` if the disk is full.
     func saveFacts(_ facts: NodeFacts, completion: @escaping @Sendable (Result<Void, StoreError>) -> Void)
 
-    /// Runs `job` where it may block; it should be short, since others wait for it. Reads come in no order, among
-    /// themselves and with writes.
-    /// - Parameter user: who is waiting for it: users take turns, whoever has many reads waiting. Nil: the node itself,
-    ///   which goes first.
+    /// Runs `job` on a thread where it may block. Keep it short. Reads are not ordered with each other or with writes.
+    /// - Parameter user: whom the read is for; users take turns. Nil for the node itself, which has priority.
     func read<T: Sendable>(
         for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         completion: @escaping @Sendable (Result<T, StoreError>) -> Void)
@@ -111,7 +108,7 @@ package struct StorageMetrics: Sendable, Equatable {
 package struct StorageHistogram: Sendable, Equatable {
     /// Upper bounds of the buckets, inclusive, ascending.
     package let bounds: [Double]
-    /// Of each bucket alone; one more than bounds, for what is above all.
+    /// Not cumulative. The extra last element counts values above all bounds.
     package private(set) var counts: [UInt64]
     package private(set) var sum: Double = 0
     package var count: UInt64 { counts.reduce(0, +) }

@@ -5,7 +5,7 @@ import GRDBSQLite
 extension StoreError {
     /// - Parameters:
     ///   - directory: where the database is; nil in memory.
-    ///   - systemError: errno of the last input or output that failed, 0 where it is not known.
+    ///   - systemError: errno of the last input or output that failed, 0 if it is not known.
     init(_ error: any Error, directory: String?, systemError: CInt) {
         switch error {
         case let error as StoreError: self = error
@@ -28,7 +28,7 @@ extension StoreError {
         case .SQLITE_ERROR, .SQLITE_CONSTRAINT, .SQLITE_MISMATCH, .SQLITE_RANGE, .SQLITE_TOOBIG:
             return .internalError(text)
         case .SQLITE_IOERR, .SQLITE_CANTOPEN:
-            // A sector that can't be read is as lost as one that reads otherwise: nothing was written.
+            // An unreadable sector is treated like a corrupt one. Nothing was written.
             if isOfRead(code) { return .corrupt(text) }
             var cause = systemError
             // SQLite does not keep the reason of a commit that failed.
@@ -43,14 +43,14 @@ extension StoreError {
         }
     }
 
-    /// Of work with files: `.full` where there is no space for it.
+    /// Wraps a file system error. Lack of space becomes `.full`.
     init(_ error: any Error, of what: String) {
         let text = "\(what): \(error.localizedDescription)"
         let cause = (error as NSError).userInfo[NSUnderlyingErrorKey] as? POSIXError
         self = cause.map { Self.isSpace($0.code.rawValue) } ?? false ? .full(text) : .failed(text)
     }
 
-    /// No space, read-only or above a quota: may pass.
+    /// Full, read-only or over quota: conditions that may be temporary.
     static func isSpace(_ code: CInt) -> Bool { code == ENOSPC || code == EROFS || code == EDQUOT }
 
     static func isOfRead(_ code: ResultCode) -> Bool {
@@ -63,7 +63,7 @@ extension StoreError {
     }
 }
 
-/// Runs `body` with every error as a `StoreError`. `connection`: whose last system error tells more.
+/// Converts errors from `body` to `StoreError`, using the last errno of `connection` for detail.
 func mappingErrors<T>(
     directory: String?, _ connection: DatabaseQueue? = nil, _ body: () throws -> T
 ) throws(StoreError) -> T {

@@ -1,17 +1,15 @@
 package import RoostModel
 
 package enum StoreError: Error, Sendable, Equatable {
-    /// No space, or read-only: nothing was written; may pass.
+    /// The disk is full or read-only. Nothing was written, and a retry may succeed.
     case full(String)
     /// A row of the log is damaged or missing. Other replicas have it.
     case damagedEntry(LogDamage)
-    /// A row that is derived from the log of the partition is damaged: replaying the log makes all of them anew. Nil
-    /// where the row does not tell whose it is.
+    /// A state row is damaged; replaying the partition's log rebuilds it. The partition is nil if unknown.
     case damagedState(PartitionID?, String)
-    /// The file is no database any more, or a row is damaged that stands nowhere else: no replica can mend it.
+    /// The file is not a valid database, or a row that exists nowhere else is damaged. No replica can repair this.
     case corrupt(String)
-    /// What can't be, though nothing shows that the disk is at fault: then the program is. Whoever asked is told that it
-    /// failed, and nothing is done to the database.
+    /// An impossible result with no evidence of disk damage, so a bug. The call fails and the database is left alone.
     case internalError(String)
     /// Any other failure of a write or sync: what is on disk is unknown.
     case failed(String)

@@ -5,10 +5,10 @@ package import RoostModel
 import RoostProtocol
 import Synchronization
 
-/// The production storage: a thread that writes and a few that read, none of them of the cooperative pool.
+/// The production storage: one writer thread and a few reader threads, outside the cooperative pool.
 ///
-/// The writer takes what is queued, commits it in one transaction and begins again: so a batch gathers by itself while
-/// the one before it syncs, and nobody waits for company when there is no load. All queues are bounded.
+/// The writer commits everything queued in one transaction. The next batch builds up during the sync, so batches grow
+/// with load and an idle node does not wait. All queues are bounded.
 ///
 /// Its threads keep it alive until `shutdown`.
 package final class ThreadedStorage: Storage {
@@ -17,15 +17,15 @@ package final class ThreadedStorage: Storage {
         /// Most writes and bytes in one transaction.
         package var maxBatchWrites = 1000
         package var maxBatchBytes = 8 << 20
-        /// Above either, writes with entries are refused; above double, those without too.
+        /// Writes with log entries are refused above these limits, other writes above twice as much.
         package var maxQueuedWrites = 100_000
         package var maxQueuedBytes = 64 << 20
         package var maxQueuedReads = 10_000
         /// How long an urgent write waits for more before its transaction begins.
         package var gatherMicroseconds = 0
-        /// The same where none is urgent.
+        /// The wait if no write is urgent.
         package var idleMicroseconds = 50_000
-        /// The same where all of them may wait.
+        /// The wait if every write is `.whenever`.
         package var waitMilliseconds = 5_000
         /// While the disk is full a batch is tried again this often.
         package var retryMilliseconds = 250
@@ -35,7 +35,7 @@ package final class ThreadedStorage: Storage {
     private struct ReadQueue: Sendable {
         /// Runs the read and returns what is to be called on the core executor.
         typealias Job = @Sendable (any NodeStore) -> @Sendable () -> Void
-        /// The node's own, which are few.
+        /// The node's own reads, which have priority.
         var own = CircularBuffer<Job>()
         var users: FairQueue<UserID, Job>
         var closed = false
@@ -49,7 +49,7 @@ package final class ThreadedStorage: Storage {
     private let post: @Sendable (@escaping @Sendable () -> Void) -> Void
     private let writes: Monitor<WriteQueue>
     private let reads: Monitor<ReadQueue>
-    /// Of the writer; what is queued is filled in by `metrics()`.
+    /// The writer's counters. `metrics()` adds the queue lengths.
     private let counted = Mutex(StorageMetrics())
     private let stallHandler = Mutex<@Sendable (StoreError?) -> Void> { _ in }
     private struct Ending: Sendable {
@@ -175,7 +175,7 @@ extension ThreadedStorage {
 
     private func write(_ batch: [WriteQueue.Item]) {
         let outcome = commitWhenThereIsSpace(batch)
-        // A write of partitions ends its batch only where it can't be tried again: then nothing may follow it.
+        // Partition writes fail only when they cannot be retried, and then no later write may succeed.
         if case .failure(let error) = outcome, batch.first?.write != nil || !error.isFull {
             writes.withLock { $0.fatal = $0.fatal ?? error }
         }

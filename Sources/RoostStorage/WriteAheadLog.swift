@@ -2,25 +2,24 @@ import Foundation
 import GRDB
 import GRDBSQLite
 
-/// What follows each commit, before anybody hears that it is done.
+/// Runs after each commit, before it is reported as done.
 ///
-/// The file of the write-ahead log is always longer than what is in it: zeros, written and synced before they are needed.
-/// So the sync of a commit has nothing to say about the file's size or its blocks, which is where ext4 may say "done" when
-/// it gives up on a broken disk ([0015](../../docs/decisions/0015-room-in-the-write-ahead-log.md)).
+/// The write-ahead log is padded with synced zeros ahead of its contents. A commit's sync then never changes the file's
+/// size or blocks, which is when ext4 can report success on a failing disk
+/// ([0015](../../docs/decisions/0015-room-in-the-write-ahead-log.md)).
 enum WriteAheadLog {
-    /// Room that a commit leaves to the next one.
+    /// The minimum padding after a commit.
     private static let room: sqlite3_int64 = 1 << 20
-    /// What is added when there is less.
+    /// The padding after the file is extended.
     private static let step: sqlite3_int64 = 4 << 20
     private static let headerBytes = 32
     private static let frameBytes = 24 + 4_096
 
-    /// Begins it anew, whatever is in it: what another life wrote may be in memory only, and is written to the database
-    /// and synced here.
+    /// Starts an empty log. What the previous process wrote may only be in the page cache, so checkpoint it first.
     static func begin(_ db: Database, checkpointPages: Int) throws {
         try db.execute(sql: "PRAGMA wal_checkpoint(TRUNCATE)")
-        // SQLite's own checkpoints say nothing of an error, not even of the database's sync: the log would grow for ever.
-        // Here the commit, which is done, throws it.
+        // Automatic checkpoints ignore errors, even a failed sync, and the log would grow for ever. This hook makes the
+        // commit throw instead.
         sqlite3_wal_hook(
             db.sqliteConnection,
             { pages, connection, _, count in
@@ -30,7 +29,7 @@ enum WriteAheadLog {
         guard makeRoom(db.sqliteConnection, after: 0) else { throw DatabaseError(resultCode: .SQLITE_IOERR_FSYNC) }
     }
 
-    /// As a sync that failed: what is done must not be taken for what may be tried again.
+    /// Reported as a failed sync, so that a commit that already happened is not retried.
     private static let unknown = ResultCode.SQLITE_IOERR_FSYNC.rawValue
 
     /// - Parameter frames: pages that are in the log.
@@ -49,9 +48,9 @@ enum WriteAheadLog {
         while filled < end + step, calls.xWrite(file, zeros, CInt(zeros.count), filled) == SQLITE_OK {
             filled += sqlite3_int64(zeros.count)
         }
-        // A full disk may have taken a part of the last ones.
+        // A full disk may have accepted part of the last write.
         guard calls.xFileSize(file, &filled) == SQLITE_OK else { return false }
-        // Nothing has grown, nor had the commit.
+        // Neither the padding nor the commit grew the file.
         if filled == size, size > end { return true }
         return calls.xSync(file, SQLITE_SYNC_NORMAL | SQLITE_SYNC_DATAONLY) == SQLITE_OK && isProven(connection)
     }
@@ -64,7 +63,7 @@ enum WriteAheadLog {
         switch code.primaryResultCode {
         // The next commit may write over what was moved.
         case .SQLITE_OK: return isProven(connection) ? SQLITE_OK : unknown
-        // The first two: another connection is at it, or reads what would be moved.
+        // BUSY and LOCKED: another connection is checkpointing, or still reads these pages.
         case .SQLITE_BUSY, .SQLITE_LOCKED, .SQLITE_FULL, .SQLITE_READONLY: return SQLITE_OK
         case .SQLITE_IOERR where StoreError.isOfRead(code): return code.rawValue
         case .SQLITE_IOERR
@@ -75,7 +74,7 @@ enum WriteAheadLog {
         }
     }
 
-    /// Whether the file system still works, so that files that had grown are synced as the sync said.
+    /// Whether the file system still works, so that the last sync can be trusted.
     private static func isProven(_ connection: OpaquePointer?) -> Bool {
         guard let path = sqlite3_db_filename(connection, "main") else { return true }
         return !DataDirectory.hasGivenUp(URL(fileURLWithPath: String(cString: path)).deletingLastPathComponent().path)

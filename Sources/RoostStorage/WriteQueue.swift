@@ -39,7 +39,7 @@ struct WriteQueue: Sendable {
     private var waiting = 0
     /// Partitions one of whose writes was refused: all later ones are too, until `resume`.
     private var refused: Set<PartitionID> = []
-    /// Set for good: after it nothing is known of the disk.
+    /// Permanent: the state of the disk is unknown after it.
     var fatal: StoreError?
     private var closed = false
 
@@ -48,14 +48,14 @@ struct WriteQueue: Sendable {
     var count: Int { items.count }
     var isClosed: Bool { closed }
 
-    /// Nil where the work was queued, else why not.
+    /// Returns the reason for a refusal, or nil if the item was queued.
     mutating func append(_ item: Item, now: UInt64) -> StoreError? {
         if closed { return .failed("the storage is shut down") }
         if let fatal { return fatal }
         var item = item
         item.queuedAt = now
         item.bytes = item.write?.approximateBytes ?? 0
-        // What carries no entries is little, and often what lets the rest go on.
+        // Writes without entries are small, and often unblock the rest.
         let factor = item.write?.entries.isEmpty ?? true ? 2 : 1
         let isAtBound = items.count >= options.maxQueuedWrites * factor || bytes >= options.maxQueuedBytes * factor
         if let partition = item.write?.partition, isAtBound { refused.insert(partition) }
@@ -101,7 +101,7 @@ struct WriteQueue: Sendable {
 }
 
 extension PartitionWrite {
-    /// About what it takes in memory.
+    /// Approximate size in memory.
     package var approximateBytes: Int {
         entries.reduce(128 + changes.count * MemoryLayout<StateChange>.stride) { $0 + $1.heldBytes }
     }

@@ -3,8 +3,8 @@ internal import RoostClient
 internal import RoostModel
 internal import RoostProtocol
 
-/// Changes of messages that one connection asks for: the same id again where one was refused or its connection lost. Of one
-/// message there is one at a time. No I/O: frames come out.
+/// One connection's pending changes, one per message at a time. They are resent under the same id after a refusal or a
+/// reconnect. No I/O.
 struct BenchChanges {
     struct Place: Hashable, Sendable {
         var conversation: ConversationID
@@ -54,7 +54,7 @@ struct BenchChanges {
         }
     }
 
-    /// Nil where the answer is to something else, or came before.
+    /// Nil if the answer is to something else, or came before.
     mutating func accepted(_ id: MessageID) -> ClientChange? {
         guard let change = remove(id) else { return nil }
         let place = Place(conversation: change.conversation, seq: change.target)
@@ -66,7 +66,7 @@ struct BenchChanges {
         return change
     }
 
-    /// Nil where the error is about something else.
+    /// Nil if the error is about something else.
     mutating func refused(_ error: ServerError, now: UInt64) -> ClientChange? {
         guard let id = error.id, let item = open[id] else { return nil }
         guard error.retryable else { return remove(id) }

@@ -11,16 +11,16 @@ final class BenchConnection: @unchecked Sendable {
     let endpoint: BenchPlan.Endpoint
     private unowned let loop: BenchLoop
     private var channel: (any Channel)?
-    /// Raised by each dial: what an earlier connection says is not heard.
+    /// Incremented by each dial, so that events from earlier connections are ignored.
     private var attempt = 0
     /// The channel's handler holds it weakly.
     private var delegate: BenchDelegate?
     private var early: [ByteBuffer] = []
     private var caughtUp = false
-    /// In some session.
+    /// Whether any session has been ready.
     private var wasReady = false
     private(set) var sender: BenchSender?
-    /// Nil where this device only receives.
+    /// Nil if this device only receives.
     private(set) var member: BenchMember?
     /// By sender.
     private(set) var flows: [Int: BenchFlow] = [:]
@@ -32,7 +32,7 @@ final class BenchConnection: @unchecked Sendable {
     private var deliveredNumber: UInt64 = 0
     private var ackedNumber: UInt64 = 0
     private var ackDue: UInt64 = .max
-    /// Of those that do nothing: as the client library waits.
+    /// Idle connections back off as the client library does.
     private var backoff = Backoff(min: SessionOptions().minBackoff, max: SessionOptions().maxBackoff)
     private var random: any RandomNumberGenerator & Sendable = SystemRandomNumberGenerator()
     /// Servers tried in a row.
@@ -89,8 +89,8 @@ final class BenchConnection: @unchecked Sendable {
         self.delegate = delegate
     }
 
-    /// First its own; then, with each try, the next of the others. One that is not to come back to its own tries that
-    /// until it has been there.
+    /// Its own server first, then the others in turn. One that must not return tries its own until it has connected
+    /// once.
     private func nextServer() -> Int {
         defer { tries += 1 }
         if !endpoint.alternatives.contains(endpoint.server), !endpoint.alternatives.isEmpty {
@@ -132,7 +132,7 @@ final class BenchConnection: @unchecked Sendable {
         channel = nil
     }
 
-    /// The end of it is heard as that of any other.
+    /// Handled like any other lost connection.
     func drop() { channel?.close(promise: nil) }
 
     fileprivate func heard(_ messages: [ByteBuffer], attempt: Int) {
@@ -274,7 +274,7 @@ final class BenchConnection: @unchecked Sendable {
     }
 }
 
-/// Ties a connection's words to the attempt that opened it.
+/// Tags a connection's events with the attempt that opened it.
 private final class BenchDelegate: WebSocketDelegate, @unchecked Sendable {
     private weak var connection: BenchConnection?
     private let attempt: Int

@@ -2,7 +2,7 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// Who sent a message of the load, and its number, as its id has them: that stays when the content is deleted.
+/// A benchmark message's sender and number. They are encoded in its id, which survives deletion.
 struct BenchKey: Equatable {
     var run: UInt32
     var sender: Int
@@ -23,7 +23,7 @@ struct BenchKey: Equatable {
                 low: 0x8000_0000_0000_0000 | UInt64(sender & 0x3fff_ffff) << 32 | counter & 0xffff_ffff))
     }
 
-    /// Nil for a message that is not of a load: the time in its id is no run.
+    /// Nil for a message that is not from a benchmark.
     init?(_ id: MessageID) {
         guard id.uuid.high & 0xffff == 0x7000, let run = UInt32(exactly: id.uuid.high >> 16) else { return nil }
         self.init(run: run, sender: Int(id.uuid.low >> 32 & 0x3fff_ffff), counter: id.uuid.low & 0xffff_ffff)
@@ -65,7 +65,7 @@ struct BenchContent: Equatable {
         self.dueAt = dueAt
     }
 
-    /// Nil for a message that is not of the load.
+    /// Nil for a message that is not from a benchmark.
     init?(_ content: ByteBuffer) {
         let content: BenchContent? = content.withUnsafeReadableBytes { bytes in
             guard bytes.count > 3, bytes[0] == UInt8(ascii: "\""), bytes[1] == UInt8(ascii: "b"),

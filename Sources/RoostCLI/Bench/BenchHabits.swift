@@ -1,10 +1,11 @@
 /// What users do with messages beside sending them.
 struct BenchHabits: Equatable, Sendable {
-    /// Receivers react to one message in so many; 0: to none.
+    /// Receivers react to one in this many messages; 0 for none.
     var reacts: UInt64 = 0
-    /// They say after one in so many that they have read everything up to it; 0: never.
+    /// Receivers move their read mark after one message in so many. 0: never.
     var reads: UInt64 = 0
-    /// Senders edit one in so many, and some of these again, or delete them. Receivers then change their minds too. 0: none.
+    /// Senders edit one in this many messages, and edit again or delete some of those. Receivers then change their
+    /// reactions too. 0 for none.
     var edits: UInt64 = 0
 
     static let reacting = BenchHabits(reacts: 1, reads: 1)

@@ -26,7 +26,7 @@ final class BenchLoad: Sendable {
         for loop in loops { try await loop.eventLoop.submit { body(loop) }.get() }
     }
 
-    /// Beside those that are open already.
+    /// Opens additional connections.
     func open(_ endpoints: [BenchPlan.Endpoint]) async throws {
         for (index, loop) in loops.enumerated() {
             let some = endpoints.enumerated().filter { $0.offset % Self.loopCount == index }.map(\.element)
@@ -71,7 +71,7 @@ final class BenchLoad: Sendable {
         }
     }
 
-    /// Waits until all that was sent is answered, but no longer than that; how long it took, in seconds.
+    /// Waits up to `seconds` until every send is answered. Returns the seconds it took.
     func answered(within seconds: Double) async throws -> Double {
         let start = BenchLoop.now
         let deadline = start + UInt64(seconds * 1e9)

@@ -26,12 +26,12 @@ final class BenchLoop: @unchecked Sendable {
     let eventLoop: any EventLoop
     let settings: BenchSettings
     var connections: [BenchConnection] = []
-    /// Those to which time brings something: idle ones hear nothing that is to be acknowledged.
+    /// The connections that need ticks. Idle ones have nothing to acknowledge.
     private var chatting: [BenchConnection] = []
     var progress = BenchProgress()
     private(set) var deliveryLatency = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
     private(set) var acceptLatency = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
-    /// Of a storm, one after the other.
+    /// The phases of a storm, in order.
     private(set) var phases: [BenchPhase] = []
     /// Counted between the two times of the measurement.
     private(set) var measuredDelivered: UInt64 = 0
@@ -53,7 +53,7 @@ final class BenchLoop: @unchecked Sendable {
 
     static var now: UInt64 { DispatchTime.now().uptimeNanoseconds }
 
-    /// Beside those that are open already.
+    /// Opens additional connections.
     func open(_ endpoints: [BenchPlan.Endpoint]) {
         let more = endpoints.map { BenchConnection(endpoint: $0, loop: self) }
         connections += more

@@ -13,7 +13,7 @@ struct BenchMember {
     private(set) var changes = BenchChanges()
     /// How far the user has read.
     private(set) var marks: [ConversationID: UInt64] = [:]
-    /// Where the server is to be told of it.
+    /// Conversations whose read mark has not been sent yet.
     private var untold: Set<ConversationID> = []
 
     init(user: Int, settings: BenchSettings) {
@@ -46,7 +46,7 @@ struct BenchMember {
         return .edit(type: "text", content: content)
     }
 
-    /// False where the answer is to something else.
+    /// False if the answer is to something else.
     mutating func accepted(_ id: MessageID) -> Bool {
         guard let change = changes.accepted(id) else { return false }
         guard habits.edits > 0 else { return true }
@@ -62,7 +62,7 @@ struct BenchMember {
         return true
     }
 
-    /// Nil where the error is about something else; else whether it can be so: whoever reacts may find the message deleted.
+    /// Nil for an unrelated error. Otherwise whether the refusal is legitimate, as when reacting to a deleted message.
     mutating func refused(_ error: ServerError, now: UInt64) -> Bool? {
         guard let change = changes.refused(error, now: now) else { return nil }
         if case .react = change.kind { return error.retryable || error.code == .unknownMessage }

@@ -6,7 +6,7 @@ struct BenchPlan: Equatable {
         var device: String
         /// Index into the servers.
         var server: Int
-        /// Where to go on when the connection is lost.
+        /// Servers to fail over to when the connection is lost.
         var alternatives: [Int]
         var role: Role
         /// Of the user's devices.
@@ -45,7 +45,7 @@ struct BenchPlan: Equatable {
     ///   - groupSize: members of each group with its sender.
     ///   - devices: of each user who receives.
     ///   - senders: servers that senders use, in turns; indexes.
-    ///   - refuges: where idle connections go on; nil: with the other idle servers, then their own again.
+    ///   - refuges: where idle connections continue; nil: with the other idle servers, then their own again.
     init(
         pairs: Int, groups: Int, groupSize: Int, devices: Int = 1, idle: Int, senders: [Int], receivers: [Int],
         idleServers: [Int], refuges: [Int]? = nil
@@ -76,8 +76,8 @@ struct BenchPlan: Equatable {
             users += 2
         }
         if groups > 0 {
-            // Groups share their receivers, since accounts are what costs the server time to make; each has a sender of
-            // its own, who so receives nothing.
+            // Groups share receivers, because accounts are slow to create. Each has its own sender, who receives
+            // nothing.
             let receiving = Array(users..<users + max(1, groupSize - 1))
             users += receiving.count
             for group in 0..<groups {

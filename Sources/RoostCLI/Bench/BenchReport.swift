@@ -10,7 +10,7 @@ struct BenchReport: Encodable, Equatable {
         var p999: Double
         var max: Double
 
-        /// Of microseconds, in milliseconds.
+        /// Converts microseconds to milliseconds.
         init(_ histogram: Histogram<UInt64>) {
             func at(_ percentile: Double) -> Double { Double(histogram.valueAtPercentile(percentile)) / 1_000 }
             let any = histogram.totalCount > 0
@@ -42,7 +42,7 @@ struct BenchReport: Encodable, Equatable {
         }
     }
 
-    /// Of one accepted message, with all that it leads to: deliveries, acknowledgements, reactions.
+    /// The cost of one accepted message, including its deliveries, acknowledgements and reactions.
     struct Cost: Encodable, Equatable {
         /// Of all servers.
         var cpuMicroseconds: Double
@@ -52,7 +52,7 @@ struct BenchReport: Encodable, Equatable {
         /// Reactions, edits and deletions.
         var changes: Double
 
-        /// Nil where nothing was accepted.
+        /// Nil if nothing was accepted.
         init?(accepted: UInt64, cpuSeconds: Double, writtenBytes: UInt64, frames: BenchFrames) {
             guard accepted > 0 else { return nil }
             func each(_ value: Double) -> Double { BenchReport.rounded(value / Double(accepted)) }

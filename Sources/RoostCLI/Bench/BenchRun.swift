@@ -4,10 +4,10 @@ internal import Foundation
 struct BenchRun {
     struct Times: Sendable {
         var warmup: Double
-        /// Of the measurement, in seconds; with a number of messages only a bound.
+        /// The measurement's length in seconds. With a fixed number of messages it is only a limit.
         var duration: Double
         var drainTimeout: Double
-        /// Until all connections stand.
+        /// The timeout for opening all connections.
         var connectTimeout: Double
     }
 

@@ -21,7 +21,7 @@ struct BenchSender {
     private(set) var open: [UInt64: Open] = [:]
     private(set) var accepted = BenchAccepted()
     private(set) var lastCounter: UInt64 = 0
-    /// `lastCounter` when sending began, the last time: from there on a rate counts.
+    /// `lastCounter` when sending last started. The rate counts from there.
     private var firstCounter: UInt64 = 0
     private var inFlight = 0
     /// After a refusal nothing new is written before this time, nor before all in flight is answered.
@@ -42,7 +42,7 @@ struct BenchSender {
         if !open.isEmpty { holdUntil = 0 }
     }
 
-    /// When the send was due; nil where it was answered before.
+    /// When the send was due; nil if it was answered before.
     mutating func accepted(_ id: MessageID) -> UInt64? {
         let counter = id.uuid.low & 0xffff_ffff
         guard let send = open.removeValue(forKey: counter) else { return nil }
@@ -83,7 +83,7 @@ struct BenchSender {
             if let limit = settings.messagesPerSender, counter > limit { break }
             var dueAt = now
             if let rate = settings.ratePerSender {
-                // Due as planned, not when there was room: what waits counts as latency.
+                // Use the planned time, so that waiting counts as latency (no coordinated omission).
                 dueAt = since + UInt64(Double(counter - firstCounter) / rate * 1e9)
                 if dueAt > now { break }
             }

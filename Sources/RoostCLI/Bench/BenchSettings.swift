@@ -36,13 +36,13 @@ struct BenchProgress: Sendable {
     var endpoints = 0
     var ready = 0
     var failedDials = 0
-    /// Of these, told to come back later.
+    /// Those that were told to retry later.
     var putOff = 0
     var reconnects = 0
     var sent: UInt64 = 0
     var accepted: UInt64 = 0
     var delivered: UInt64 = 0
-    /// Sends that were refused for good.
+    /// Sends that were refused permanently.
     var refused: UInt64 = 0
     /// Refusals to try again, and sends written again on a new connection.
     var retries: UInt64 = 0
@@ -51,10 +51,10 @@ struct BenchProgress: Sendable {
     /// Deliveries that did not come next within their session, by `n` or by `seq`.
     var unordered: UInt64 = 0
     var openSends = 0
-    /// Deliveries that what was accepted must lead to.
+    /// The deliveries that the accepted messages must cause.
     var expected: UInt64 = 0
     var lastError: String?
-    /// The first of what broke a promise.
+    /// The first broken guarantees.
     var faults: [String] = []
     static let maxFaults = 16
 

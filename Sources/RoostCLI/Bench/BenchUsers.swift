@@ -14,7 +14,7 @@ struct BenchUsers {
     let run: UInt32
     let progress: @Sendable (String) -> Void
 
-    /// Taken from the file where it has enough, else made; the file then holds all of them.
+    /// Loads users from the file, creates any that are missing, and saves them all to it.
     func prepare(_ count: Int, file: String?) async throws -> [BenchUser] {
         var users: [BenchUser] = []
         if let file, let data = FileManager.default.contents(atPath: file) {
@@ -48,7 +48,7 @@ struct BenchUsers {
             do throws(RoostError) {
                 try await client.register(username: name, password: Self.password)
             } catch {
-                // An attempt before, whose answer was lost.
+                // 409 means that an earlier attempt succeeded but its answer was lost.
                 if error.status != 409 { throw error }
             }
         }

@@ -50,7 +50,7 @@ struct ProcessMeters {
     struct Server: Equatable {
         var name: String
         var pid: Int32
-        /// Nil where only the process was named.
+        /// Nil if only the process was named.
         var port: Int?
     }
 

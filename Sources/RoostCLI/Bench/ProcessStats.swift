@@ -5,14 +5,14 @@ struct ProcessStats: Sendable, Equatable {
     var pid: Int32
     /// User and system time of all its threads, in seconds.
     var cpuSeconds: Double
-    /// What it has made itself (anonymous memory), in bytes: not the program's file, which is mapped.
+    /// Anonymous memory in bytes. Excludes the mapped executable.
     var memoryBytes: UInt64
     /// When it was started, in the kernel's ticks: with the pid it tells processes apart.
     var startTicks: UInt64 = 0
-    /// Sent to disks, in bytes; 0 where that is another user's secret.
+    /// Bytes written to disk. 0 if the process belongs to another user.
     var writtenBytes: UInt64 = 0
 
-    /// Nil where there is no such process, or nothing of it but its number.
+    /// Nil if the process does not exist or is a zombie.
     static func read(_ pid: Int32) -> ProcessStats? {
         guard let stat = try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8),
             let end = stat.lastIndex(of: ")")
@@ -31,7 +31,7 @@ struct ProcessStats: Sendable, Equatable {
             memoryBytes: memory * 1_024, startTicks: start, writtenBytes: number("write_bytes:", in: io))
     }
 
-    /// What stands behind the name at the beginning of a line; 0 where there is none.
+    /// The number after `name` at the start of a line, or 0.
     static func number(_ name: String, in text: String) -> UInt64 {
         text.split(separator: "\n").first { $0.hasPrefix(name) }?
             .split(whereSeparator: \.isWhitespace).dropFirst().first.flatMap { UInt64($0) } ?? 0

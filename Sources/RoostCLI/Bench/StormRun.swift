@@ -20,7 +20,7 @@ struct StormRun {
 
     let settings: BenchSettings
     let times: Times
-    /// Of the node.
+    /// The process id of the node to kill.
     let victim: Int32
     let showsProgress: Bool
     private let load: BenchLoad
@@ -58,7 +58,7 @@ struct StormRun {
         let before = try await load.progress()
         let killed = BenchLoop.now
         guard kill(victim, SIGKILL) == 0 else { throw Failure("process \(victim) can't be killed", .noPermission) }
-        // What is under way at the kill waits for it.
+        // Messages in flight at the kill are delayed by it, so the phase starts early.
         try await load.begin(phase: "takeover", at: killed - 250_000_000)
         try await load.begin(phase: "storm", at: killed + UInt64(Self.takeoverSeconds * 1e9))
         let back = try await returned(since: killed)
@@ -79,13 +79,13 @@ struct StormRun {
             unanswered: end.openSends, drained: drained, faults: outcome.faults(settings.plan) + end.faults)
     }
 
-    /// When a half, nine tenths, 99 % and all of the connections stood again, in seconds from the kill.
+    /// Seconds from the kill until 50%, 90%, 99% and all connections were back.
     private func returned(since killed: UInt64) async throws -> [Double?] {
         let all = settings.plan.endpoints.count
         let idle = settings.plan.endpoints.count { $0.role == .idle }
         let marks = [0.5, 0.9, 0.99, 1].map { all - idle + Int((Double(idle) * $0).rounded(.up)) }
         var reached: [Double?] = marks.map { _ in nil }
-        // Until the node's end is heard of, all seem to be there.
+        // Until the kill is noticed, all connections still look open.
         var wasAway = false
         while seconds(since: killed) < times.returnTimeout, reached.contains(nil) {
             try await Task.sleep(for: .milliseconds(20))

@@ -49,7 +49,7 @@ struct AccountOptions: ParsableArguments {
     @Flag(help: "Print the server's answer unchanged.")
     var json = false
 
-    /// The body of the answer, which was a success.
+    /// Returns the body of a successful response.
     func ask(_ target: String, _ servers: ServerOptions) async throws -> [UInt8] {
         var body = ["username": username, "password": try Self.password(given: password)]
         if let role { body["role"] = role }

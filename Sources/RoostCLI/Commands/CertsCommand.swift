@@ -145,7 +145,7 @@ struct CertsCommand: AsyncParsableCommand {
         return CertificateFiles(directory: node.certificates(file.security), name: id)
     }
 
-    /// Those named, which must be there, or all of the file that are.
+    /// The certificates of the named nodes, which must exist, or all that exist for the file's nodes.
     private static func present(_ ids: [String], out: String?, _ file: ClusterConfig?) throws -> [CertificateFiles] {
         guard ids.isEmpty else {
             return try ids.map { id in

@@ -6,10 +6,10 @@ internal import RoostModel
 /// Messages and their changes as lines for people.
 struct MessagePrinter {
     let user: UserID?
-    /// Where lines typed here go. Only its messages have their numbers then: commands refer to them.
+    /// The conversation that typed lines go to. Only its messages show the numbers that commands refer to.
     private let chat: ConversationID?
     private let names: @Sendable (UserID) -> String?
-    /// Whose reactions are told one by one.
+    /// The most users whose reactions are listed individually.
     private static let maxReacting = 5
 
     init(user: UserID? = nil, chat: ConversationID? = nil, names: @escaping @Sendable (UserID) -> String?) {

@@ -69,7 +69,7 @@ enum RingProgress {
         }
     }
 
-    /// Nil where there are as many copies as there should be.
+    /// Nil if there are as many copies as there should be.
     static func copies(_ client: AdminClient) async throws -> String? {
         let ring = try await client.get("/admin/cluster")["ring"]
         let nodes = (ring?["members"]?.arrayValue ?? []).count { $0["state"]?.stringValue == "active" }

@@ -16,7 +16,7 @@ struct Chat {
 struct SessionTerminal {
     /// Lines read and not yet answered; above it the input waits.
     private static let maxOpenLines = 128
-    /// Without a first connection for so long, there is nobody to talk to.
+    /// How long to wait for the first connection.
     private static let connectSeconds = 5.0
 
     let session: RoostSession
@@ -32,12 +32,12 @@ struct SessionTerminal {
     let stays: Bool
     /// From the end of the input to the end, at most.
     let lastSeconds: Double
-    /// Somebody types, and wants to know what has become of it.
+    /// Input comes from a person, who wants feedback.
     private let isTyped = isatty(STDIN_FILENO) == 1
-    /// What is printed is seen by somebody.
+    /// Output goes to a terminal.
     private let isSeen = isatty(STDOUT_FILENO) == 1
 
-    /// Until the input ends, or the session can't go on. True where a send failed.
+    /// Runs until the input ends or the session fails. Returns true if a send failed.
     func run() async throws -> Bool {
         try await withThrowingTaskGroup(of: Bool?.self) { group in
             let state = TerminalState()
@@ -89,7 +89,7 @@ struct SessionTerminal {
         }
     }
 
-    /// True where the server found fault with something that was sent.
+    /// Returns true if the server rejected anything.
     private func watch(_ state: TerminalState) async throws -> Bool? {
         let deadline = Date().addingTimeInterval(Self.connectSeconds)
         var wasConnected = false
@@ -130,7 +130,7 @@ struct SessionTerminal {
                     Console.note("\(printer.name(of: reader)) has read your messages")
                 }
             case .conversation(let news):
-                // One hears of direct ones by their first message.
+                // A new direct conversation is announced by its first message.
                 guard showsMessages, news.type == "group" || news.type == "channel" else { continue }
                 // Once is enough: later changes of its name and members are printed as they happen.
                 let isKnown = names[news.id] != nil
@@ -143,14 +143,14 @@ struct SessionTerminal {
             case .connecting: break
             }
         }
-        // The session has ended: whoever waits for it to begin need not.
+        // The session has ended, so stop waiting for it to connect.
         await state.connected()
         return failed
     }
 
     private func sendLines(_ state: TerminalState) async -> Bool {
         await state.waitUntilConnected()
-        // Begun at 0: a semaphore may not be let go below the value that it was made with.
+        // Start at 0: a semaphore traps if it is released below its initial value.
         let gate = DispatchSemaphore(value: 0)
         for _ in 0..<Self.maxOpenLines { gate.signal() }
         return await withTaskGroup(of: Bool.self) { group in
@@ -263,7 +263,7 @@ struct SessionTerminal {
         }
     }
 
-    /// What was unread is printed, and a frame of one's own had time to be answered.
+    /// Waits until the backlog is printed and a raw frame has had time to be answered.
     private func waitUntilDone(_ state: TerminalState) async {
         let deadline = Date().addingTimeInterval(lastSeconds)
         while Date() < deadline {

@@ -150,7 +150,7 @@ struct SimulateCommand: AsyncParsableCommand {
             Console.out(outcome.line)
         } else {
             for breach in outcome.breaches { Console.out(outcome.text(of: breach)) }
-            // The time that it took is no part of what is the same every time.
+            // Keep the elapsed time out of the output that is identical for every run.
             Console.out(outcome.summary)
         }
         if !outcome.breaches.isEmpty { throw ExitCode.failure }

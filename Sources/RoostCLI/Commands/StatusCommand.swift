@@ -116,7 +116,7 @@ enum StatusTable {
         return parts.joined(separator: "; ")
     }
 
-    /// Of those that are to be renewed soon, or are not valid now.
+    /// Warnings for certificates that are invalid or expire soon.
     private static func certificates(_ all: [JSONValue], _ node: String, _ now: Date) -> [String] {
         all.compactMap { certificate in
             guard let end = certificate["expires_at"]?.doubleValue else { return nil }
@@ -141,7 +141,7 @@ enum StatusTable {
         }
     }
 
-    /// What kept it from being so is worth more than that it is not.
+    /// For a broken link, shows the reason.
     private static func connected(_ link: JSONValue) -> String {
         guard case .bool(false)? = link["connected"], let reason = link["last_error"]?.stringValue else {
             return text(link["connected"])

@@ -45,13 +45,13 @@ struct StatusWatch {
             let began = DispatchTime.now().uptimeNanoseconds
             do {
                 let view = try await reporting { try await StatusView.read(client) }
-                // What a node knows while it starts is no news of the cluster.
+                // A starting node's view says nothing about the cluster.
                 if former != nil, !isTerminal, let waiting = view.startingLine { throw Failure(waiting) }
                 show(view, after: former, wasLost: trouble != nil)
                 former = view
                 trouble = nil
             } catch let failure as Failure {
-                // Who has not been reached at all is not there to be watched.
+                // Give up if no node has ever answered.
                 if former == nil { throw failure }
                 if isTerminal || trouble == nil { lost(failure.message, former) }
                 trouble = failure.message
@@ -94,7 +94,7 @@ struct StatusWatch {
     }
 }
 
-/// What is different between two looks at a cluster, in words.
+/// Describes the differences between two status snapshots.
 enum StatusChanges {
     static func node(_ view: StatusView) -> String { view.cluster["node_id"]?.stringValue ?? "?" }
 

@@ -17,7 +17,7 @@ enum TerminalLine: Equatable {
     case save(UInt64)
     case frame(String)
     case help
-    /// Why it is none of these.
+    /// An invalid line, with the reason.
     case mistake(String)
 
     static let usage = """
@@ -77,7 +77,7 @@ enum TerminalLine: Equatable {
         }
     }
 
-    /// The members whose names stand in the text behind an @.
+    /// The members mentioned as @name.
     static func mentions(in text: String, of members: [UserID: String]) -> [UserID] {
         let text = text.lowercased()
         func isMentioned(_ name: String) -> Bool {

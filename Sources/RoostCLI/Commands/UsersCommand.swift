@@ -23,7 +23,7 @@ struct AdminOptions: ParsableArguments {
     @Flag(help: "Print the server's answer unchanged.")
     var json = false
 
-    /// Those given, else those of the file.
+    /// The URLs given on the command line, or else those in the cluster file.
     func urls() throws -> [String] {
         admin.isEmpty ? try config.load().adminURLs : admin
     }

@@ -125,7 +125,7 @@ struct WebSocketCommand: AsyncParsableCommand {
                 target: .user(other.userID), id: ConversationID(direct: own, other.userID),
                 members: [other.userID: other.username])
         }
-        // Only for their names: whoever may not write there is told so when they do.
+        // Only to show names. A missing permission is reported on the first send.
         for member in (try? await client.conversation(chat.id, token: token))?.members ?? []
         where !member.username.isEmpty {
             chat.members[member.userID] = member.username

@@ -1,10 +1,9 @@
 internal import Dispatch
 internal import Foundation
 
-/// A program started from here. By `posix_spawn`: Foundation's `Process` reads beyond a buffer now and then, and crashes.
+/// A child process, started with `posix_spawn` because Foundation's `Process` occasionally crashes.
 ///
-/// Its standard input is a pipe that we hold open: when this process is gone, in whatever way, the pipe closes, and a child
-/// that looks at it ends.
+/// Its standard input is a pipe that closes when this process ends for any reason, so the child can exit too.
 final class ChildProcess: @unchecked Sendable {
     // Unchecked: what changes is touched under `lock` only.
     enum Exit: Equatable, CustomStringConvertible {
@@ -23,7 +22,7 @@ final class ChildProcess: @unchecked Sendable {
     enum Event {
         case output(Data)
         case errors(Data)
-        /// The last of all: it has ended, and what it wrote has been told.
+        /// The last event, after all of its output.
         case exit(Exit)
     }
 
@@ -46,7 +45,7 @@ final class ChildProcess: @unchecked Sendable {
         try self.init(executable, arguments, output: files[0], errors: files[1], log: log)
     }
 
-    /// Tells on the queue what it writes, and its end, and keeps this object until then.
+    /// Reports output and exit on the queue, and keeps this object alive until then.
     convenience init(
         _ executable: String, _ arguments: [String], on queue: DispatchQueue,
         tell: @escaping @Sendable (Event) -> Void
@@ -87,7 +86,7 @@ final class ChildProcess: @unchecked Sendable {
         for (own, its) in [(input.read, Int32(0)), (output, 1), (errors, 2)] {
             posix_spawn_file_actions_adddup2(&actions, own, its)
         }
-        // Signals as a shell gives them: what is ignored here would be ignored there.
+        // Reset signals, or the child would inherit the ones we ignore.
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
@@ -97,9 +96,9 @@ final class ChildProcess: @unchecked Sendable {
         sigfillset(&signals)
         posix_spawnattr_setsigdefault(&attributes, &signals)
         posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK))
-        // A process that has trapped is to be gone, and started again, not to be looked at for minutes.
+        // A crashed child should exit and be restarted, not spend minutes on a backtrace.
         let environment = ["SWIFT_BACKTRACE": "enable=no"].merging(ProcessInfo.processInfo.environment) { $1 }
-        // `ps` shows what was called, not where the kernel finds it.
+        // Make `ps` show the program's name instead of /proc/self/exe.
         let name = executable == "/proc/self/exe" ? CommandLine.arguments[0] : executable
         var words = ([name] + arguments).map { strdup($0) } + [nil]
         var settings = environment.map { strdup("\($0)=\($1)") } + [nil]
@@ -148,7 +147,7 @@ final class ChildProcess: @unchecked Sendable {
 
     private func waitForEnd() {
         var info = siginfo_t()
-        // The result stays for `status`, which alone takes it: so nobody signals a process that has got the number since.
+        // Leave the reaping to `status`, so that no signal can reach a process that has reused the id.
         while waitid(P_PID, id_t(pid), &info, WEXITED | WNOWAIT) != 0, errno == EINTR {}
         _ = status
     }
@@ -165,12 +164,12 @@ final class ChildProcess: @unchecked Sendable {
     }
 
     func kill(_ signal: Int32) {
-        // Not once it has been waited for: then the number may be another's.
+        // After reaping, the id may belong to another process.
         guard status == nil else { return }
         _ = Foundation.kill(pid, signal)
     }
 
-    /// As a crash: returns when all are gone, which after SIGKILL is the kernel's matter alone.
+    /// Sends SIGKILL, and waits until all have exited.
     static func killAndWait(_ children: [ChildProcess]) {
         for child in children { child.kill(SIGKILL) }
         for child in children where child.status == nil { child.waitForEnd() }

@@ -7,7 +7,7 @@ enum FreePorts {
     /// that is just being started again.
     private static let range = 15_000..<32_000
 
-    /// Given out by this process already: to somebody who has perhaps not bound it yet.
+    /// Ports already handed out, which may not be bound yet.
     private static let given = Mutex<Set<Int>>([])
 
     /// Different ports, free now.
@@ -23,7 +23,7 @@ enum FreePorts {
         throw Failure("no \(count) free ports from \(range.lowerBound) to \(range.upperBound - 1)")
     }
 
-    /// A socket that listens there, for the caller to close; nil where the port is taken.
+    /// A socket that listens there, for the caller to close; nil if the port is taken.
     static func occupy(_ port: Int) -> Int32? {
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return nil }

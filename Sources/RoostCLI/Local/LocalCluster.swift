@@ -36,9 +36,9 @@ final class LocalCluster: @unchecked Sendable {
     private var proxies: [Pair: PeerProxy] = [:]
 
     /// - Parameters:
-    ///   - directory: made, where it is not there.
-    ///   - spares: nodes that stand in no file: `start` has them join.
-    ///   - settings: further members of `cluster.json`, each with a comma before it.
+    ///   - directory: created if missing.
+    ///   - spares: nodes that are not in the file, and join when started.
+    ///   - settings: more keys for `cluster.json`, each preceded by a comma.
     init(
         name: String, directory: String, program: String, nodes count: Int, spares: Int = 0, replication: Int? = nil,
         settings: String
@@ -121,7 +121,7 @@ final class LocalCluster: @unchecked Sendable {
         return child
     }
 
-    /// The process started last; nil where there was none.
+    /// The process started last; nil if there was none.
     func child(_ node: Int) -> ChildProcess? { lock.withLock { children[node] } }
 
     /// Ends all processes, as a crash would.

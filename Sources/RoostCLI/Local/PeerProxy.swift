@@ -1,13 +1,13 @@
 internal import NIOCore
 internal import NIOPosix
 
-/// A TCP proxy on loopback between two nodes, to part them without their doing.
+/// A TCP proxy on loopback that can cut the link between two nodes.
 final class PeerProxy: Sendable {
     enum Mode: Sendable {
         case open
         /// Connections end, and new ones do at once: a process or a switch that is gone.
         case closed
-        /// Nothing passes, nobody is told: a cable that is cut. What was on its way arrives when it is mended.
+        /// Nothing passes and nobody is told, like a cut cable. Held data arrives when it is restored.
         case stalled
     }
 

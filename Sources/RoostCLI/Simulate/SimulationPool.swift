@@ -8,9 +8,9 @@ enum SimulationWorker {
     static func run(seeds: [UInt64], options: SimulationRun.Options) throws {
         let parent = getppid()
         for seed in seeds {
-            // Nobody reads on.
+            // The parent is gone.
             if getppid() != parent { return }
-            // Whoever reads knows which seed it was if this process ends in it.
+            // Lets the parent know which seed it was if this process crashes.
             Console.out("begin \(seed)")
             let start = ContinuousClock.now
             var run = try SimulationRun(seed: seed, options: options)
@@ -20,8 +20,8 @@ enum SimulationWorker {
     }
 }
 
-/// Spreads seeds over child processes. Each gets a few at a time, in the order of the seeds; one that crashes in a seed
-/// makes a failure of it, and another goes on behind it.
+/// Spreads seeds over child processes, a few at a time and in order. A crash fails its seed, and a new child continues
+/// with the next.
 final class SimulationPool {
     private let jobs: Int
     private let arguments: [String]
@@ -67,7 +67,7 @@ final class SimulationPool {
         }
     }
 
-    /// The process is gone and all that it said is read: what it left undone goes to another.
+    /// The process has ended and its output is read. Its remaining seeds go to another process.
     private func ended(
         _ number: Int, _ exit: ChildProcess.Exit, of total: Int, _ bound: UInt64?,
         _ body: (SimulationOutcome) -> Void

@@ -7,16 +7,16 @@ enum Console {
     static func out(_ line: String) { write(harmless(line) + "\n", to: 1) }
     static func out(_ bytes: [UInt8]) { write(bytes, to: 1) }
 
-    /// Where one of the three was closed by who started the process, the next file opened would take its number, and
-    /// what is printed. To be called before any is opened.
+    /// Fills closed standard descriptors, or the next file opened would take their number and get our output. Call it
+    /// before opening any file.
     static func occupy() {
         for descriptor in STDIN_FILENO...STDERR_FILENO where fcntl(descriptor, F_GETFD) < 0 {
             _ = open("/dev/null", O_RDWR)
         }
     }
 
-    /// Names, messages and requests are others' words: they must not command the terminal, turn its text around or, in
-    /// one line, begin another. Such characters are shown as JSON would escape them, so that JSON stays the same.
+    /// Escapes control characters and direction marks in untrusted text, and line breaks if `inOneLine`. Uses JSON
+    /// escapes, so that JSON keeps its meaning.
     static func harmless(_ text: String, inOneLine: Bool = false) -> String {
         func isHarmful(_ scalar: Unicode.Scalar) -> Bool {
             switch scalar {
@@ -43,7 +43,7 @@ enum Console {
 
     static func write(_ text: String, to descriptor: Int32) { write(Array(text.utf8), to: descriptor) }
 
-    /// Whether all is written. For a console that may be ignored: there is nobody left to tell.
+    /// Returns whether everything was written. For the console, a failure can be ignored.
     @discardableResult
     static func write(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
         lock.withLock {

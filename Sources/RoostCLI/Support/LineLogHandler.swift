@@ -53,8 +53,8 @@ struct LineLogHandler: LogHandler {
         }
     }
 
-    /// What a client sent must not pass for another field. Scalar by scalar: a combining mark makes another character of a
-    /// quotation mark, which it still is to whoever reads the log.
+    /// Quotes untrusted text so that it cannot pass for another field. Works by scalar, because a quotation mark with a
+    /// combining mark is a different `Character`.
     static func quoted(_ text: String) -> String {
         guard text.unicodeScalars.contains(where: { $0.properties.isWhitespace || $0 == "\"" }) else { return text }
         var quoted = String.UnicodeScalarView("\"".unicodeScalars)

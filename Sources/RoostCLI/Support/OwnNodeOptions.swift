@@ -4,7 +4,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// A node that stands in no file says by options where it listens and keeps its data.
+/// Options that give a node its addresses and data directory without an entry in `cluster.json`.
 struct OwnNodeOptions: ParsableArguments {
     @Option(help: "Join a running cluster: host:peer_port of any of its nodes. Ignored once the node is a member.")
     var join: String?
@@ -40,7 +40,7 @@ struct OwnNodeOptions: ParsableArguments {
         join != nil || host != nil || clientPort != nil || peerPort != nil || adminPort != nil || dataDir != nil
     }
 
-    /// The file, with this node as it is to be: all of the file's nodes otherwise.
+    /// The configuration from the file, with these options applied to this node.
     func configuration(_ options: ConfigOptions, _ id: NodeID) throws -> ClusterConfig {
         let file = isGiven ? try options.loadIfPresent() : try options.load()
         var config = file ?? ClusterConfig(cluster: "", replication: 1, nodes: [])

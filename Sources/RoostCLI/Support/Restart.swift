@@ -1,11 +1,11 @@
 internal import Foundation
 
-/// This program begun anew in the same process, with the same arguments: what a supervisor would do, for nodes that have
-/// none. Nothing of the former life is left but the standard streams.
+/// Re-executes this program with the same arguments, for nodes without a supervisor. Only the standard streams are
+/// kept.
 enum Restart {
     private static let variable = "ROOST_RESTARTS"
 
-    /// When it was done lately, in seconds since the machine was started.
+    /// The times of recent restarts, in seconds since boot.
     private static var former: [Int] {
         let now = Int(ProcessInfo.processInfo.systemUptime)
         let text = ProcessInfo.processInfo.environment[variable] ?? ""

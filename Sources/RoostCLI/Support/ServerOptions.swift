@@ -24,7 +24,7 @@ struct ConfigOptions: ParsableArguments {
         }
     }
 
-    /// The file that was named, which must be right then, or the one of the current directory, if there is one.
+    /// Loads the named file, which must exist, or else `cluster.json` in the current directory if there is one.
     func loadIfPresent() throws -> ClusterConfig? {
         if let config { return try ConfigFile.load(path: config) }
         return FileManager.default.fileExists(atPath: Self.defaultPath)
@@ -67,8 +67,7 @@ struct ServerOptions: ParsableArguments {
 
     @OptionGroup var configOptions: ConfigOptions
 
-    /// - Parameter others: also the other nodes of the cluster's file, to go on when the chosen one is gone. Always so
-    ///   where none was chosen.
+    /// - Parameter others: include the cluster file's other nodes, for failover. Implied if no node was chosen.
     func urls(others: Bool) throws -> [String] {
         for url in server where ServerAddress(url) == nil {
             throw Failure("--server: \"\(url)\" is not http://host:port", .usage)
@@ -79,7 +78,7 @@ struct ServerOptions: ParsableArguments {
         let nodes = config.clientURLs
         if server.isEmpty { return nodes }
         let known = Set(nodes.compactMap { ServerAddress($0) })
-        // Another cluster's file has nothing to say about a server that is not in it.
+        // Ignore the file if it describes another cluster.
         guard server.contains(where: { ServerAddress($0).map(known.contains) ?? false }) else { return server }
         return server + nodes.filter { !server.contains($0) }
     }

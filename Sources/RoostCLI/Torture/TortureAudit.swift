@@ -4,8 +4,7 @@ internal import RoostClient
 internal import RoostModel
 internal import RoostProtocol
 
-/// Asks the nodes, as any client could, what has become of messages and how far people have read. It must be what their
-/// clients were told.
+/// Reads messages and read marks through the client API, and compares them with what clients were told.
 struct TortureAudit {
     private struct Reader: Hashable {
         var user: Int
@@ -26,7 +25,7 @@ struct TortureAudit {
     /// Each begins with another node.
     private let clients: [RoostClient]
     private var calls = 0
-    /// How far users had read, as nodes said.
+    /// Read marks as reported by nodes.
     private var told: [Reader: UInt64] = [:]
 
     init(settings: BenchSettings) throws {
@@ -68,7 +67,7 @@ struct TortureAudit {
                 throw TortureFailure("user \(reader.user) had read up to \(before), and now up to \(read)")
             }
         }
-        // Those that got lost with a node are said again.
+        // Resend read marks that were lost with a node.
         try await load.readAgain()
         let members = try await load.outcome().members
         let deadline = BenchLoop.now + UInt64(seconds * 1e9)

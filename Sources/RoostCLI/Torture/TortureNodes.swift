@@ -3,7 +3,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import RoostClient
 
-/// The cluster of a torture: does to it what a round says, and looks whether it is well.
+/// The cluster under torture: applies each round's faults and checks its health.
 final class TortureNodes: Sendable {
     let local: LocalCluster
     private let disks: FullDisks?
@@ -48,7 +48,7 @@ final class TortureNodes: Sendable {
         local.remove()
     }
 
-    /// What it was told, in its order, to nodes and clients.
+    /// Applies the round's steps to nodes and clients, in order.
     func perform(_ round: TortureRound, _ load: BenchLoad) async throws {
         let begin = BenchLoop.now
         for step in round.steps {
@@ -85,7 +85,7 @@ final class TortureNodes: Sendable {
         ChildProcess.killAndWait(victims.compactMap { local.child($0) })
     }
 
-    /// Nothing ends but what was killed.
+    /// Checks that only killed nodes have exited.
     func checkAlive() throws {
         for (node, place) in local.nodes.enumerated() {
             guard let status = local.child(node)?.status, status != .signal(SIGKILL) else { continue }

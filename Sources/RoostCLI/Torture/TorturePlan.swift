@@ -13,7 +13,7 @@ enum TortureFault: String, CaseIterable, Sendable {
     /// A node's disk is full for a while.
     case full
 
-    /// One node at a time, and all others well: nothing promises more.
+    /// Roost promises to survive these only on one node while all others are healthy.
     var isAlone: Bool { self == .wipe || self == .full }
 }
 
@@ -21,7 +21,7 @@ enum TortureFault: String, CaseIterable, Sendable {
 struct TortureRound: Equatable, Sendable {
     enum Act: Equatable, Sendable {
         case kill([Int])
-        /// Nothing where it runs.
+        /// Does nothing if the node is running.
         case start(Int)
         case stop(Int)
         case resume(Int)
@@ -31,7 +31,7 @@ struct TortureRound: Equatable, Sendable {
         case wipe(Int)
         case fill(Int)
         case empty(Int)
-        /// A client's connection breaks; it goes on at another node.
+        /// A client's connection breaks; it continues at another node.
         case drop(client: Int)
     }
 
@@ -51,9 +51,9 @@ struct TorturePlan {
     private let nodes: Int
     private let clients: Int
     private let faults: [TortureFault]
-    /// Of a standstill.
+    /// How long a node is paused.
     private let stopMilliseconds: ClosedRange<UInt64>
-    /// Where there are any, one of these instead.
+    /// If not empty, pause lengths are drawn from these instead.
     private let stops: [UInt64]
     private var generator: SeededGenerator
 
@@ -126,7 +126,7 @@ struct TorturePlan {
         for victim in victims {
             var back = begin + 1_000 + draw(0...3_000)
             steps.append(.init(at: back, act: .start(victim)))
-            // Once more, while it still reads what it has or is being brought up to date.
+            // Kill it again while it is loading or catching up.
             if draw(0...3) == 0 {
                 again.append(victim)
                 let moment = back + draw(0...1_500)

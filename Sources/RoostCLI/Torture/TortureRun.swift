@@ -9,7 +9,7 @@ struct TortureRun {
         var nodes: Int
         /// Messages a second, of all senders together.
         var rate: Double
-        /// Rounds begin so long.
+        /// New rounds start for this long.
         var seconds: Double
         var faults: [TortureFault]
         /// Lengths of standstills, in milliseconds; none: drawn between 5 and 30 s.
@@ -41,7 +41,7 @@ struct TortureRun {
         self.say = say
     }
 
-    /// True where nothing was broken. The directory stays where something was.
+    /// Returns true if no promise was broken. Otherwise the directory is kept.
     mutating func run() async throws -> Bool {
         let names = options.faults.map(\.rawValue).joined(separator: ", ")
         say("\(options.nodes) nodes, faults \(names), seed \(options.seed); files in \(options.directory)")
@@ -168,7 +168,7 @@ struct TortureRun {
         totals.longestSettle = max(totals.longestSettle, took)
     }
 
-    /// A device that was never there before gets everything from the log: at each node one of a user who received.
+    /// Checks at each node that a new device gets its user's whole history from the log.
     private mutating func fresh(_ load: BenchLoad) async throws {
         let plan = load.settings.plan
         let receivers = plan.endpoints.filter { $0.role == .receiver }.map(\.user)

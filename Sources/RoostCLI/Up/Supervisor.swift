@@ -3,10 +3,10 @@
 struct Supervisor: Equatable {
     enum Event: Equatable {
         case start
-        /// A node said that it serves.
+        /// A node reported that it is ready.
         case ready(Int)
         case exited(Int, ChildProcess.Exit)
-        /// A node said that it has left the cluster: it ends.
+        /// A node reported that it has left the cluster and will exit.
         case left(Int)
         /// The first asks the nodes to drain, the second kills them.
         case stopRequested
@@ -21,9 +21,9 @@ struct Supervisor: Equatable {
         case announceAllReady
         case announceRestart(Int, ChildProcess.Exit, delayMilliseconds: UInt64)
         case announceGivingUp(Int, ChildProcess.Exit)
-        /// It ended by itself and as it should: it has left the cluster.
+        /// The node exited normally after leaving the cluster.
         case announceLeft(Int)
-        /// It can't be helped, and the others can do without it.
+        /// A restart cannot help, and the other nodes can continue without it.
         case announceDown(Int, ChildProcess.Exit)
         case finish(code: Int32)
     }
@@ -52,9 +52,9 @@ struct Supervisor: Equatable {
 
     static let minBackoff: UInt64 = 500
     static let maxBackoff: UInt64 = 10_000
-    /// A node that served for so long had no reason of its own to die: the back-off begins anew.
+    /// A node that served for this long resets its backoff.
     static let stableMilliseconds: UInt64 = 30_000
-    /// What can't get better by trying again: usage, EX_CONFIG, EX_UNAVAILABLE, EX_CANTCREAT.
+    /// Exit codes that a restart cannot fix: EX_USAGE, EX_UNAVAILABLE, EX_CANTCREAT, EX_CONFIG.
     static let hopeless: Set<Int32> = [64, 69, 73, 78]
 
     private var children: [Child]

@@ -1,7 +1,7 @@
 internal import Foundation
 internal import RoostNode
 
-/// The cluster's secret where the file names none: made beside the nodes' data, for the user alone.
+/// The cluster secret if the file names none. It is created beside the nodes' data, readable only by its owner.
 enum UpSecret {
     private static let bytes = 32
 

@@ -1,6 +1,6 @@
 public import RoostModel
 
-/// An account just made.
+/// A newly registered account.
 public struct Registration: Sendable, Equatable, Decodable {
     public let userID: UserID
     /// RFC 3339.
@@ -14,11 +14,11 @@ public struct Registration: Sendable, Equatable, Decodable {
     }
 }
 
-/// What a login gives: it proves who one is until it expires or is revoked.
+/// The result of a login. It identifies the user until it expires or is revoked.
 public struct AccessToken: Sendable, Equatable, Decodable {
     public let token: String
     public let userID: UserID
-    /// From when it was given, in seconds.
+    /// Seconds from when it was issued.
     public let expiresIn: Double
 
     public init(token: String, userID: UserID, expiresIn: Double) {
@@ -81,7 +81,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
     public let type: String
     public let name: String?
     public let memberCount: Int
-    /// At most 100, oneself among them.
+    /// At most 100, including the caller.
     public let members: [Member]
     public let lastSeq: UInt64
     public let avatar: String?
@@ -122,7 +122,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
     }
 }
 
-/// A part of one's conversations; `nextCursor` asks for what follows, and is nil at the end.
+/// A page of conversations. `nextCursor` fetches the next page, and is nil on the last.
 public struct ConversationPage: Sendable, Equatable, Decodable {
     public let conversations: [Conversation]
     public let nextCursor: String?
@@ -130,7 +130,7 @@ public struct ConversationPage: Sendable, Equatable, Decodable {
     private enum CodingKeys: String, CodingKey { case conversations, nextCursor = "next_cursor" }
 }
 
-/// A part of a conversation's members; `nextCursor` asks for what follows, and is nil at the end.
+/// A page of members. `nextCursor` fetches the next page, and is nil on the last.
 public struct MemberPage: Sendable, Equatable, Decodable {
     public let members: [Conversation.Member]
     public let nextCursor: String?
@@ -159,7 +159,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let expiresAt: Double?
     /// UNIX seconds.
     public let editedAt: Double?
-    /// Then the content is null.
+    /// A deleted message has null content.
     public let isDeleted: Bool
     public let isPinned: Bool
     /// How often each emoji was chosen.
@@ -193,7 +193,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     }
 }
 
-/// A part of what was sent since a time; `nextCursor` asks for what follows, now where there is more, else later.
+/// A page of missed messages. `nextCursor` continues from here, now or at any later time.
 public struct SyncPage: Sendable, Equatable, Decodable {
     public struct Part: Sendable, Equatable, Decodable {
         public let conversation: ConversationID
@@ -213,9 +213,9 @@ public struct SyncPage: Sendable, Equatable, Decodable {
     private enum CodingKeys: String, CodingKey { case synced, more, nextCursor = "next_cursor" }
 }
 
-/// What a user has set for the own account.
+/// A user's account settings.
 public struct AccountSettings: Sendable, Equatable, Codable {
-    /// Others do not see when one was online last.
+    /// Hides from others when the user was last online.
     public var hideLastSeen: Bool
     /// Who may write first or add the user to groups: `everyone`, `contacts` or `nobody`. Nil leaves it as it is.
     public var reachableBy: String?
@@ -227,12 +227,12 @@ public struct AccountSettings: Sendable, Equatable, Codable {
     private enum CodingKeys: String, CodingKey { case hideLastSeen = "hide_last_seen", reachableBy = "reachable_by" }
 }
 
-/// Of one's own, a device; of others whether they are online at all.
+/// The presence of one of the caller's devices. For other users, only whether they are online.
 public struct DevicePresence: Sendable, Equatable, Decodable {
     public let device: String?
     public let node: String?
     public let status: String
-    /// RFC 3339; nil where the user hides it.
+    /// RFC 3339; nil if the user hides it.
     public let lastOnline: String?
 
     private enum CodingKeys: String, CodingKey {
@@ -240,7 +240,7 @@ public struct DevicePresence: Sendable, Equatable, Decodable {
     }
 }
 
-/// A device of one's own.
+/// One of the caller's devices.
 public struct OwnDevice: Sendable, Equatable, Decodable {
     public let device: String
     /// Where it is connected.

@@ -2,15 +2,15 @@ internal import Foundation
 internal import NIOCore
 package import NIOSSL
 
-/// Which servers a client believes at `https://` addresses: those with a certificate of the system's CAs, or of CAs that
-/// are given, for the name or address that was asked for. TLS 1.2 and 1.3.
+/// Which `https://` servers a client trusts: those with a certificate for the requested host from a system CA or a
+/// given CA. Uses TLS 1.2 or 1.3.
 public final class ClientTLS: Sendable {
     /// For HTTP calls.
     package let configuration: TLSConfiguration
     private let context: NIOSSLContext
 
-    /// - Parameter caFile: CAs in PEM that are believed as well; nil: the system's alone.
-    /// - Throws: `invalid_field` where the file can't be used.
+    /// - Parameter caFile: a PEM file of CAs to trust in addition to the system's.
+    /// - Throws: `invalid_field` if the file cannot be used.
     public init(caFile: String? = nil) throws(RoostError) {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.minimumTLSVersion = .tlsv12
@@ -32,6 +32,6 @@ public final class ClientTLS: Sendable {
 }
 
 extension ServerAddress {
-    /// An address is no server name; the certificate must have it all the same.
+    /// An IP address cannot be sent as a server name, but the certificate must still contain it.
     var serverName: String? { (try? SocketAddress(ipAddress: host, port: 0)) == nil ? host : nil }
 }

@@ -8,7 +8,7 @@ internal import NIOPosix
 public struct HTTPAnswer: Sendable {
     public let status: Int
     public let body: [UInt8]
-    /// Of Retry-After, in milliseconds.
+    /// The `Retry-After` header.
     public let retryAfterMilliseconds: Int?
     public var isSuccess: Bool { (200..<300).contains(status) }
 }
@@ -19,7 +19,7 @@ package struct HTTPTransport: Sendable {
     private var contentType = "application/json"
     private let client: HTTPClient
     package let servers: [ServerAddress]
-    /// Of one request to one server.
+    /// For one request to one server.
     private var timeout: TimeAmount
 
     package init(client: HTTPClient, servers: [ServerAddress], timeoutSeconds: Int = 30) {
@@ -58,7 +58,7 @@ package struct HTTPTransport: Sendable {
                 let answer = try await execute(request)
                 guard answer.status == 503 else { return answer }
                 refusal = answer
-                // The outcome of what a 503 refused is unknown: only what is safe twice is asked again.
+                // After a 503 the outcome is unknown, so retry only idempotent requests.
                 guard repeatable else { return answer }
             } catch {
                 failure = RoostError(.unreachable, "\(server): \(await describe(error, of: server))", retryable: true)

@@ -56,6 +56,6 @@ public enum JSONValue: Sendable, Equatable, Codable {
         default: nil
         }
     }
-    /// A member of an object.
+    /// A field of an object.
     public subscript(key: String) -> JSONValue? { if case .object(let members) = self { members[key] } else { nil } }
 }

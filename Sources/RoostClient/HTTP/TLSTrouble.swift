@@ -6,7 +6,7 @@ internal import NIOTLS
 
 /// Why TLS with a server fails, in a line that says what to do about it.
 enum TLSTrouble {
-    /// Whether it is the server's certificate that is not believed: then it is worth a look.
+    /// Whether the server's certificate was rejected.
     static func isCertificate(_ error: any Error) -> Bool {
         isOtherName(error) || "\(error)".contains("CERTIFICATE_VERIFY_FAILED")
     }
@@ -37,7 +37,7 @@ enum TLSTrouble {
         (error as? NIOSSLExtraError) == .failedToValidateHostname
     }
 
-    /// BoringSSL says that it does not believe it, and not why.
+    /// Works out why a certificate was rejected, which BoringSSL does not say.
     private static func chain(_ leaf: NIOSSLCertificate?, _ now: Date) -> String {
         let authority = "from an unknown CA: name the CA's file with --ca-file or ROOST_CA_FILE"
         guard let leaf else { return "its certificate is not valid now, or \(authority)" }
@@ -69,7 +69,7 @@ enum TLSTrouble {
 extension ClientTLS {
     private static let patience = TimeAmount.seconds(2)
 
-    /// The certificate that a server shows, believed or not; it is told nothing. Nil where none came in two seconds.
+    /// Fetches a server's certificate without verifying it or sending data. Nil after two seconds.
     static func certificate(of server: ServerAddress, on group: any EventLoopGroup) async -> NIOSSLCertificate? {
         let eventLoop = group.next()
         let shown = eventLoop.makePromise(of: NIOSSLCertificate?.self)

@@ -1,5 +1,4 @@
-/// How long to wait before connecting again, in milliseconds: drawn at random below a ceiling that doubles with each
-/// failure in a row; where the server says when, then.
+/// Reconnect delays in milliseconds: exponential backoff with jitter, unless the server names a time.
 package struct Backoff: Sendable {
     private let min: UInt64
     private let max: UInt64
@@ -10,7 +9,7 @@ package struct Backoff: Sendable {
         self.max = max
     }
 
-    /// The row of failures is over.
+    /// Resets the backoff.
     package mutating func succeeded() { failures = 0 }
 
     package mutating func failed() { failures += 1 }
@@ -23,12 +22,12 @@ package struct Backoff: Sendable {
         let ceiling = Swift.min(max, min << UInt64(Swift.min(failures, 16)))
         failed()
         let delay = UInt64.random(in: min / 4...Swift.max(min / 4, ceiling), using: &random)
-        // Who says when to come back knows whose turn it is then.
+        // The server has reserved a turn for that time.
         let told = Self.spread(atLeast, using: &random)
         return told > 0 ? told : delay
     }
 
-    /// Up to half as much later than the server said: others were told the same.
+    /// Adds up to 50% jitter, because other clients were given the same delay.
     package static func spread(
         _ atLeast: Int?, using random: inout any RandomNumberGenerator & Sendable
     ) -> UInt64 {

@@ -14,7 +14,7 @@ package struct ConnectionMachine: Sendable {
         case start
         case connected
         case dialFailed(DialError)
-        /// Bytes came, be it only a ping.
+        /// Any bytes arrived, even just a ping.
         case heard
         case received(ServerFrame)
         /// The connection is gone. No code: it broke.
@@ -35,7 +35,7 @@ package struct ConnectionMachine: Sendable {
     package enum Action: Sendable, Equatable {
         case dial(server: Int)
         case login
-        /// Logs in for the session that is open; its failure is no news: the session ends by itself.
+        /// Logs in again for the open session. A failure needs no handling: the session expires by itself.
         case renew
         /// One text frame.
         case write(ByteBuffer)
@@ -65,7 +65,7 @@ package struct ConnectionMachine: Sendable {
     var phase = Phase.idle
     var random: any RandomNumberGenerator & Sendable
     private var servers: ServerRotation
-    /// A session that lived for `stableMilliseconds` ends the row of failures.
+    /// Reset by a session that lasts `stableMilliseconds`.
     private var backoff: Backoff
     private var logins = 0
     private var heartbeatMilliseconds: UInt64 = 30_000
@@ -206,7 +206,7 @@ package struct ConnectionMachine: Sendable {
         }
     }
 
-    /// Close codes as the protocol orders them: again elsewhere, later, or never.
+    /// Handles a close code: reconnect elsewhere, later, or never.
     private mutating func closed(_ code: UInt16?, _ reason: String, now: UInt64, into actions: inout [Action]) {
         guard case .open(let since, let welcomed) = phase else { return }
         if welcomed, now >= since + options.stableMilliseconds {

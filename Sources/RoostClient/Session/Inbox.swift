@@ -55,7 +55,7 @@ struct Inbox: Sendable {
 
     mutating func connected(window: Int) { self.window = max(1, min(window, 65_536)) }
 
-    /// Numbers are a session's own; what was received stays known.
+    /// Resets delivery numbers, which are per session, but remembers what was received.
     mutating func disconnected() {
         open.removeAll()
         acknowledgeable = 0
@@ -85,7 +85,7 @@ struct Inbox: Sendable {
         return message
     }
 
-    /// Works out how far may be acknowledged; writes it when it is much, else sets the timer.
+    /// Sends an acknowledgement if many messages are consumed, and otherwise sets a timer.
     mutating func acknowledge(now: UInt64, into actions: inout [ConnectionMachine.Action]) {
         while let first = open.first, first.seq <= consumed(first.conversation) {
             acknowledgeable = first.n

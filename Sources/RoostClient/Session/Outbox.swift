@@ -35,9 +35,9 @@ struct Outbox: Sendable {
     }
 
     var count: Int { entries.count }
-    /// Entries stand in the order of their deadlines, since all have the same timeout.
+    /// Entries are in deadline order, because all have the same timeout.
     var nextTimeout: UInt64? { entries.first?.deadline }
-    /// When a waiting target may go on; those with something under way are woken by its answer.
+    /// When the next waiting target may send again. Targets with a send in flight are woken by its answer.
     var nextRelease: UInt64? { holds.filter { !hasInFlight($0.key) }.values.min() }
 
     /// Returns why it is not taken.
@@ -87,7 +87,7 @@ struct Outbox: Sendable {
         actions.append(.answer(frame.id, .success(frame)))
     }
 
-    /// Returns the error where it answers none of the sends.
+    /// Returns the error if it matches no pending send.
     mutating func refused(
         _ error: ServerError, now: UInt64, random: inout any RandomNumberGenerator & Sendable,
         into actions: inout [ConnectionMachine.Action]

@@ -2,11 +2,11 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// Whom a session wants to watch, across its connections: subscribes on each, and again where the server could not look
-/// it up just then. Times in milliseconds.
+/// The users whom a session watches. Resubscribes after each reconnect and after temporary errors. Times are in
+/// milliseconds.
 struct PresenceSubscription: Sendable {
     private var users: [UserID] = []
-    /// Of the frame that was written last.
+    /// The id of the last subscription sent.
     private var id: MessageID?
     /// When to write it again.
     private(set) var retryAt: UInt64?
@@ -40,7 +40,7 @@ struct PresenceSubscription: Sendable {
         actions.append(.write(frame))
     }
 
-    /// What was told before still holds of those that stay. Nil for an answer to an older list.
+    /// Keeps the known state of users who stay on the list. Nil for an answer to an older list.
     mutating func subscribed(_ frame: SubscribedFrame) -> [UserID]? {
         guard frame.id == id else { return nil }
         let watched = Set(users).subtracting(frame.refused)
@@ -48,12 +48,12 @@ struct PresenceSubscription: Sendable {
         return frame.refused
     }
 
-    /// False where nothing is new in it: a new connection tells everything again.
+    /// Returns false if the frame has no news: a new connection repeats everything.
     mutating func received(_ frame: PresenceFrame) -> Bool {
         known.updateValue(frame.status, forKey: frame.user) != frame.status
     }
 
-    /// True where it was taken care of: it is asked for again.
+    /// Returns true if the error was handled by scheduling a retry.
     mutating func refused(
         _ error: ServerError, now: UInt64, random: inout any RandomNumberGenerator & Sendable
     ) -> Bool {

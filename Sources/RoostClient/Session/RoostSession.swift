@@ -4,8 +4,8 @@ internal import NIOPosix
 public import RoostModel
 public import RoostProtocol
 
-/// A live session of one device: it connects, connects again to another node when that is lost, resumes, acknowledges
-/// what the consumer of `messages` is done with, and filters what comes twice.
+/// A device's live session. It connects, fails over to other nodes, resumes, drops duplicates, and acknowledges
+/// messages once the consumer of `messages` is done with them.
 public actor RoostSession {
     private let eventLoop: any EventLoop
     private let client: RoostClient
@@ -28,11 +28,11 @@ public actor RoostSession {
     public nonisolated let notices: AsyncStream<SessionNotice>
     private let presenceSink: AsyncStream<UserPresence>.Continuation
 
-    /// Who of those that are watched comes and goes, and how each stands when `watch` begins. The newest 1,024 are kept
-    /// for a slow reader; `presence(of:)` has the last of each.
+    /// The state of each watched user when `watch` is called, and every change after that. A slow reader gets the
+    /// newest 1,024; `presence(of:)` has each user's latest.
     public nonisolated let presence: AsyncStream<UserPresence>
 
-    /// Runs on the event loop of its connection, which so enters it without a hop.
+    /// Runs on its connection's event loop, so that frames arrive without a thread hop.
     public nonisolated var unownedExecutor: UnownedSerialExecutor { eventLoop.executor.asUnownedSerialExecutor() }
 
     init(
@@ -69,11 +69,11 @@ public actor RoostSession {
         return try await submit(content: content, to: target, details: details).accepted()
     }
 
-    /// Takes a message over without waiting: what one caller submits to one target arrives in that order.
+    /// Queues a message without waiting. One caller's messages to one target arrive in order.
     /// - Parameters:
     ///   - content: one JSON value, passed on byte for byte.
-    ///   - details: which message it answers, whom it mentions and the like.
-    ///   - id: a retry of the same message must have the same.
+    ///   - details: the message it replies to, mentions and so on.
+    ///   - id: must be the same when the message is retried.
     public func submit(
         content: ByteBuffer, type: String = "text", to target: SendTarget, details: MessageDetails? = nil,
         id: MessageID = ClientIDs.message()
@@ -87,9 +87,8 @@ public actor RoostSession {
         return submit(.send(send), id: id, target: send.target)
     }
 
-    /// Takes over a change of a message: an edit, a deletion, reactions or a pin. It is sent until it is answered, as a
-    /// message is.
-    /// - Parameter seq: that of the message.
+    /// Queues an edit, deletion, reaction or pin. Like a message, it is resent until it is answered.
+    /// - Parameter seq: the message to change.
     public func submit(
         _ change: ClientChange.Kind, of seq: UInt64, in conversation: ConversationID,
         id: MessageID = ClientIDs.message()
@@ -122,8 +121,8 @@ public actor RoostSession {
         connection?.write([frame])
     }
 
-    /// Which conversation is on the screen, or none: in large ones only those who look are told how many have read. To be
-    /// said again after a reconnect.
+    /// Sets the conversation that is on screen. Large groups send read counts only to sessions that show them. Call it
+    /// again after a reconnect.
     public func focus(on conversation: ConversationID?) {
         guard machine.isOpen else { return }
         var frame = ByteBuffer()
@@ -155,7 +154,7 @@ public actor RoostSession {
     /// What is known of a watched user; nil until the server has told, or while the connection was lost before it had.
     public func presence(of user: UserID) -> PresenceStatus? { machine.watched.known[user] }
 
-    /// Nothing waits for an answer, nor for the consumer, who is done with all that was received.
+    /// True if no send is pending and the consumer has handled every received message.
     package var isIdle: Bool { machine.pendingSends == 0 && machine.inbox.isDrained }
 
     package var pendingSends: Int { machine.pendingSends }
@@ -164,9 +163,9 @@ public actor RoostSession {
     /// Ends the session; sends without an answer fail with `closed`.
     public func close() { feed(.stop) }
 
-    /// The messages in order, for one consumer, and among them the changes of earlier ones (with a `change`). Asking for
-    /// the next says that the one before is dealt with, which acknowledges it; who is slow keeps the server waiting.
-    /// Ends at `close()`, and throws where the session can't go on.
+    /// Messages and changes (which have a `change`) in order, for a single consumer. Asking for the next one
+    /// acknowledges the previous one, so a slow consumer slows the server's deliveries. Ends at `close()`, and throws
+    /// if the session cannot continue.
     public nonisolated var messages: Messages { Messages(session: self) }
 
     public struct Messages: AsyncSequence, Sendable {

@@ -1,7 +1,6 @@
 internal import NIOCore
 
-/// One connection of a session; a later one replaces it, and what this one says then is not heard. Lives on the event
-/// loop of its session.
+/// One connection of a session, confined to its event loop. Once it is replaced, its events are ignored.
 final class SessionConnection: WebSocketDelegate, @unchecked Sendable {
     private weak var session: RoostSession?
     var channel: (any Channel)?

@@ -5,7 +5,7 @@ public import RoostProtocol
 public struct SessionOptions: Sendable, Equatable {
     /// An acknowledgement waits this long for more, in milliseconds.
     public var ackDelay: UInt64 = 50
-    /// So many taken messages are acknowledged at once.
+    /// Consumed messages are acknowledged in batches of this size.
     public var ackBatch: UInt64 = 64
     /// A send not answered for so long fails with `timeout`, in milliseconds.
     public var sendTimeout: UInt64 = 30_000
@@ -27,7 +27,7 @@ public struct SessionOptions: Sendable, Equatable {
     /// Logins in a row that did not lead to a lasting session; then it stops.
     public var maxLogins = 3
 
-    /// Begins with the first server of the list; else with one drawn at random, so that a herd spreads.
+    /// Start with the first server in the list. By default a random one is chosen, to spread the load.
     public var beginsWithFirstServer = false
 
     var serverCount = 1
@@ -46,13 +46,13 @@ public enum SessionNotice: Sendable, Equatable {
     case disconnected(reason: String, retryInMilliseconds: Int)
     /// Retention took these before the device had them, both ends included.
     case skipped(ConversationID, from: UInt64, to: UInt64)
-    /// These are not watched: one shares no conversation with them.
+    /// These users are not watched, because they share no conversation with this user.
     case presenceRefused([UserID])
     /// Everybody else who is typing there now; forget it after 8 s without news.
     case typing(ConversationID, users: [UserID])
     /// How far members have received and read a conversation by now.
     case receipts(ReceiptsFrame)
-    /// One is in it now, or its name, members or one's own settings have changed.
+    /// The user was added to the conversation, or its name, members or settings changed.
     case conversation(Conversation)
     case left(ConversationID)
     /// An error that answers no send of this session.

@@ -10,8 +10,8 @@ public struct ServerAddress: Sendable, Hashable, CustomStringConvertible {
         self.isSecure = isSecure
     }
 
-    /// Takes `http://host[:port]`, `https://…`, `ws://…` and `wss://…` with nothing but a slash behind; an IPv6 address stands in brackets.
-    /// Nil for anything else.
+    /// Parses `http`, `https`, `ws` and `wss` URLs with a host, an optional port and no path. IPv6 addresses need
+    /// brackets.
     public init?(_ url: String) {
         let schemes = ["http://", "ws://", "https://", "wss://"]
         guard let scheme = schemes.first(where: { url.lowercased().hasPrefix($0) }) else { return nil }

@@ -13,7 +13,7 @@ package enum DialError: Error, Sendable, Equatable {
     /// HTTP's answer instead of an upgrade, or the like of it right after one.
     case refused(status: Int, body: String, retryAfterSeconds: Int?)
 
-    /// Of a session that ended before it began.
+    /// For a session that was refused right after the upgrade.
     init(_ refusal: ByteBuffer?, closeCode: UInt16?) {
         let status: Int? =
             switch closeCode {
@@ -62,7 +62,7 @@ package struct DialRequest: Sendable {
     }
 }
 
-/// Opens sessions: TCP, the HTTP upgrade, a `WebSocketHandler`, the server's first word. Everything within one deadline.
+/// Opens a session within one deadline: TCP, the HTTP upgrade, a `WebSocketHandler` and the server's first frame.
 package enum WebSocketDialer {
     /// On `eventLoop`, which the delegate is called on too. The future's value is the channel of a session that has begun.
     package static func dial(

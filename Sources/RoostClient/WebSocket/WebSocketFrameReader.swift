@@ -1,12 +1,12 @@
 package import NIOCore
 
-/// What a server's byte stream says, one frame or fragment put together at a time.
+/// A complete message or control frame from the server.
 package enum WebSocketInput: Equatable, Sendable {
     case text(ByteBuffer)
     case binary
     case ping(ByteBuffer)
     case pong(ByteBuffer)
-    /// `code` is nil where the frame had none.
+    /// `code` is nil if the frame had none.
     case close(code: UInt16?, reason: String)
 }
 

@@ -1,12 +1,12 @@
 package import NIOCore
 internal import RoostProtocol
 
-/// Who listens to a WebSocket. Called on the channel's event loop.
+/// Receives a WebSocket's events, on the channel's event loop.
 package protocol WebSocketDelegate: AnyObject {
-    /// All that one read of the socket brought; the payload of each is one text message. Empty where it was only a
+    /// All that one read of the socket brought; the payload of each is one text message. Empty if it was only a
     /// ping.
     func webSocketReceived(_ messages: [ByteBuffer])
-    /// The connection is gone, and nothing more follows. `code` is nil where the peer said none (RFC 6455: 1006).
+    /// The connection is gone, and nothing more follows. `code` is nil if the peer said none (RFC 6455: 1006).
     func webSocketClosed(code: UInt16?, reason: String)
     func webSocketWritabilityChanged(_ writable: Bool)
 }
@@ -25,7 +25,7 @@ package final class WebSocketHandler: ChannelDuplexHandler {
     private var reader: WebSocketFrameReader
     private let randomMask: Bool
     private weak var delegate: (any WebSocketDelegate)?
-    /// Nil once the server has said its first word: a session that is refused begins with an `error`, and ends.
+    /// Nil after the server's first frame. A refused session starts with an `error` and then closes.
     private var opening: EventLoopPromise<any Channel>?
     private var refusal: ByteBuffer?
     private var batch: [ByteBuffer] = []

@@ -1,12 +1,12 @@
 internal import DequeModule
 
-/// A bounded queue whose keys take turns: whoever has much waiting delays nobody else, since each key passes one element
-/// and stands behind the others again. Elements of one key keep their order.
+/// A bounded round-robin queue: keys take turns, one element each, so a busy key delays nobody else. Each key's
+/// elements stay in order.
 package struct FairQueue<Key: Hashable & Sendable, Element: Sendable>: Sendable {
     private let capacity: Int
     private let share: Int
     private var lanes: [Key: Deque<(ticket: UInt64, element: Element)>] = [:]
-    /// Each key with a lane once. A lane that was emptied by removals goes when its turn comes.
+    /// Each key that has a lane, once. A lane emptied by `remove` is dropped when its turn comes.
     private var turns: Deque<Key> = []
     private var lastTicket: UInt64 = 0
     package private(set) var count = 0
@@ -21,7 +21,7 @@ package struct FairQueue<Key: Hashable & Sendable, Element: Sendable>: Sendable 
     package var isEmpty: Bool { count == 0 }
     package func count(of key: Key) -> Int { lanes[key]?.count ?? 0 }
 
-    /// Returns what `remove` takes; nil where the queue, or the key's share of it, is full.
+    /// Returns what `remove` takes; nil if the queue, or the key's share of it, is full.
     @discardableResult
     package mutating func append(_ element: Element, of key: Key) -> UInt64? {
         guard count(of: key) < min(share, capacity - count) else { return nil }
@@ -45,7 +45,7 @@ package struct FairQueue<Key: Hashable & Sendable, Element: Sendable>: Sendable 
         return nil
     }
 
-    /// The first of one key, whose turn it is as before.
+    /// Takes one key's first element without changing the turns.
     package mutating func popFirst(of key: Key) -> Element? {
         guard let first = lanes[key]?.popFirst() else { return nil }
         count -= 1
@@ -53,7 +53,7 @@ package struct FairQueue<Key: Hashable & Sendable, Element: Sendable>: Sendable 
         return first.element
     }
 
-    /// Nil where it has left the queue already.
+    /// Nil if it has left the queue already.
     package mutating func remove(_ ticket: UInt64, of key: Key) -> Element? {
         guard let place = lanes[key]?.firstIndex(where: { $0.ticket >= ticket }),
             lanes[key]?[place].ticket == ticket, let removed = lanes[key]?.remove(at: place)
@@ -73,7 +73,7 @@ package struct FairQueue<Key: Hashable & Sendable, Element: Sendable>: Sendable 
         return removed
     }
 
-    /// They don't pile up while nothing is taken out.
+    /// Keeps empty lanes from piling up while nothing is popped.
     private mutating func dropEmptyLanes() {
         guard turns.count > 2 * count + 16 else { return }
         turns.removeAll { key in

@@ -1,21 +1,20 @@
 internal import DequeModule
 package import RoostModel
 
-/// How fast a node opens sessions: one turn after the other, a tenth of a second's worth at once after a pause. Whose turn
-/// is within a second is held until then, so that those who chat are not behind a heap of them; the others are told when
-/// theirs is, so that a herd comes back spread over the time it takes to let it in. Nobody has more turns ahead than are left
-/// for others, nor opens more than all of their devices need. Times in nanoseconds.
+/// Paces the opening of sessions, with a burst of a tenth of a second. A client whose turn is within a second is held
+/// until then. Others are told when to retry, so that a herd returns spread out. No user gets more turns than are left
+/// for others, or than their devices need. Times are in nanoseconds.
 package struct SessionAdmission: Sendable {
     package enum Decision: Sendable, Equatable {
-        /// After so long, with a turn of its own.
+        /// Admitted after this delay.
         case admitted(after: UInt64)
-        /// Not before so many milliseconds.
+        /// The client may retry after this many milliseconds.
         case later(milliseconds: UInt64)
     }
 
-    /// Nobody is held for longer: so many as come in it wait at most.
+    /// The longest that a client is held, which also bounds how many wait.
     private let maxHold: UInt64
-    /// Nobody is told to stay away for longer: the estimate is no better than that.
+    /// The longest retry delay. Estimates beyond it are unreliable.
     package static let maxWait: UInt64 = 60_000_000_000
 
     private let limit: RateLimit
@@ -50,7 +49,7 @@ package struct SessionAdmission: Sendable {
             return .admitted(after: wait)
         }
         turn = min(max(turn, now + wait) + limit.interval, now + Self.maxWait)
-        // They may be a little late; never all at one moment.
+        // Add jitter, so that they do not all return at once.
         let away = turn - now
         let spread = UInt64.random(in: 0...max(away / 4, 250_000_000), using: &random)
         return .later(milliseconds: (away + spread) / 1_000_000 + 1)

@@ -8,7 +8,7 @@ package struct SharedBudget<Holder: Hashable & Sendable>: Sendable {
 
     package init(_ total: Int) { self.total = total }
 
-    /// False where it would be more than the holder's share; nothing is taken then.
+    /// False if it would be more than the holder's share; nothing is taken then.
     package mutating func take(_ amount: Int, for holder: Holder) -> Bool {
         let own = held[holder, default: 0] + amount
         guard own <= total - used - amount else { return false }

@@ -1,21 +1,21 @@
-/// So many in a time, and so many at once after a pause.
+/// A sustained rate and a burst size.
 package struct RateLimit: Sendable, Equatable {
-    /// Nanoseconds that one takes.
+    /// Nanoseconds per token.
     package let interval: UInt64
-    /// Nanoseconds that may be taken ahead.
+    /// The burst, in nanoseconds.
     package let burst: UInt64
 
     /// - Parameters:
     ///   - count: 0 for no limit.
-    ///   - seconds: in which so many are let through.
-    ///   - atOnce: a multiple of `count`.
+    ///   - seconds: the period in which `count` are allowed.
+    ///   - atOnce: the burst size, as a multiple of `count`.
     package init?(_ count: Int, perSeconds seconds: UInt64 = 1, atOnce: UInt64 = 1) {
         guard count > 0 else { return nil }
         interval = max(1, seconds * 1_000_000_000 / UInt64(count))
         burst = max(interval, seconds * 1_000_000_000 * max(1, atOnce))
     }
 
-    /// - Parameter atOnce: in a number of its own, at least 1.
+    /// - Parameter atOnce: the burst as a count, at least 1.
     package init(perSecond count: UInt64, atOnce: UInt64) {
         interval = max(1, 1_000_000_000 / max(1, count))
         burst = max(1, atOnce) * interval
@@ -24,7 +24,7 @@ package struct RateLimit: Sendable, Equatable {
 
 /// The state of one rate (GCRA, ITU-T I.371). Times in nanoseconds of one clock.
 package struct TokenBucket: Sendable, Equatable {
-    /// When all of the burst is there again.
+    /// When the bucket is full again.
     private var fullAt: UInt64 = 0
 
     package init() {}
@@ -37,7 +37,7 @@ package struct TokenBucket: Sendable, Equatable {
         return next <= now + limit.burst ? nil : next - now - limit.burst
     }
 
-    /// Takes one that is let through within so many nanoseconds, and says after how many; or takes nothing.
+    /// Takes a token if one is available within the given time, and reports the wait.
     package mutating func reserve(
         _ limit: RateLimit, within longest: UInt64, now: UInt64
     ) -> (isTaken: Bool, wait: UInt64) {
@@ -47,12 +47,12 @@ package struct TokenBucket: Sendable, Equatable {
         return (true, wait)
     }
 
-    /// Takes as many as there are, however few are left: what is too much is waited for afterwards.
+    /// Takes `count` tokens, going into debt if necessary.
     package mutating func take(_ count: Int, of limit: RateLimit, now: UInt64) {
         fullAt = max(fullAt, now) + limit.interval * UInt64(max(0, count))
     }
 
-    /// Takes `count` where there is one, or says how long to wait, and takes nothing.
+    /// Takes `count` tokens if at least one is available. Otherwise returns the nanoseconds to wait.
     package mutating func take(_ limit: RateLimit, count: Int = 1, now: UInt64) -> UInt64? {
         if let wait = wait(limit, now: now) { return wait }
         take(count, of: limit, now: now)
@@ -60,8 +60,8 @@ package struct TokenBucket: Sendable, Equatable {
     }
 }
 
-/// Buckets by key, of which only those that are not full are kept. At its bound new keys share one bucket: whoever makes up
-/// keys shares the rate of one with all others that do.
+/// Token buckets by key. Full buckets are dropped. At capacity, new keys share one bucket, so inventing keys gains
+/// nothing.
 package struct BucketTable<Key: Hashable & Sendable>: Sendable {
     private let limit: RateLimit?
     private let capacity: Int
@@ -84,14 +84,14 @@ package struct BucketTable<Key: Hashable & Sendable>: Sendable {
         return (buckets[key] ?? (buckets.count >= capacity ? shared : TokenBucket())).wait(limit, now: now)
     }
 
-    /// Takes one of the key, or says how long to wait, and takes nothing.
+    /// Takes a token, or returns the nanoseconds to wait.
     package mutating func take(_ key: Key, now: UInt64) -> UInt64? {
         if let wait = wait(key, now: now) { return wait }
         charge(key, 1, now: now)
         return nil
     }
 
-    /// Takes one that the key has within so many nanoseconds, and says after how many; or takes nothing.
+    /// Takes a token if one is available within `longest`, and reports the wait.
     package mutating func reserve(_ key: Key, within longest: UInt64, now: UInt64) -> (isTaken: Bool, wait: UInt64) {
         let wait = wait(key, now: now) ?? 0
         guard wait <= longest else { return (false, wait) }
@@ -99,7 +99,7 @@ package struct BucketTable<Key: Hashable & Sendable>: Sendable {
         return (true, wait)
     }
 
-    /// Takes as many as there are of the key, however few are left.
+    /// Takes `count` tokens, going into debt if necessary.
     package mutating func charge(_ key: Key, _ count: Int, now: UInt64) {
         guard let limit, count > 0 else { return }
         if buckets[key] == nil, buckets.count >= capacity { sweep(now) }
@@ -110,7 +110,7 @@ package struct BucketTable<Key: Hashable & Sendable>: Sendable {
         }
     }
 
-    /// At most once a second: it looks at all of them.
+    /// Runs at most once a second, because it visits every bucket.
     private mutating func sweep(_ now: UInt64) {
         guard sweptAt == 0 || now >= sweptAt + 1_000_000_000 else { return }
         sweptAt = now

@@ -1,12 +1,12 @@
 internal import DequeModule
 
-/// Those who wait, in the order in which they began to. Any may leave.
+/// A FIFO queue that allows removal from any position.
 package struct WaitingLine<Element: Sendable>: Sendable {
     package struct Place: Sendable, Equatable {
         fileprivate var number: UInt64
     }
 
-    /// Also of those who have left, as long as they are fewer than the others.
+    /// Includes removed entries, until they outnumber the others.
     private var order: Deque<UInt64> = []
     private var elements: [UInt64: Element] = [:]
     private var last: UInt64 = 0
@@ -25,7 +25,7 @@ package struct WaitingLine<Element: Sendable>: Sendable {
 
     package mutating func remove(_ place: Place) { elements[place.number] = nil }
 
-    /// Who has waited for longest.
+    /// Removes the element that has waited longest.
     package mutating func popFirst() -> Element? {
         while let number = order.popFirst() {
             if let element = elements.removeValue(forKey: number) { return element }

@@ -1,15 +1,15 @@
 package import RoostModel
 
-/// Whether this node's wall clock agrees with those of the others, and what time it is where it does not: the nearest
-/// time that the middle of all clocks allows (a fault-tolerant midpoint in the sense of Lamport, Melliar-Smith:
-/// "Synchronizing clocks in the presence of faults", 1985; one clock of three, or two of five, may be anywhere).
+/// Checks this node's wall clock against its peers'. If it is off, supplies the nearest time that the median of all
+/// clocks allows, which tolerates one wrong clock in three, or two in five (Lamport, Melliar-Smith: "Synchronizing
+/// clocks in the presence of faults", 1985).
 ///
-/// Clocks are compared as their distance from this node's monotonic clock, so that a jump of the own wall clock shows at
-/// once, not when somebody writes next. Microseconds, but for `now`, which is nanoseconds.
+/// Clocks are stored as offsets from the monotonic clock, so a jump of the local wall clock shows at once. Values are
+/// in microseconds, except `now`, which is in nanoseconds.
 package struct ClockWatch: Sendable {
-    /// How far the own clock may be from the others before it is not believed.
+    /// How far the local clock may differ before it is distrusted.
     package let bound: Int64
-    /// It is too far from them, as the log said last.
+    /// The clock was last logged as wrong.
     package var isOff = false
     private var offsets: [NodeID: (offset: Int64, heardAt: UInt64)] = [:]
     /// What the others allow, as distances from the monotonic clock; nil while they are too few to tell.
@@ -19,7 +19,7 @@ package struct ClockWatch: Sendable {
 
     package init(bound: Int64) { self.bound = max(1, bound) }
 
-    /// A peer said what its wall clock shows; the time on the way is part of the error.
+    /// Records a peer's wall clock. Network delay counts as clock error.
     package mutating func heard(_ wall: Int64, from node: NodeID, now: UInt64) {
         offsets[node] = (wall - Int64(clamping: now / 1_000), now)
         settle(now)
@@ -52,8 +52,8 @@ package struct ClockWatch: Sendable {
         return abs(skew) <= bound ? wall : wall - skew
     }
 
-    /// By which it is judged what is old enough to be removed: with one other clock the earlier of both, since nobody can
-    /// tell who is wrong; nil where no other was heard.
+    /// The time for deciding what is old enough to remove. With one peer it is the earlier of the two clocks, since
+    /// either may be wrong. Nil if no peer was heard.
     package func removalTime(own wall: Int64, now: UInt64) -> Int64? {
         guard offsets.count < 2 else { return time(own: wall, now: now) }
         return offsets.first.map { min(wall, $0.value.offset + Int64(clamping: now / 1_000)) }

@@ -59,9 +59,9 @@ package struct LinkRules: Sendable, Equatable {
             store: store, epoch: epoch, lane: lane, address: address)
     }
 
-    /// Judges a hello. The order of the checks is that of how much the other end is a stranger, so that the refusal
-    /// names the first thing to mend. A blank node may link with a founded one, and will only join.
-    /// - Parameter latestEpoch: the highest epoch of that node that was ever heard of; nil if none was.
+    /// Checks a hello, most basic mismatch first, so that a refusal names the first thing to fix. A blank node may link
+    /// to a founded one, and will then join it.
+    /// - Parameter latestEpoch: the highest epoch seen from that node, if any.
     package func decide(_ hello: HandshakeHello, role: Role, latestEpoch: Epoch?) -> Decision {
         guard hello.minVersion <= hello.maxVersion, !hello.node.name.isEmpty, hello.epoch > 0 else {
             return refuse(.malformed, "malformed hello: versions \(hello.minVersion) to \(hello.maxVersion)")
@@ -102,7 +102,7 @@ package struct LinkRules: Sendable, Equatable {
         return .accept(version: version)
     }
 
-    /// Nil where the node may be asked to take the other in.
+    /// Nil if the request to join may be passed to the node.
     package func decide(_ hello: JoinHello) -> HandshakeRefusal? {
         guard max(hello.minVersion, minVersion) <= min(hello.maxVersion, maxVersion) else {
             return refusal(.noCommonVersion, "this node speaks versions \(minVersion) to \(maxVersion)")

@@ -1,20 +1,19 @@
 package import RoostModel
 package import RoostProtocol
 
-/// One end's part in the handshake of one lane: from what comes it decides what is said, and what becomes of the
-/// connection. After `ready` and `end` it says nothing more.
+/// The state machine for one end of a lane's handshake. It emits nothing after `ready` or `end`.
 package struct PeerHandshake: Sendable {
     package enum Step: Sendable, Equatable {
         case say([HandshakeFrame])
         /// For the operator's log.
         case warn(String)
-        /// Hands are shaken: what follows belongs to the link.
+        /// The handshake is complete. Further bytes belong to the link.
         case ready(HandshakeHello)
-        /// The node is to decide; `answer` follows, and has no deadline here.
+        /// A request to join, which the node decides. `answer` follows, without a deadline.
         case takeIn(JoinHello)
         /// A node that this one dials says where it listens now.
         case found(HandshakeHello)
-        /// This node was taken out of the cluster, as one of it says that proved that it is.
+        /// An authenticated member reports that this node was removed from the cluster.
         case removed
         /// The connection is to be closed.
         case end(String)
@@ -39,11 +38,11 @@ package struct PeerHandshake: Sendable {
         case dialled(NodeID, PeerLane)
         /// The other end's hello is due.
         case accepted
-        /// Both ends have said who they are; that the other knows the secret is to be proved.
+        /// Hellos are exchanged. The other end still has to prove the secret.
         case proving(HandshakeHello)
-        /// We refuse, and prove that it is we who do.
+        /// We refuse, and authenticate the refusal.
         case refusing(HandshakeRefusal)
-        /// We were refused; that it was the other end is to be proved.
+        /// We were refused, and wait for proof that the refusal is genuine.
         case refused(HandshakeRefusal)
         /// A blank node wants to be taken in; its proof is due.
         case joining(JoinHello)
@@ -52,16 +51,16 @@ package struct PeerHandshake: Sendable {
         case over
     }
 
-    /// Nil where this end was dialled.
+    /// Nil if this end was dialled.
     package let dialledNode: NodeID?
-    /// To a node that should dial this one: no link comes of it.
+    /// This is only a membership query to a node that should dial us. It creates no link.
     private let looks: Bool
     private var phase: Phase
     /// Where the cluster has a secret.
     private var exchange: SecretExchange?
     /// Whose certificate the other end has shown; nil without TLS.
     private var certified: [String]?
-    /// Told once it has proved who it is: it should wait to be dialled, at the address that it says.
+    /// The refusal for a node that should wait to be dialled. Sent once it is authenticated.
     private var misdirected: HandshakeRefusal?
 
     package init(accepting exchange: SecretExchange?) {
@@ -80,7 +79,7 @@ package struct PeerHandshake: Sendable {
 
     // MARK: What happens
 
-    /// The connection stands, and no TLS is to come first: the dialling end's first word.
+    /// Starts the handshake on a connection without TLS. The dialling end speaks first.
     package mutating func begin(_ known: Knowledge?) -> [Step] {
         guard case .dialled(_, let lane) = phase else { return [] }
         guard let hello = hello(lane, known) else { return goingDown() }
@@ -121,7 +120,7 @@ package struct PeerHandshake: Sendable {
             exchange?.accepts(bytes) == true ? wasRemoved(refusal) : tookTooLong()
         case (.dialled, .refuse(let refusal)) where refusal.code == .removedNode: heardOfRemoval(refusal)
         case (_, .refuse(let refusal)):
-            // A node that looks for those it does not dial is told so.
+            // This refusal is the normal answer to a membership query.
             (refusal.code == .wrongDirection ? [] : [.warn("the other end refused the link: \(refusal.text)")])
                 + end("refused: \(refusal.text)")
         default: end("handshake messages out of order")
@@ -160,7 +159,7 @@ package struct PeerHandshake: Sendable {
         let answering = role == .accepted
         switch decision {
         case .refuse(let refusal) where refusal.code == .removedNode && answering && exchange != nil:
-            // It is believed what is proved; its challenge follows.
+            // Trust the hello only after the proof. Its challenge comes next.
             exchange?.theirWord = .hello(hello)
             exchange?.ownWord = .refuse(refusal)
             phase = .refusing(refusal)
@@ -198,7 +197,7 @@ package struct PeerHandshake: Sendable {
         [.found(hello)] + refuse(refusal, warning: nil)
     }
 
-    /// Only the one that was dialled is believed that: whoever dials may be anybody. Nor may whoever answers there.
+    /// Believes a removal only from an authenticated node that we dialled.
     private mutating func heardOfRemoval(_ refusal: HandshakeRefusal) -> [Step] {
         guard exchange != nil else { return wasRemoved(refusal) }
         exchange?.theirWord = .refuse(refusal)
@@ -241,7 +240,7 @@ package struct PeerHandshake: Sendable {
         }
         if let misdirected { return redirect(hello, misdirected) }
         guard dialledNode != nil, let proof = exchange.proof else { return ready(hello) }
-        // Of one that only looks the refusal follows.
+        // For a membership query, a refusal follows.
         return [.say([.proof(proof)])] + (looks ? [] : ready(hello))
     }
 
@@ -283,7 +282,7 @@ package struct PeerHandshake: Sendable {
     private static let noSecret = "this node has no cluster secret: see security.cluster_secret_file"
     private static let isGoingDown = "this node is shutting down"
 
-    /// One that only looks tells an address only where that is news.
+    /// A membership query includes our address only if it has changed.
     private func hello(_ lane: PeerLane, _ known: Knowledge?) -> HandshakeHello? {
         guard let known else { return nil }
         var hello = known.rules.hello(lane: lane)
@@ -291,7 +290,7 @@ package struct PeerHandshake: Sendable {
         return hello
     }
 
-    /// Without TLS whoever says so.
+    /// Always true without TLS.
     private func isCertified(_ node: NodeID) -> Bool { certified?.contains(node.name) ?? true }
 
     private mutating func notCertified(_ node: NodeID) -> [Step] {
@@ -303,7 +302,7 @@ package struct PeerHandshake: Sendable {
     }
 
     private mutating func refuse(_ refusal: HandshakeRefusal, warning: String?) -> [Step] {
-        // Who should wait to be dialled is no news.
+        // Dialling in the wrong direction is not worth a warning.
         let warned = refusal.code == .wrongDirection ? nil : warning
         return (warned.map { [.warn($0)] } ?? []) + [.say([.refuse(refusal)])]
             + end("refused by this node: \(refusal.text)")

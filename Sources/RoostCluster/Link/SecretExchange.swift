@@ -8,13 +8,13 @@ package protocol SecretProver: Sendable {
     func proof(by label: String, _ parts: [[UInt8]]) -> [UInt8]
 }
 
-/// One connection's exchange of proofs. Each proof is a MAC of what both ends said of themselves and of both
-/// challenges, so that it serves no other connection, node or life.
+/// One connection's exchange of proofs. Each is a MAC of both hellos and both challenges, so it cannot be replayed on
+/// another connection.
 package struct SecretExchange: Sendable {
     private let secret: any SecretProver
     private let dials: Bool
     package let challenge: [UInt8]
-    /// What this end said of itself, and the other.
+    /// The hello or refusal that each end sent.
     package var ownWord: HandshakeFrame?
     package var theirWord: HandshakeFrame?
     package var theirChallenge: [UInt8]?
@@ -44,7 +44,7 @@ package struct SecretExchange: Sendable {
             by: side ? "roost peer that dialled" : "roost peer that was dialled", dials ? own + theirs : theirs + own)
     }
 
-    /// The same of a hello whichever end said it.
+    /// Encodes a hello the same way for both ends.
     private static func bytes(_ word: HandshakeFrame?) -> [UInt8] {
         var buffer = ByteBuffer()
         switch word {

@@ -57,7 +57,7 @@ package enum Placement {
         return placed.sorted { $0.place < $1.place }.prefix(max(0, count)).map(\.node)
     }
 
-    /// Puts another of its nodes first in as few sets as needed.
+    /// Changes the preferred leader in as few sets as possible.
     private static func balance(_ sets: inout [[Int]], nodes: Int) {
         var load = [Int](repeating: 0, count: nodes)
         for set in sets { if let first = set.first { load[first] += 1 } }

@@ -1,8 +1,8 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// The owner's last changes, so that who is a little behind gets a delta: everything between `floor` and `version`.
-/// Bounded: above the limit the oldest go, tombstones too, the floor rises, and who is below it needs a snapshot.
+/// The owner's changes between `floor` and `version`, so that a slightly lagging node gets a delta. Above the limit the
+/// oldest are dropped and the floor rises. A node below the floor needs a snapshot.
 struct PresenceChangeLog: Sendable {
     let limit: Int
     private(set) var version: UInt64
@@ -16,7 +16,7 @@ struct PresenceChangeLog: Sendable {
     }
 
     var count: Int { changes.count - dropped }
-    /// The oldest version from which a delta can go on.
+    /// The oldest version that a delta can start from.
     var floor: UInt64 { version - UInt64(count) }
 
     /// Gives the change the next version.
@@ -41,7 +41,7 @@ struct PresenceChangeLog: Sendable {
         return PresenceChangeLog.lastOfEach(changes[start...])
     }
 
-    /// Of each device the last change, in the order given.
+    /// Keeps each device's last change, in the given order.
     static func lastOfEach(_ changes: some BidirectionalCollection<PresenceChange>) -> [PresenceChange] {
         var seen = Set<PresenceKey>()
         var last = changes.reversed().filter { seen.insert(PresenceKey($0.entry)).inserted }
@@ -64,7 +64,7 @@ struct PresenceKey: Hashable, Sendable {
 struct LastOnlineCache: Sendable {
     let limit: Int
     private var times: [PresenceKey: Int64] = [:]
-    /// Keys in the order of their first note; of a ring of `limit`.
+    /// A ring buffer of `limit` keys, in insertion order.
     private var ring: ContiguousArray<PresenceKey> = []
     private var next = 0
 

@@ -52,7 +52,7 @@ struct PresenceEntryTable: Sendable {
         }
     }
 
-    /// Stores an entry in the place of the device's former one, which it returns.
+    /// Replaces the device's entry and returns the previous one.
     @discardableResult
     mutating func put(_ entry: PresenceEntry) -> PresenceEntry? {
         if let slot = slot(of: entry.user, entry.device) {

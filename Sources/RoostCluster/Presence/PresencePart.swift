@@ -7,9 +7,9 @@ struct PresencePart: Sendable {
     private(set) var epoch: Epoch
     private(set) var version: UInt64 = 0
     var table = PresenceEntryTable()
-    /// Nil while SWIM holds the node for alive or suspect; else when it was hidden, microseconds since 1970.
+    /// When the part was hidden, in microseconds since 1970. Nil while its node is alive or suspect.
     var hiddenSince: Int64?
-    /// When the owner was asked last and has not brought us up to date since, monotonic nanoseconds, and how often.
+    /// The time of the last unanswered request to the owner, in monotonic nanoseconds, and the number of attempts.
     private(set) var requestedAt: UInt64?
     private var requests: UInt64 = 0
     /// How many more times its digest goes before those of others.
@@ -33,8 +33,8 @@ struct PresencePart: Sendable {
     var isAssembling: Bool { assembly != nil }
     var digest: PresenceDigest { PresenceDigest(node: node, epoch: epoch, version: version) }
 
-    /// Whether the owner is to be asked now; notes that it is. Whoever has some of the part wants a delta, which comes
-    /// at once or not at all; who has nothing wants what may be megabytes, and is more patient.
+    /// Whether to ask the owner now, and if so records it. A delta arrives quickly or not at all, but a snapshot may be
+    /// megabytes, so it gets a longer timeout.
     mutating func asks(now: UInt64, limits: PresenceLimits) -> Bool {
         let timeout = version > 0 && assembly == nil ? limits.deltaTimeout : limits.snapshotTimeout
         if let asked = requestedAt, now < asked + timeout << min(max(1, requests) - 1, 4) { return false }
@@ -43,7 +43,7 @@ struct PresencePart: Sendable {
         return true
     }
 
-    /// Something of the answer has come: the wait begins anew.
+    /// Part of the answer has arrived, so restart the timeout.
     mutating func answerComes(now: UInt64) { requestedAt = now }
 
     /// What was asked for is here, or no more wanted.

@@ -1,7 +1,7 @@
 internal import RoostModel
 package import RoostProtocol
 
-/// How far everything goes, for the others to compare.
+/// Digests: the version of each part, for other nodes to compare.
 extension PresenceTable {
     /// All: the own part first, as far as it was flushed, then the visible parts of others.
     package func digests() -> [PresenceDigest] {
@@ -22,7 +22,7 @@ extension PresenceTable {
 
     private var ownDigest: PresenceDigest { PresenceDigest(node: me, epoch: epoch, version: log.version) }
 
-    /// The own part, then those that went on of late, the newest first, then the others in turns.
+    /// This node's part, then recently changed parts, newest first, then the rest in turn.
     private mutating func nextDigests() -> [PresenceDigest] {
         let limit = max(1, limits.digestsPerMessage)
         var chosen = [ownDigest]
@@ -30,7 +30,7 @@ extension PresenceTable {
             for part in parts where part.isVisible { chosen.append(part.digest) }
             return chosen
         }
-        // At most half of the places, so that the others' turns come, however much changes.
+        // Use at most half of the places, so that unchanged parts get their turn too.
         var place = fresh.count
         while place > 0, chosen.count <= limit / 2 {
             place -= 1
@@ -52,7 +52,7 @@ extension PresenceTable {
         return chosen
     }
 
-    /// A part went on: its digest goes first for a while.
+    /// Gives a changed part's digest priority for a while.
     mutating func freshen(_ index: Int) {
         if parts[index].freshness == 0 {
             if fresh.count >= 64 {

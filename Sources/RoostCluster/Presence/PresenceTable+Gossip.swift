@@ -1,7 +1,7 @@
 package import RoostModel
 package import RoostProtocol
 
-/// The others' parts: what comes from them, and what SWIM says of them.
+/// Updates other nodes' parts from their messages and from SWIM.
 extension PresenceTable {
     package mutating func receive(
         _ message: PresenceMessage, from sender: NodeID, now: UInt64, into actions: inout [Action]
@@ -34,7 +34,7 @@ extension PresenceTable {
     ) {
         if limits.planted.contains(.digestsIgnored) { return }
         for digest in digests.prefix(limits.maxParts) where digest.node != me {
-            // Of a node that is hidden only its own word counts: nobody else could bring its entries anyway.
+            // For a hidden node, only its own digest counts: nobody else can supply its entries.
             let known = find(digest.node)
             if digest.node != sender, let known, !parts[known].isVisible { continue }
             let same = known.flatMap { parts[$0].epoch == digest.epoch ? $0 : nil }
@@ -55,7 +55,7 @@ extension PresenceTable {
         if parts[index].table.count > 0 { actions.append(.partChanged(state.node)) }
     }
 
-    /// What was asked of a node before its link was up got nowhere.
+    /// Requests made before the link was up were lost.
     package mutating func linkUp(_ node: NodeID) {
         if let index = find(node) { parts[index].forgetRequest() }
     }
@@ -77,7 +77,7 @@ extension PresenceTable {
         return low
     }
 
-    /// The part of a node in an epoch: made if new, begun anew if the epoch is higher, nil if it is a former one.
+    /// A node's part for an epoch. Creates it if new, resets it for a higher epoch, and returns nil for an older epoch.
     private mutating func part(of node: NodeID, epoch: Epoch, into actions: inout [Action]) -> Int? {
         guard node != me else { return nil }
         let index = position(of: node)
@@ -152,7 +152,7 @@ extension PresenceTable {
             actions += messages.map { .send($0, to: node) }
             return
         }
-        // The entries may be newer than the version by what waits for the next flush, which then says it again.
+        // The entries may include unflushed changes. The next delta repeats them, which is harmless.
         let entries = own.entries.sorted(by: PresenceEntry.ordered)
         let size = max(1, limits.changesPerMessage)
         let chunks = max(1, (entries.count + size - 1) / size)

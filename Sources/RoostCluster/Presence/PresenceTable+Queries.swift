@@ -65,11 +65,10 @@ extension PresenceTable {
 
     package var ownVersion: UInt64 { log.version }
 
-    /// How far another node's part goes here; 0 where nothing is known of it.
+    /// How far another node's part goes here; 0 if nothing is known of it.
     package func version(of node: NodeID) -> UInt64 { find(node).map { parts[$0].version } ?? 0 }
 
-    /// When a device that is not connected was so last, microseconds since 1970, as far as it is remembered: since it
-    /// said goodbye, or since its node was declared dead.
+    /// When an offline device disconnected, or its node was declared dead, in microseconds since 1970. Nil if unknown.
     package func lastOnline(user: UserID, device: DeviceID) -> Int64? {
         var latest = lastOnlineTimes[PresenceKey(user: user, device: device)]
         for part in parts {

@@ -6,17 +6,17 @@ package struct PresenceLimits: Sendable, Equatable {
     /// How long the owner gathers changes before it broadcasts them, nanoseconds. 30 ms: unseen by people, and a
     /// thousand logins a second become 30 frames.
     package var batchDelay: UInt64 = 30_000_000
-    /// How long after the last change the owner says once more how far its part goes, nanoseconds: what was lost last is
-    /// missed then, and not only when a digest comes by. 100 ms, 40 bytes to each node.
+    /// How long after the last change the owner repeats its version, in nanoseconds, so that a lost final delta is
+    /// noticed quickly. 100 ms; it costs 40 bytes per node.
     package var echoDelay: UInt64 = 100_000_000
     /// After which a request for what follows is repeated, nanoseconds; doubled each time up to 16 times. 50 ms: some
     /// ten round trips. Repeated only when a digest or delta shows that it is still needed.
     package var deltaTimeout: UInt64 = 50_000_000
-    /// The same where nothing is known of the part, or a snapshot is coming: each chunk begins the wait anew. 1 s: 100,000
-    /// devices are 8 MB, and many may ask for them at once.
+    /// The timeout if the part is unknown or a snapshot is arriving; each chunk restarts it. 1 s, because 100,000
+    /// devices take 8 MB and many nodes may ask at once.
     package var snapshotTimeout: UInt64 = 1_000_000_000
-    /// Digests riding on one ping or ack: the own part's, then those of parts that changed of late, then of the others in
-    /// turns. 8, of 15 bytes: with 13 messages a second, each of 50 parts comes by twice a second.
+    /// Digests piggybacked on one ping or ack: this node's own, then those of recently changed parts, then the rest
+    /// round robin. With 8 digests of 15 bytes and 13 messages a second, each of 50 parts is covered twice a second.
     package var digestsPerMessage = 8
     /// How often the digest of a part that changed goes first.
     package var freshSends: UInt8 = 4
@@ -37,7 +37,7 @@ package struct PresenceLimits: Sendable, Equatable {
 
 /// Who is connected where. Each node is the only writer of its own part, (node, epoch) -> version, floor and entries
 /// (user, device) -> (session, generation); so nothing ever needs merging: a part is as old as its version says.
-/// A pure machine; its shell owes it:
+/// A pure machine; its shell must provide:
 /// 1. `tick` at `nextDeadline`, and its messages sent to every node with a link.
 /// 2. `receive` and `compare` for what comes from a link whose handshake has told who is at the other end.
 /// 3. `linkUp` for each new link, `memberChanged` for each `statusChanged` of `Swim`.
@@ -48,8 +48,8 @@ package struct PresenceTable: Sendable {
         /// A device is connected at another node, visible; also where its session there was replaced by a newer one.
         case appeared(PresenceEntry, node: NodeID)
         case disappeared(PresenceEntry, node: NodeID)
-        /// All that was known of a node's part is to be read again: hidden, shown, or begun anew in a higher epoch.
-        /// No `appeared` or `disappeared` tells of its entries.
+        /// A node's whole part was hidden, shown or replaced by a new epoch. Its entries get no `appeared` or
+        /// `disappeared`.
         case partChanged(NodeID)
     }
 
@@ -64,13 +64,13 @@ package struct PresenceTable: Sendable {
     private var foldAbove = 4_096
     /// When `flush` is due; nil while nothing waits.
     package private(set) var nextFlush: UInt64?
-    /// When the last flush is said once more; nil once it was.
+    /// When to repeat the last flush's version. Nil once that is done.
     private var nextEcho: UInt64?
     /// The others' parts, sorted by node.
     var parts: [PresencePart] = []
-    /// Of the parts: what is searched lies close together.
+    /// The parts' node ids, contiguous for fast searching.
     var partNodes: [NodeID] = []
-    /// Nodes whose parts went on of late, the newest last, and whose turn it is among all.
+    /// Nodes whose parts changed recently, newest last, and the round-robin position.
     var fresh: [NodeID] = []
     var turn = 0
     var lastOnlineTimes: LastOnlineCache
@@ -166,12 +166,12 @@ package struct PresenceTable: Sendable {
         return messages
     }
 
-    /// This node has a higher epoch now: its part begins anew with the sessions that are there. Others learn of it by
-    /// digests, and ask.
+    /// Restarts this node's part in a higher epoch, with the current sessions. Other nodes notice from digests and ask
+    /// for it.
     package mutating func raise(to epoch: Epoch) {
         guard epoch > self.epoch else { return }
         self.epoch = epoch
-        // Version 1 and floor 1: whoever has nothing of the epoch needs a snapshot.
+        // Version 1 and floor 1, so that a node that knows nothing of this epoch gets a snapshot.
         log = PresenceChangeLog(version: 1, limit: limits.keptChanges)
         pending = []
         nextFlush = nil

@@ -4,33 +4,32 @@ package import RoostProtocol
 
 /// Bounds and times of a `PresenceWatch`; nanoseconds.
 package struct PresenceWatchLimits: Sendable, Equatable {
-    /// Who is back within it was never away: a phone that changes its network.
+    /// A user who returns within this time, such as a phone changing networks, is not reported as offline.
     package var debounce: UInt64 = 3_000_000_000
-    /// Users remembered to have gone just now, be they watched or not.
+    /// How many recently disconnected users are remembered, watched or not.
     package var gone = 65_536
     /// Pairs of a session and a user it watches, of the whole node: some 100 MB.
     package var subscriptions = 1_000_000
-    /// What was read about when a user was online last holds for so long: who hides it is hidden within a second.
+    /// How long a last-seen time is cached. Hiding it takes effect within this time.
     package var seenLifetime: UInt64 = 1_000_000_000
     package init() {}
 }
 
-/// Whom the sessions of this node watch, what they were told, and what they are still to be told. A pure machine:
-/// changes of the presence table go in, what a session may be written comes out when its socket has room (`take`).
+/// Tracks whom each local session watches and what it still has to be told. A pure machine: presence changes go in, and
+/// frames come out of `take` when a socket has room.
 ///
-/// Nothing is queued but whom a session is to be told of: what it is told is what holds when it is told. So a user who
-/// comes and goes costs a slow session one frame, none if nothing changed in the end, and who can't keep up is told
-/// less. Never the same twice in a row.
+/// It queues users, not frames, and reports their state at the time of sending. A user who comes and goes costs a slow
+/// session one frame at most, and no state is sent twice in a row.
 ///
-/// Its shell owes it:
-/// 1. `changed` for every watched user whose devices came or went, on whatever visible node; `gone` for all who went,
-///    `manyGone` where a whole node did.
+/// The shell must call:
+/// 1. `changed` when a watched user's device connects or disconnects anywhere, `gone` for every disconnect, and
+///    `manyGone` when a whole node is lost.
 /// 2. `settle` at `nextDue`.
-/// 3. While `hasReady`, `take` for the slots that `nextReady` gives, or `postpone` for those that can't be written now.
-/// 4. Of whom `take` asks, `seen` with what the log says, or that nothing is known.
+/// 3. While `hasReady`: `take` for each slot from `nextReady`, or `postpone` if its socket is busy.
+/// 4. `seen` for each user that `take` asks about, even if the time is unknown.
 package struct PresenceWatch: Sendable {
     package let limits: PresenceWatchLimits
-    /// Until then it may not know yet who is connected elsewhere, nanoseconds.
+    /// Until this time the node may not know who is connected elsewhere.
     private var knowsAll: UInt64
     private var watched: [UserID: Watched] = [:]
     private var subscribers: [UInt32: Subscriber] = [:]
@@ -49,9 +48,9 @@ package struct PresenceWatch: Sendable {
         var sessions: ContiguousArray<UInt32> = []
         /// As the presence table has it.
         var isOnline: Bool
-        /// What counts: offline only after the debounce. Nil: not known yet.
+        /// The debounced state. Nil if not known yet.
         var counts: Bool?
-        /// When offline counts.
+        /// When the debounce ends.
         var due: UInt64?
         var lastSeen: Int64?
         /// When that was read.
@@ -65,7 +64,7 @@ package struct PresenceWatch: Sendable {
         /// What was told last.
         var told: [UserID: Told] = [:]
         var waiting = UniqueQueue<UserID>()
-        /// Told to be online, and not to be watched any more.
+        /// Users last reported as online whom the session may no longer watch.
         var endings: [UserID] = []
         var hasSomething: Bool { !waiting.isEmpty || !endings.isEmpty }
     }
@@ -107,7 +106,7 @@ package struct PresenceWatch: Sendable {
         return true
     }
 
-    /// It may not watch these any more: one last word that they are offline, where it knew them online.
+    /// Stops watching these users. Those last reported as online are reported as offline once.
     package mutating func revoke(_ users: [UserID], from slot: UInt32) {
         for user in users.sorted() {
             guard let told = subscribers[slot]?.told[user] else { continue }
@@ -134,8 +133,8 @@ package struct PresenceWatch: Sendable {
 
     private mutating func begin(_ user: UserID, isOnline: Bool, now: UInt64) -> Watched {
         if isOnline { return Watched(isOnline: true, counts: true) }
-        // One who was there just now may be changing networks; a node that has just started, or has just lost sight of
-        // another, may not know where he is.
+        // Wait before reporting offline: the user may be changing networks, or this node may not know yet where they
+        // are.
         var due = left[user].map { $0 + limits.debounce } ?? 0
         if now < knowsAll { due = max(due, now + limits.debounce) }
         guard due > now else { return Watched(isOnline: false, counts: false) }
@@ -197,7 +196,7 @@ package struct PresenceWatch: Sendable {
         if left[user] == at { left[user] = nil }
     }
 
-    /// When `settle` is due; nil where nobody has gone.
+    /// When `settle` is due; nil if nobody has gone.
     package var nextDue: UInt64? { dues.first?.at }
 
     /// Those who have been away for long enough count as offline.
@@ -226,13 +225,12 @@ package struct PresenceWatch: Sendable {
     /// The next session with something to be told; it is to be given back by `take` or `postpone`.
     package mutating func nextReady() -> UInt32? { ready.popFirst() }
 
-    /// Not now: behind all others that wait.
+    /// Moves the session to the back of the queue.
     package mutating func postpone(_ slot: UInt32) {
         if subscribers[slot]?.hasSomething == true { ready.append(slot) }
     }
 
-    /// What a session is to be told now, at most `limit`; of whom it first has to be known when they were last seen, in
-    /// `asks`. What is left waits.
+    /// Returns up to `limit` frames for a session. Adds users whose last-seen time is needed first to `asks`.
     package mutating func take(
         _ slot: UInt32, limit: Int, now: UInt64, asks: inout [UserID]
     ) -> [PresenceFrame] {
@@ -267,7 +265,7 @@ package struct PresenceWatch: Sendable {
         return frames
     }
 
-    /// When a user was online last, as of `now`; nil where that is not known, or not for others.
+    /// When a user was online last, as of `now`; nil if that is not known, or not for others.
     package mutating func seen(_ user: UserID, _ lastSeen: Int64?, now: UInt64) {
         guard watched[user] != nil else { return }
         watched[user]?.lastSeen = lastSeen

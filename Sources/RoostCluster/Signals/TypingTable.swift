@@ -2,7 +2,7 @@ package import RoostModel
 
 /// Who is typing in which conversation, as their leader knows it. Nothing of it is stored, and all of it may be lost.
 package struct TypingTable: Sendable {
-    /// Nanoseconds for which a signal holds: a client that goes on typing repeats it twice as often.
+    /// How long a signal is valid, in nanoseconds. A client that keeps typing repeats it after half this time.
     package static let lifetime: UInt64 = 8_000_000_000
     /// Conversations at once, and users in one of them; beyond either a signal is dropped.
     private static let maxConversations = 10_000
@@ -12,7 +12,7 @@ package struct TypingTable: Sendable {
 
     package init() {}
 
-    /// - Returns: everybody who is typing there now, sorted; nil where the signal was dropped.
+    /// - Returns: everybody who is typing there now, sorted; nil if the signal was dropped.
     package mutating func note(
         _ user: UserID, isTyping: Bool, in conversation: ConversationID, now: UInt64
     ) -> [UserID]? {

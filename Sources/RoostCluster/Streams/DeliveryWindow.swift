@@ -1,12 +1,12 @@
 import DequeModule
 package import RoostModel
 
-/// What one session has been given, and what it may be given next: never twice, never out of order, at most a window
-/// unacknowledged. Pure; the Device actor feeds it and performs what it asks.
+/// Decides what a session gets next: nothing twice, nothing out of order, and at most a window unacknowledged. It is
+/// pure; `Session` feeds it and performs its actions.
 ///
-/// Messages come from two sides: by the stream, which is a hint, and by reads from the log, which are the truth. Per
-/// conversation the window knows the last seq written or stepped over (`written`) and how far the conversation is known
-/// to go (`head`). Between the two lies backlog, read from the log whenever there is room.
+/// Messages come from the stream, which is a hint, and from the log, which is the truth. For each conversation the
+/// window tracks the last seq written or skipped (`written`) and the highest known seq (`head`). The backlog between
+/// them is read from the log whenever there is room.
 package struct DeliveryWindow: Sendable {
     package enum Decision: Sendable, Equatable {
         /// Write it now, as delivery number `n`.
@@ -30,7 +30,7 @@ package struct DeliveryWindow: Sendable {
         var openingHead: UInt64 = 0
         var outstanding: Int = 0
         var reading = false
-        /// A message of the read under way was refused for want of room: nothing after it may be taken.
+        /// A message of the current read did not fit, so later ones must be refused too.
         var refused = false
         var queued = false
     }
@@ -66,7 +66,7 @@ package struct DeliveryWindow: Sendable {
 
     // MARK: The socket
 
-    /// The socket takes nothing: as if the window were full, whatever it is told.
+    /// The socket is blocked. Behave as if the window were full.
     package mutating func hold() { isHeld = true }
 
     package mutating func release(into actions: inout [Action]) {
@@ -77,8 +77,8 @@ package struct DeliveryWindow: Sendable {
 
     // MARK: Stream
 
-    /// A message from the stream. `cursor` is where the device stands as the leader knows it: it counts only for a
-    /// conversation that this session has not met.
+    /// Offers a message from the stream. `cursor` is the device's cursor according to the leader. It is used only for a
+    /// conversation that is new to this session.
     package mutating func offer(
         conversation: ConversationID, seq: UInt64, cursor: UInt64, own: Bool, into actions: inout [Action]
     ) -> Decision {
@@ -98,7 +98,7 @@ package struct DeliveryWindow: Sendable {
 
     // MARK: Opening
 
-    /// From a leader's answer to an open: the conversation goes to `head`, the device stands at `cursor`.
+    /// From the leader's answer to an open: the conversation ends at `head`, and the device's cursor is `cursor`.
     package mutating func unread(
         conversation: ConversationID, cursor: UInt64, head: UInt64, into actions: inout [Action]
     ) {
@@ -118,8 +118,8 @@ package struct DeliveryWindow: Sendable {
         conversations[conversation] = progress
     }
 
-    /// From a leader's answer to an open, before `unread`: these were removed before the device, which stands at `cursor`,
-    /// acknowledged them. Returns what it is to be told.
+    /// From the leader's answer to an open, before `unread`: these messages expired before the device acknowledged
+    /// them. Returns what to tell the device.
     package mutating func skip(
         conversation: ConversationID, cursor: UInt64, lost: ClosedRange<UInt64>, into actions: inout [Action]
     ) -> ClosedRange<UInt64>? {
@@ -160,7 +160,7 @@ package struct DeliveryWindow: Sendable {
         return decision
     }
 
-    /// The read is over; nothing readable was left out up to `through`, of what was written through.
+    /// Ends a read that covered everything readable up to `through`.
     package mutating func readEnded(
         conversation: ConversationID, through: UInt64?, last: UInt64, into actions: inout [Action]
     ) {
@@ -186,7 +186,7 @@ package struct DeliveryWindow: Sendable {
 
     // MARK: Acknowledgements
 
-    /// Everything up to delivery `n`. False where `n` was never given.
+    /// Everything up to delivery `n`. False if `n` was never given.
     package mutating func acknowledge(_ n: UInt64, into actions: inout [Action]) -> Bool {
         guard n <= lastNumber else { return false }
         var first = lastNumber - UInt64(outstanding.count) + 1
@@ -274,7 +274,7 @@ package struct DeliveryWindow: Sendable {
         actions.append(.caughtUp)
     }
 
-    /// The newest that was heard of; 0 where the device lacks nothing.
+    /// The highest known seq, or 0 if the device is up to date.
     package func head(of conversation: ConversationID) -> UInt64 { conversations[conversation]?.head ?? 0 }
 
     /// For reports of failed tests.

@@ -1,7 +1,7 @@
 internal import DequeModule
 
-/// The digest of a node's sessions, now and a while ago. A leader's digest may lag: what has changed since is on its way
-/// to it. Only one that was never right of late shows that the two have parted.
+/// The current and recent digests of a node's sessions. A leader's digest may lag while changes are in flight, so only
+/// one that matches no recent value shows a real difference.
 package struct DigestHistory: Sendable {
     /// Nanoseconds for which a former digest still counts.
     package static let memory: UInt64 = 3_000_000_000
@@ -10,7 +10,7 @@ package struct DigestHistory: Sendable {
     package static let limit = 16_384
 
     package private(set) var current: UInt64 = 0
-    /// Each until when it was right, ascending.
+    /// Each with the time until which it was current, oldest first.
     private var former: Deque<(digest: UInt64, until: UInt64)> = []
 
     package init() {}

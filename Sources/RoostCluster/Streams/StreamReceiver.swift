@@ -22,7 +22,7 @@ package struct StreamReceiver: Sendable {
 
     package var isOpen: Bool { phase == .open }
 
-    /// A leader became known, by Raft, a hint or a status. True where the stream must be opened anew.
+    /// Records a leader, learned from Raft, a hint or a status. Returns true if the stream must be reopened.
     package mutating func leaderKnown(_ node: NodeID, term newTerm: UInt64) -> Bool {
         guard newTerm > term || (newTerm == term && leader != node) else { return false }
         term = newTerm
@@ -31,7 +31,7 @@ package struct StreamReceiver: Sendable {
         return true
     }
 
-    /// What was said of the leader turned out wrong: whoever answers next decides.
+    /// The known leader was wrong. The next answer decides who leads.
     package mutating func leaderLost() {
         close()
     }
@@ -45,7 +45,7 @@ package struct StreamReceiver: Sendable {
     package mutating func opening(request: UInt64) { phase = .opening(request: request) }
     package mutating func joinBegan() { joining += 1 }
 
-    /// A leader's answer to a reset. True where it is the one waited for.
+    /// A leader's answer to a reset. True if it is the one waited for.
     package mutating func opened(request: UInt64, by node: NodeID, term newTerm: UInt64, position newPosition: UInt64)
         -> Bool
     {
@@ -59,8 +59,8 @@ package struct StreamReceiver: Sendable {
         return true
     }
 
-    /// A leader's answer, or with `ends` the last of it, to the open of single sessions. False where the stream is
-    /// another by now.
+    /// Handles a leader's answer for sessions that join an open stream. `ends` marks its last part. False if the stream
+    /// has been replaced.
     package mutating func joined(by node: NodeID, term answered: UInt64, ends: Bool = true) -> Bool {
         if ends { joining = max(0, joining - 1) }
         return phase != .closed && term == answered && leader == node
@@ -87,8 +87,8 @@ package struct StreamReceiver: Sendable {
         return .accept
     }
 
-    /// The once-a-second word of a leader. True: open again. One differing digest may be a crossing of messages, two
-    /// in a row are not.
+    /// Checks the leader's periodic status, and returns true if the stream must be reopened. One wrong digest may be
+    /// due to crossing messages; two in a row are not.
     package mutating func status(from node: NodeID, term streamTerm: UInt64, position said: UInt64, matches: Bool)
         -> Bool
     {

@@ -13,9 +13,9 @@ package struct MemberState: Sendable, Equatable {
     /// When the status (or the epoch) changed last, monotonic nanoseconds of this node.
     package var since: UInt64
 
-    /// Whether any life of it was ever heard of, from itself or from others.
+    /// Whether this node has ever heard from or about it.
     package var isHeard: Bool { epoch > 0 }
-    /// Alive or suspect, in a life that was heard of: it takes part.
+    /// Heard of, and alive or suspect.
     package var isActive: Bool { isHeard && (status == .alive || status == .suspect) }
 
     /// Whether a rumour is news: a higher epoch beats all; within an epoch `left` is final, then the higher incarnation
@@ -28,14 +28,14 @@ package struct MemberState: Sendable, Equatable {
         return rumour.status.rawValue > status.rawValue
     }
 
-    /// Of a node itself: whether what is said of it is no more so, or was never. What is newer than it knows is not.
+    /// For a node's own state: whether a rumour about it is outdated or false. A newer rumour is neither.
     func isSuperseding(_ rumour: MemberRumour) -> Bool {
         if rumour.epoch != epoch { return rumour.epoch < epoch }
         if rumour.status == .left, status != .left { return false }
         return rumour.incarnation < incarnation || (rumour.incarnation == incarnation && rumour.status != status)
     }
 
-    /// Of what all should agree on.
+    /// Covers the fields that all nodes should agree on.
     var hash: UInt64 {
         let life = StableHash.mix(StableHash.mix(epoch) ^ (incarnation &* 4 | UInt64(status.rawValue)))
         return StableHash.mix(StableHash.of(node.name) ^ life)

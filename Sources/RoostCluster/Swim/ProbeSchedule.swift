@@ -1,6 +1,6 @@
 internal import RoostModel
 
-/// Whom to probe next: round robin in an order that is shuffled anew each round (SWIM §4.3), so that no member waits
+/// Whom to probe next: round robin in an order that is shuffled again each round (SWIM §4.3), so that no member waits
 /// for longer than two rounds.
 struct ProbeSchedule: Sendable {
     private var round: [NodeID] = []
@@ -12,7 +12,7 @@ struct ProbeSchedule: Sendable {
         round.insert(node, at: Int.random(in: position...round.count, using: &generator))
     }
 
-    /// The next member that takes part; nil where there are none.
+    /// The next member that takes part; nil if there are none.
     mutating func next(among members: SwimMembers, using generator: inout SeededGenerator) -> NodeID? {
         guard members.activeCount > 0 else { return nil }
         for _ in 0..<2 {
@@ -35,7 +35,7 @@ struct Probe: Sendable, Equatable {
     var askOthersAt: UInt64?
     /// When the target is suspected.
     var end: UInt64
-    /// Relays that were asked, and have neither acknowledged nor said that they live.
+    /// Relays that have sent neither an ack nor a nack.
     var silentRelays: [NodeID] = []
     var asked = 0
 }
@@ -46,7 +46,7 @@ struct RelayedProbe: Sendable, Equatable {
     let target: NodeID
     let requester: NodeID
     let requestSequence: UInt32
-    /// When the requester is told that this node lives; nil once it was.
+    /// When to send the requester a nack. Nil once it is sent.
     var nackAt: UInt64?
     /// When it is forgotten.
     var end: UInt64

@@ -8,8 +8,7 @@ struct RumourQueue: Sendable {
         var rumour: MemberRumour
         var order: UInt64
     }
-    /// By how often they were sent; within one the newest stand last. An item whose order is no more the current one of
-    /// its node was replaced, and is dropped when it is met.
+    /// Grouped by times sent, newest last. Replaced items stay until they are encountered, and are dropped then.
     private var levels: [[Item]] = []
     private var current: [NodeID: UInt64] = [:]
     private var counter: UInt64 = 0
@@ -27,7 +26,7 @@ struct RumourQueue: Sendable {
         if levels.isEmpty { levels.append([]) }
         levels[0].append(Item(rumour: rumour, order: counter))
         stored += 1
-        // What was replaced, and not yet met, is bounded too.
+        // Bound the number of replaced items too.
         if stored > 64 + 2 * current.count { sweep() }
     }
 

@@ -12,9 +12,9 @@ struct Suspicion: Sendable, Equatable {
     let needed: Int
     /// The first accuser, then those who confirmed; at most `needed` + 1.
     private(set) var accusers: [NodeID] = []
-    /// Somebody holds the suspect for dead.
+    /// Another node has declared the suspect dead.
     private(set) var isCondemned = false
-    /// When this node, being an accuser, tells the suspect again; nil where it only heard of the suspicion.
+    /// When this node, being an accuser, tells the suspect again; nil if it only heard of the suspicion.
     var retryAt: UInt64?
     /// When the suspect is declared dead, monotonic nanoseconds.
     private(set) var deadline: UInt64

@@ -1,14 +1,14 @@
 package import RoostModel
 internal import RoostProtocol
 
-/// The ring says who may be a member; SWIM only who of them is reachable.
+/// The ring decides who is a member. SWIM only tracks who is reachable.
 extension Swim {
-    /// Members that are in no such list.
+    /// Members that are not in `nodes`.
     package func unlisted(in nodes: [NodeID]) -> [NodeID] {
         members.records.map(\.state.node).filter { !nodes.contains($0) }
     }
 
-    /// From now on nothing is heard of any other node. Those that are new count as never heard of.
+    /// Ignores all other nodes from now on. New members start as never heard of.
     package mutating func setMembers(_ list: [(node: NodeID, address: String)], now: UInt64) {
         allowed = Set(list.map(\.node))
         for node in unlisted(in: list.map(\.node)) {

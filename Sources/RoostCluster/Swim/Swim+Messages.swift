@@ -1,13 +1,13 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// What others send, and what is sent to them.
+/// Receiving and sending SWIM messages.
 extension Swim {
     mutating func receive(_ message: SwimMessage, from: NodeID, now: UInt64, into actions: inout [Action]) {
         guard from != own.node else { return }
         hearAgain(now: now)
         if let epoch = members.state(of: from)?.epoch, lives[from] != epoch { lives[from] = epoch }
-        // Who is wrong about this node hears so directly, and not only by gossip, which it may not be part of yet.
+        // Correct a sender that is wrong about this node directly: gossip may not reach it yet.
         let isWrong = message.rumours.contains { $0.node == own.node && own.isSuperseding($0) }
         for rumour in message.rumours.prefix(timing.maxMembers) {
             var rumour = rumour
@@ -76,13 +76,12 @@ extension Swim {
         _ node: NodeID, epoch: Epoch, address: String, now: UInt64, into actions: inout [Action]
     ) {
         guard node != own.node else { return }
-        // Of a known epoch the link proves nothing that the node could not say itself, by refuting.
+        // A link in a known epoch adds nothing. The node can refute a suspicion itself.
         if epoch > members.state(of: node)?.epoch ?? 0 {
             let rumour = MemberRumour(node: node, epoch: epoch, incarnation: 0, status: .alive, address: address)
             hear(rumour, from: node, now: now, into: &actions)
         }
-        // A newcomer asks, the others wait to be asked, whether or not they have heard of it: or each of them would send
-        // it all that it knows.
+        // Only a newcomer starts an exchange. Otherwise every node would send it the full member list.
         let isBack = lives[node] == epoch
         let asks = isBack || exchangesHeard < timing.exchangeBurst
         if !asks || !exchange(with: node, into: &actions) {
@@ -90,7 +89,7 @@ extension Swim {
         }
     }
 
-    /// Begins a full exchange, unless too many were begun of late; whoever is left out hears by gossip.
+    /// Starts a full exchange, unless too many were started recently. A node that is skipped catches up by gossip.
     @discardableResult
     mutating func exchange(with node: NodeID, into actions: inout [Action]) -> Bool {
         guard exchangeTokens > 0 else { return false }
@@ -99,9 +98,9 @@ extension Swim {
         return true
     }
 
-    /// Sends a body with what may ride on it. The recipient hears first what is said of itself if it is held for
-    /// suspect or dead, so that it can refute (Lifeguard's buddy system). `introducing`: it may not know this node.
-    /// `knows`: what it has just said; said back to it, rumours would use up their retransmissions.
+    /// Sends a message with piggybacked rumours. A suspect or dead recipient hears that first, so that it can refute it
+    /// (Lifeguard's buddy system). `introducing`: it may not know this node. `knows`: rumours it has just sent, which
+    /// would waste their retransmissions.
     mutating func send(
         _ body: SwimMessage.Body, to node: NodeID, introducing: Bool = false, knows: [MemberRumour] = [],
         into actions: inout [Action]
@@ -133,7 +132,7 @@ extension Swim {
 }
 
 extension Swim {
-    /// Whether a rumour is all that this node could say of the member.
+    /// Whether the rumour covers everything this node knows about the member.
     private func isSaid(_ rumour: MemberRumour) -> Bool {
         guard let state = state(of: rumour.node) else { return false }
         return state.epoch == rumour.epoch && state.incarnation == rumour.incarnation && state.status == rumour.status
@@ -142,7 +141,7 @@ extension Swim {
 }
 
 extension SwimMessage.Body {
-    /// Whether what answers it tells of the one who answers.
+    /// Whether the recipient replies with news about itself.
     fileprivate var isAnswered: Bool {
         switch self {
         case .ping, .exchange(reply: true), .summary: true

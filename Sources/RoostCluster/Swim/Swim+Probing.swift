@@ -1,7 +1,7 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// What time brings: probes, suspicions that run out, gossip.
+/// Timers: probes, expiring suspicions and gossip.
 extension Swim {
     mutating func tick(now: UInt64, into actions: inout [Action]) {
         if let due = nextDeadline, now > due, now - due > timing.lateTick {
@@ -22,7 +22,7 @@ extension Swim {
         if nextExchange <= now {
             nextExchange = now + timing.exchangePeriod
             if let partner = members.sample(1, using: &generator, where: \.isActive).first {
-                // Where both know the same, this is all: what an idle node sends does not grow with the cluster.
+                // If the hashes match nothing else is sent, so idle traffic does not grow with the cluster.
                 send(.summary(members: membersHash), to: partner, into: &actions)
             }
         }
@@ -46,15 +46,15 @@ extension Swim {
         for node in members.suspects { members.updateSuspicion(of: node) { $0.postpone(by: lag) } }
     }
 
-    /// Who hears nobody, where more than two others should be there, is more likely deaf than alone: it judges nobody
-    /// for a while. With two others both may be dead.
+    /// A node that hears none of three or more peers is probably cut off itself, and declares nobody dead for a while.
+    /// With only two peers, both may really be dead.
     private func isDeaf(now: UInt64) -> Bool {
         if timing.planted.contains(.deafJudges) { return false }
         let silence = now > lastHeard ? now - lastHeard : 0
         return activeCount > 3 && silence > 2 * timing.probePeriod && silence < timing.longestDeafness
     }
 
-    /// The time for which this node was deaf gave nobody a chance to deny anything.
+    /// Extends suspicions, because no refutation could arrive while this node was cut off.
     mutating func hearAgain(now: UInt64) {
         if isDeaf(now: now) {
             let silence = now - lastHeard
@@ -74,7 +74,7 @@ extension Swim {
         send(.ping(sequence: sequence), to: target, into: &actions)
     }
 
-    /// A ping of which no verdict depends: it carries rumours, and the ack brings some back.
+    /// A ping that only exchanges rumours. A missing ack has no consequence.
     mutating func sendFreePing(to target: NodeID, introducing: Bool = false, into actions: inout [Action]) {
         sequence &+= 1
         send(.ping(sequence: sequence), to: target, introducing: introducing, into: &actions)
@@ -98,7 +98,7 @@ extension Swim {
         guard !failed.isEmpty else { return }
         probes.removeAll { $0.end <= now && $0.askOthersAt == nil }
         for probe in failed {
-            // Relays that lived and heard nothing either speak for us; where none did, it may be we who hear nothing.
+            // Nacks show that our own network works. Silent relays suggest that it does not.
             health.penalise(probe.asked == 0 ? 1 : probe.silentRelays.count)
             guard let state = members.state(of: probe.target), state.isActive else { continue }
             let rumour = MemberRumour(

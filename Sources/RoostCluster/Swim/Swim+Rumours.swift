@@ -1,11 +1,11 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// What is said of members, and what this node makes of it.
+/// Processing rumours.
 extension Swim {
     /// Takes in a rumour of `from`, or of this node's own making, and passes it on if it is news.
     mutating func hear(_ rumour: MemberRumour, from: NodeID, now: UInt64, into actions: inout [Action]) {
-        // UNIX seconds stay below 2^53 for good; a damaged epoch must not become unbeatable.
+        // UNIX seconds stay below 2^53 forever; a damaged epoch must not become unbeatable.
         guard rumour.epoch > 0, rumour.epoch < 1 << 53 else { return }
         guard rumour.node != own.node else { return hearOfSelf(rumour, now: now, into: &actions) }
         if let allowed, !allowed.contains(rumour.node) { return }
@@ -38,9 +38,8 @@ extension Swim {
         return state.isSuperseded(by: rumour)
     }
 
-    /// Somebody holds a member for dead that takes part here: it becomes or stays suspect, and is declared dead here
-    /// when the lowest timeout has passed, unless it denies that. Without this the verdict of a node that heard nothing,
-    /// or of the other side of a cut, would be everybody's.
+    /// Handles a rumour that an active member is dead. It only becomes suspect here, and has the lowest timeout to
+    /// refute it. Otherwise one cut-off node could declare the whole cluster dead.
     private mutating func condemn(
         _ rumour: MemberRumour, from: NodeID, over state: MemberState, now: UInt64, into actions: inout [Action]
     ) {
@@ -80,18 +79,18 @@ extension Swim {
             members.put(new, suspicion: suspicion)
         }
         spread(rumour, now: now)
-        // A probe of a former life says nothing of this one.
+        // A probe of an earlier epoch says nothing about this one.
         if !new.isActive || old?.epoch != new.epoch { probes.removeAll { $0.target == new.node } }
         if new.isActive, old?.isActive != true { schedule.add(new.node, using: &generator) }
         if changed { actions.append(.statusChanged(old: old, new: new)) }
         if let old, old.status == .dead, old.epoch == new.epoch, new.status == .alive {
-            // It was cut off, and so may be what it knows.
+            // It was cut off, so its view may be stale.
             exchange(with: new.node, into: &actions)
         }
         if new.status == .suspect, rumour.accuser != own.node { verify(new.node, now: now, into: &actions) }
     }
 
-    /// About thrice as many as confirmations are wanted look for themselves, however many hear of a suspicion.
+    /// Probes a suspect with a probability such that about three times the needed confirmers do.
     private mutating func verify(_ node: NodeID, now: UInt64, into actions: inout [Action]) {
         guard let needed = members[node]?.suspicion?.needed, needed > 0, own.status != .left else { return }
         if Int.random(in: 0..<max(1, activeCount - 2), using: &generator) < 3 * needed {
@@ -101,11 +100,11 @@ extension Swim {
 
     private mutating func hearOfSelf(_ rumour: MemberRumour, now: UInt64, into actions: inout [Action]) {
         guard rumour.epoch >= own.epoch else {
-            // Somebody remembers a former life.
+            // The rumour is about an earlier epoch.
             if !queue.contains(own.node) { spread(own.rumour(), now: now) }
             return
         }
-        // Only this node raises its incarnation and says that it left: any more than it said is another life's.
+        // Only this node raises its incarnation or announces leaving, so such a rumour comes from another process.
         let foreign =
             rumour.epoch > own.epoch || rumour.incarnation > own.incarnation
             || (rumour.status == .left && own.status != .left)

@@ -2,7 +2,7 @@ package import RoostModel
 package import RoostProtocol
 
 /// Who is reachable: SWIM (Das, Gupta, Motivala 2002) with suspicion and incarnations, and Lifeguard (Dadgar, Phillips,
-/// Currey 2017). A pure machine; its shell owes it:
+/// Currey 2017). A pure machine; its shell must provide:
 /// 1. `tick` when `nextDeadline` is reached. A late one is taken for this node's own lag.
 /// 2. Every message of an established link, in order; `linkUp` once the control lane is up, `linkDown` when it breaks.
 /// 3. Every `send` is written, or dropped where no link is up: a loss is what the machine is made for.
@@ -25,7 +25,7 @@ package struct Swim: Sendable {
         case linkUp(NodeID, epoch: Epoch, address: String)
         /// A reason to probe now, never a death.
         case linkDown(NodeID)
-        /// This node drains and says goodbye; it goes on answering.
+        /// This node drains and says goodbye; it keeps answering.
         case leave
         /// Points of local health lost to a lag of the event loop: 1 for each `lateTick` or so.
         case localHealth(penalty: Int)
@@ -37,9 +37,9 @@ package struct Swim: Sendable {
         case send(SwimMessage, to: NodeID)
         /// `old` is nil for a node never heard of before; a higher epoch in `new` means that the node returned.
         case statusChanged(old: MemberState?, new: MemberState)
-        /// Somebody held this node for suspect or dead.
+        /// This node has refuted a rumour that it is suspect or dead.
         case refuted(incarnation: UInt64)
-        /// Another life of this node is known in `epoch`, ours or a higher one: ours must become higher still.
+        /// Another process has used this node's id in `epoch`, so ours must be raised above it.
         case conflictingSelf(epoch: Epoch)
         case digests([PresenceDigest], from: NodeID)
     }
@@ -50,7 +50,7 @@ package struct Swim: Sendable {
     package var healthScore: Int { health.score }
 
     var members = SwimMembers()
-    /// Those of whom is heard; nil: all.
+    /// The nodes whose rumours are accepted. Nil for all.
     var allowed: Set<NodeID>?
     var queue = RumourQueue()
     var schedule = ProbeSchedule()
@@ -70,7 +70,7 @@ package struct Swim: Sendable {
     var nextGossip: UInt64
     /// Full exchanges that may be begun now because links come up or dead members are back.
     var exchangeTokens: Int
-    /// In which life of a member this node heard it itself, over a link with it.
+    /// The epoch in which each member was last heard directly over a link.
     var lives: [NodeID: Epoch] = [:]
     /// Full exchanges heard so far: a newcomer asks for some, later ones are for repair.
     var exchangesHeard = 0
@@ -140,10 +140,10 @@ package struct Swim: Sendable {
         node == own.node ? own : members.state(of: node)
     }
 
-    /// Nodes alive or suspect in a life that was heard of, this one included: the n of every bound.
+    /// Active members, including this node: the n in every formula.
     package var activeCount: Int { members.activeCount + 1 }
 
-    /// Of all that were heard of, this one included: the same where the same is known.
+    /// Covers all members heard of, including this node. Equal on nodes with the same view.
     package var membersHash: UInt64 { members.hash &+ own.hash }
 
     /// When the next `tick` is due; nil once this node has left.

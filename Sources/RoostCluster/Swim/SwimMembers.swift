@@ -1,18 +1,18 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// The other members, sorted by id. What is asked at every message (how many are active, who is silent, which suspicion
-/// runs out next, a hash of all) is kept, not searched for.
+/// The other members, sorted by id. Values needed for every message (active count, silent members, next suspicion
+/// deadline, hash) are maintained incrementally.
 struct SwimMembers: Sendable {
     struct Record: Sendable {
         var state: MemberState
-        /// Of suspects in a life that was heard of.
+        /// Set for suspects that have been heard of.
         var suspicion: Suspicion?
     }
     private(set) var records: [Record] = []
-    /// Of the records: what is searched lies close together.
+    /// The records' node ids, contiguous for fast searching.
     private var nodes: [NodeID] = []
-    /// The sum of the hashes of all that were heard of.
+    /// The sum of the hashes of all members heard of.
     private(set) var hash: UInt64 = 0
     /// Members that take part, this node left out.
     private(set) var activeCount = 0
@@ -20,13 +20,13 @@ struct SwimMembers: Sendable {
     private(set) var suspects: [NodeID] = []
     /// Dead, or never heard of, sorted.
     private(set) var silent: [NodeID] = []
-    /// When the first suspicion runs out or wants another word to the suspect, monotonic nanoseconds; maybe a little
-    /// sooner, until `settleDue`: to look for it at each change would be n² where many are suspected.
+    /// The earliest suspicion deadline, in monotonic nanoseconds. It may be too early until `settleDue`, because
+    /// recomputing it on each change would be quadratic.
     private(set) var suspicionDue = UInt64.max
 
     var count: Int { records.count }
 
-    /// The position of a node, or where it would stand.
+    /// A node's position, or its insertion point.
     private func position(of node: NodeID) -> (index: Int, found: Bool) {
         var low = 0
         var high = nodes.count
@@ -47,7 +47,7 @@ struct SwimMembers: Sendable {
         return found ? records[index].state : nil
     }
 
-    /// Stores a state, in the place of the node's former one.
+    /// Replaces the node's state.
     mutating func put(_ state: MemberState, suspicion: Suspicion? = nil) {
         let record = Record(state: state, suspicion: suspicion)
         let (index, found) = position(of: state.node)
@@ -95,7 +95,7 @@ struct SwimMembers: Sendable {
         if let new { suspicionDue = min(suspicionDue, new.due) }
     }
 
-    /// Once that time has come, and what was due is done.
+    /// Recomputes `suspicionDue` after due suspicions are handled.
     mutating func settleDue() {
         suspicionDue = suspects.reduce(.max) { min($0, self[$1]?.suspicion?.due ?? .max) }
     }
@@ -110,7 +110,7 @@ struct SwimMembers: Sendable {
     ) -> [NodeID] {
         var found: [NodeID] = []
         guard count > 0, !records.isEmpty else { return found }
-        // Most members are alive as a rule: a few throws find them without a list of all.
+        // Most members are usually alive, so a few random picks avoid building a list.
         if count * 8 < records.count {
             for _ in 0..<(count * 4) {
                 let state = records[Int.random(in: records.indices, using: &generator)].state
@@ -154,7 +154,7 @@ extension MemberState {
 }
 
 extension [NodeID] {
-    /// Of a sorted list: puts a node in its place, or takes it out.
+    /// Inserts a node into a sorted list, or removes it.
     fileprivate mutating func change(_ node: NodeID, isThere: Bool) {
         var low = 0
         var high = count

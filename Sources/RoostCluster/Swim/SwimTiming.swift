@@ -1,11 +1,10 @@
 package import RoostModel
 
-/// Every knob of `Swim`. Times are in nanoseconds. docs/membership.md has the figures that come of them.
+/// The settings of `Swim`, in nanoseconds. `docs/membership.md` has the resulting figures.
 ///
-/// Until a node that is killed is `dead` everywhere pass: the wait for its turn (nothing where the link breaks; else
-/// one period on average until the first of n - 1 others has its turn), one period of probing, some 100 ms of gossip, and
-/// the lowest suspicion timeout: 0.3 + 0.1 + 1.2 s with a broken link and up to 10 nodes, 0.3 + 0.1 + 1.6 s with 50.
-/// Where nobody is left to confirm it, the ceiling holds: 4.8 s.
+/// A killed node is `dead` everywhere after: the wait for a probe (none if its link breaks, otherwise one period on
+/// average), one probe period, about 100 ms of gossip, and the lowest suspicion timeout. With a broken link that is 0.3
+/// + 0.1 + 1.2 s for up to 10 nodes, and 0.3 + 0.1 + 1.6 s for 50. Without confirmations the suspicion lasts 4.8 s.
 package struct SwimTiming: Sendable, Equatable {
     /// One member is probed per period. 300 ms: with n members each is probed once per period on average, and at p99
     /// within ln(100) = 4.6 periods, which with the suspicion must stay below 4 s among 50; a ping costs 0.1 ms of CPU.
@@ -35,9 +34,8 @@ package struct SwimTiming: Sendable, Equatable {
     /// A random member is told a hash of all members, and begins a full exchange if it knows other ones: heals what
     /// gossip missed. 30 s: memberlist's.
     package var exchangePeriod: UInt64 = 30_000_000_000
-    /// Full exchanges begun in a row, because links come back, dead members return or others know other members, and
-    /// asked for by a newcomer; one more per probe period. 3: one of them is lost or meets a node that knows little, and
-    /// n of them at once would be n² rumours.
+    /// The burst of full exchanges that a node may start; it gains one more per probe period. 3: one may be lost or
+    /// reach an uninformed node, and n at once would be n² rumours.
     package var exchangeBurst = 3
     /// One random dead or never heard member is pinged per this time, so that the halves of a healed network meet: a
     /// probe period, since they should be one within two.

@@ -3,7 +3,7 @@
 package struct CatchUpBudget: Sendable {
     /// Bytes a second.
     private let rate: UInt64
-    /// When all that was charged has leaked away, nanoseconds.
+    /// When the bucket will be empty, in nanoseconds.
     private var emptyAt: UInt64 = 0
 
     package init(bytesPerSecond: Int) { rate = UInt64(max(1, bytesPerSecond)) }

@@ -18,17 +18,17 @@ extension RaftGroup {
         case entriesLoaded(id: UInt64, entries: [RaftEntry])
         /// Ignored unless this is the leader and `to` another voter. Given up after an election timeout.
         case transferLeadership(to: RaftPeer)
-        /// The link to the node broke, or the cluster holds it for dead. Nodes count as reachable until this comes.
+        /// The link to the node broke, or SWIM declared it dead. Nodes count as reachable until then.
         case peerUnreachable(NodeID)
         case peerReachable(NodeID)
         /// Somebody proposes, reads or opens here: leave hibernation.
         case wake
-        /// Nothing can be written: hand leadership on if somebody can take it, take no entries, neither vote nor campaign. What was given to
-        /// `persist` stays owed: the shell writes it when there is room.
+        /// The disk is full: hand over leadership if possible, accept no entries, and neither vote nor campaign. The
+        /// shell must still write every earlier `persist` once there is room.
         case storageFull
         case storageAvailable
-        /// Whether this peer has what it takes to lead: its whole log and state. One that has not hands on, and lets
-        /// others campaign first.
+        /// Whether this peer's log and state are complete. An unfit peer hands over leadership and lets others campaign
+        /// first.
         case fitness(Bool)
         /// Nodes that should not be made to lead; replaces those named before.
         case peersUnfit([NodeID])
@@ -72,7 +72,7 @@ extension RaftGroup {
     package enum MembershipChange: Sendable, Equatable {
         case addLearner(RaftPeer)
         case promote(RaftPeer)
-        /// A voter becomes a tombstone for good; a learner may be added again.
+        /// A voter becomes a tombstone permanently; a learner may be added again.
         case remove(RaftPeer)
         /// Nobody wants the peer any more: it becomes a tombstone, a learner too or one whose addition was lost, so that
         /// its replica is told to go.
@@ -80,17 +80,17 @@ extension RaftGroup {
     }
 
     package enum MembershipRefusal: Error, Sendable, Equatable {
-        /// Not the leader, handing leadership on, or storage is full.
+        /// Not the leader, transferring leadership, or storage is full.
         case notLeader
         /// No entry of this term is committed yet, or the change before is not. Try again.
         case notReady
         /// The learner is too far behind, or not reachable. Try again.
         case notCaughtUp
-        /// Of those that would be left too few are reachable: nothing could be committed any more.
+        /// Too few of the remaining voters are reachable to commit anything.
         case tooFewLeft
         /// The leader cannot remove itself: transfer leadership first.
         case isLeader
-        /// Already so, a tombstone, unknown, the last voter, or too many tombstones.
+        /// The change has no effect, names a tombstone, an unknown peer or the last voter, or exceeds `maxTombstones`.
         case invalid
     }
 

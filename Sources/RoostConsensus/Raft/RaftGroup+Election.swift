@@ -12,7 +12,7 @@ extension RaftGroup {
     /// Learners only wait to notice that the leader is gone.
     mutating func armElection(_ now: UInt64) { electionDeadline = now + electionTimeout }
 
-    /// Whether a leader was heard so lately that an election would only disturb (4.2.3).
+    /// Whether a leader was heard so recently that an election would be disruptive (4.2.3).
     func isLed(_ now: UInt64) -> Bool {
         if role == .leader { return true }
         guard leader != nil, !isLeaderLost else { return false }
@@ -45,7 +45,7 @@ extension RaftGroup {
         }
     }
 
-    /// Leaves term and vote as they are, but wakes: somebody misses the leader.
+    /// Changes neither term nor vote, but ends hibernation, because a peer has lost the leader.
     mutating func answerPreVote(
         term asked: UInt64, lastIndex: UInt64, lastTerm: UInt64, from peer: RaftPeer, _ now: UInt64,
         _ actions: inout [Action]
@@ -53,7 +53,7 @@ extension RaftGroup {
         wake(now, &actions)
         guard !isLed(now), !isStorageFull else { return }
         let granted = asked > term && isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
-        // A grant carries the term it is for, a refusal this one's, so that a candidate that is behind catches up.
+        // A grant carries the requested term. A refusal carries ours, so that a lagging candidate catches up.
         let reply = RaftMessage.preVoteReply(term: granted ? asked : term, granted: granted)
         outbox.send(reply, to: peer, after: outbox.hardStateTicket, into: &actions)
     }
@@ -69,7 +69,7 @@ extension RaftGroup {
         count(grant: peer, now, &actions)
     }
 
-    /// Starts a term. Nobody is asked, and the own vote does not count, before both are synced.
+    /// Starts a term. Term and vote must be synced before votes are requested or our own counts.
     mutating func campaign(transfer: Bool, _ now: UInt64, _ actions: inout [Action]) {
         becomeFollower(term: term + 1, leader: nil, now, &actions)
         role = .candidate
@@ -117,7 +117,7 @@ extension RaftGroup {
             || lastTerm == log.lastTerm && lastIndex >= log.lastIndex
     }
 
-    /// A vote, or the promise of one.
+    /// Counts a vote or pre-vote.
     mutating func count(grant peer: RaftPeer, _ now: UInt64, _ actions: inout [Action]) {
         guard isVoter, peer == me || peers.contains(where: { $0.peer == peer && $0.isVoter }) else { return }
         if !grants.contains(peer) { grants.append(peer) }
@@ -139,7 +139,7 @@ extension RaftGroup {
         appendAsLeader([RaftEntry(index: termStart, term: term, kind: .noop, payload: .init())], now, &actions)
     }
 
-    /// In `term`, which is not below this one's. Ends whatever this peer was.
+    /// Leaves the current role. `term` must not be below the current term.
     mutating func becomeFollower(
         term newTerm: UInt64, leader newLeader: RaftPeer?, _ now: UInt64, _ actions: inout [Action]
     ) {
@@ -164,7 +164,7 @@ extension RaftGroup {
         armElection(now)
     }
 
-    /// An append or heartbeat of this or a later term. False if it cannot be of a leader.
+    /// Handles an append or heartbeat from this or a later term. False if the sender cannot be the leader.
     mutating func follow(_ peer: RaftPeer, term leaderTerm: UInt64, _ now: UInt64, _ actions: inout [Action]) -> Bool {
         if leaderTerm > term || role == .preCandidate || role == .candidate || leader == nil && role == .follower {
             becomeFollower(term: leaderTerm, leader: peer, now, &actions)

@@ -1,14 +1,14 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// Who should not lead: a peer whose disk is full, or that has not all of its log or state. Fitness only moves
-/// leadership: it neither makes nor breaks what Raft promises.
+/// Keeps leadership away from peers with a full disk or an incomplete log or state. Raft's safety does not depend on
+/// it.
 extension RaftGroup {
-    /// The term of an entry, nil beyond the end of the log. Another one of the same index and term is the same.
+    /// The term of an entry, or nil beyond the end of the log. Index and term identify an entry.
     package func term(at index: UInt64) -> UInt64? { log.term(at: index) }
 
-    /// Nothing can be written. A leader hands over; while nobody can take over it goes on leading without taking
-    /// entries, so that reads are served.
+    /// The disk is full. A leader transfers leadership. If no peer can take over, it stays leader to serve reads, but
+    /// accepts no entries.
     mutating func storageFilled(_ now: UInt64, _ actions: inout [Action]) {
         isStorageFull = true
         if role == .leader {
@@ -37,8 +37,8 @@ extension RaftGroup {
         }
     }
 
-    /// Asks the best peer to campaign, once an election timeout at most. A full leader that is not heeded steps down,
-    /// where somebody fit is there.
+    /// Asks the best peer to campaign, at most once per election timeout. If that keeps failing, a leader with a full
+    /// disk steps down, provided that a fit peer exists.
     mutating func handOver(_ now: UInt64, _ actions: inout [Action]) {
         guard role == .leader, isStorageFull || isUnfit, transfer == nil, let target = bestTransferTarget else {
             handOvers = 0

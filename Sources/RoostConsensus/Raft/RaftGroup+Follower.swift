@@ -45,7 +45,7 @@ extension RaftGroup {
             reply, to: peer, after: options.planted.contains(.confirmNotSynced) ? 0 : ticket, into: &actions)
     }
 
-    /// Adds what is new, after removing what is in its way. False if that would remove committed entries.
+    /// Appends new entries after truncating conflicting ones. False if that would remove committed entries.
     private mutating func take(_ entries: [RaftEntry], _ actions: inout [Action]) -> Bool {
         var known = 0
         if let first = entries.first, first.index <= log.lastIndex {
@@ -97,7 +97,7 @@ extension RaftGroup {
         log.committed(through: index)
     }
 
-    /// Hands out what is committed and synced here; from memory, else one load at a time.
+    /// Delivers entries that are committed and synced here: from memory if possible, or with one disk load at a time.
     mutating func deliver(_ actions: inout [Action]) {
         let target = min(commitIndex, log.persisted)
         guard appliedIndex < target, applyLoad == nil, applyRetryAt == nil else { return }

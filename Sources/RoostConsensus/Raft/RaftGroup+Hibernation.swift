@@ -12,9 +12,8 @@ extension RaftGroup {
 
     package var isHibernating: Bool { hibernation == .asleep }
 
-    /// Nothing to replicate, commit, hand out or answer; and those that have it all are a quorum. A peer that is gone does
-    /// not keep the others awake; one that is only silent does, while it lacks something: a learner, or a voter that does
-    /// not know yet that it is one, never asks for what got lost.
+    /// True if there is no work and a quorum is up to date. An unreachable peer does not keep the group awake. A silent
+    /// one that lacks entries does, because a learner never asks for what it missed.
     func mayHibernate(_ now: UInt64) -> Bool {
         guard now >= activeAt + options.hibernateAfter, outbox.isIdle, reads.isEmpty, transfer == nil,
             commitIndex >= termStart, commitIndex == log.lastIndex, appliedIndex == log.lastIndex
@@ -34,7 +33,7 @@ extension RaftGroup {
         peer.isReachable && now < peer.heardAt + 2 * options.electionTimeout
     }
 
-    /// Tells those present, until all have answered; who misses it would campaign.
+    /// Repeats the notice until every reachable peer has answered. A peer that missed it would campaign.
     mutating func hibernate(_ now: UInt64, _ actions: inout [Action]) {
         round += 1
         if hibernation == .awake { hibernation = .fallingAsleep(since: round) }
@@ -53,11 +52,11 @@ extension RaftGroup {
         heartbeatDeadline = nil
     }
 
-    /// Leader: something is to be done. Starts the timers again, and tells nobody yet.
+    /// Wakes the leader: restarts its timers, without sending anything yet.
     mutating func rouse(_ now: UInt64) {
         activeAt = now
         if hibernation == .asleep {
-            // Silence was agreed: it is no sign of a lost quorum.
+            // Silence during hibernation does not mean that the quorum is lost.
             for position in peers.indices { peers[position].heardAt = now }
             heartbeatDeadline = peers.isEmpty ? nil : now + options.heartbeatInterval
         }
@@ -71,7 +70,7 @@ extension RaftGroup {
             broadcastHeartbeat(now, &actions)
         } else {
             hibernation = .awake
-            // The leader gets as long to show itself as if it had just done so.
+            // Give the leader a full timeout, as if it had just been heard.
             leaderHeardAt = now
             drawElectionTimeout()
             armElection(now)
@@ -98,9 +97,8 @@ extension RaftGroup {
         }
     }
 
-    /// How many of the others campaign before this one where the leader is lost. All know the same order, which is another
-    /// for each partition: two that stand at the same moment split the votes, and neither is elected before the next
-    /// attempt.
+    /// How many peers campaign before this one when the leader is lost. All peers derive the same order, which differs
+    /// per partition, so that they do not split the vote.
     private var turn: UInt64 {
         let own = place(of: me.node)
         return UInt64(peers.count { $0.isVoter && $0.isReachable && place(of: $0.peer.node) < own })
@@ -115,7 +113,7 @@ extension RaftGroup {
         }
     }
 
-    /// A message from a peer that was held for unreachable.
+    /// Handles a message from a peer that was considered unreachable.
     mutating func isSeen(_ position: Int, _ now: UInt64, _ actions: inout [Action]) {
         guard !peers[position].isReachable else { return }
         let node = peers[position].peer.node

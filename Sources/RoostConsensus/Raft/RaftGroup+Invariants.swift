@@ -1,7 +1,7 @@
 internal import RoostProtocol
 
 extension RaftGroup {
-    /// What is wrong with this group by itself; empty if nothing. For tests and simulation: it walks the cache.
+    /// Returns one line per violated invariant. For tests and simulations: it walks the cache.
     package func checkInvariants() -> [String] {
         var found = log.checkInvariants()
         func demand(_ holds: Bool, _ text: @autoclosure () -> String) {

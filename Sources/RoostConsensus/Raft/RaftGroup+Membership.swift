@@ -42,13 +42,13 @@ extension RaftGroup {
             if peer == me { return .isLeader }
             let isVoter = next.voters.contains(peer)
             let isGivenUp = if case .giveUp = change { true } else { false }
-            // Whoever is given up may never have become a member: the entry that made it one was lost.
+            // An abandoned peer may never have been a member, if the entry that added it was lost.
             guard isVoter || isGivenUp || next.learners.contains(peer), next.voters != [peer],
                 !next.tombstones.contains(peer), next.tombstones.count < options.maxTombstones
             else { return .invalid }
             let left = next.voters.filter { $0 != peer }
             guard !isVoter || reachesMajority(of: left) else { return .tooFewLeft }
-            // A learner had no vote: one that was taken for lost, by a leader whose link was out of date, comes back.
+            // A learner never voted, so it may return: the leader may have removed it on outdated information.
             let isBuried = (isVoter || isGivenUp) && !options.planted.contains(.tombstonesForgotten)
             next = RaftConfiguration(
                 voters: left, learners: next.learners.filter { $0 != peer },
@@ -64,8 +64,7 @@ extension RaftGroup {
         return reached * 2 > voters.count
     }
 
-    /// Removed by a committed entry, and so for good. One that is not committed may have been of a leader that is gone,
-    /// and the peer may lead.
+    /// Whether a committed entry has removed the peer. An uncommitted removal may still be overwritten.
     package func isTombstone(_ peer: RaftPeer) -> Bool {
         guard let record = log.configurations.first, record.index <= commitIndex else { return false }
         return record.configuration.tombstones.contains(peer)

@@ -87,7 +87,7 @@ extension RaftGroup {
     mutating func rejected(
         _ position: Int, index: UInt64, conflictTerm: UInt64, _ now: UInt64, _ actions: inout [Action]
     ) {
-        // Whoever confirmed more said this before.
+        // Ignore a reply that is older than a confirmation we already have.
         guard index >= peers[position].match else { return }
         let candidate = log.lastIndex(upTo: index, termAtMost: conflictTerm)
         if peers[position].rejected(tryAfter: candidate) {
@@ -104,7 +104,7 @@ extension RaftGroup {
         }
     }
 
-    /// Commits by counting only what is of this term; with it goes all before it (3.6.2).
+    /// Commits only entries of the current term by counting. Earlier entries follow implicitly (3.6.2).
     mutating func advanceCommit(_ now: UInt64, _ actions: inout [Action]) {
         let own = options.planted.contains(.leaderCountsUnsynced) ? log.lastIndex : log.persisted
         let agreed = RaftQuorum.agreed(peers, own: isVoter ? own : nil, planted: options.planted) { $0.match }
@@ -154,7 +154,7 @@ extension RaftGroup {
             return
         }
         round += 1
-        // A round for reads does not put off the tick: it is there for more than heartbeats.
+        // An extra round for reads must not postpone the tick, which does more than send heartbeats.
         if heartbeatDeadline == nil { heartbeatDeadline = now + options.heartbeatInterval }
         reads.start(round: round, commitIndex: commitIndex, termStart: termStart)
         for position in peers.indices { sendHeartbeat(position, hibernate: false, &actions) }

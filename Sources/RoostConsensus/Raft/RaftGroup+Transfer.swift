@@ -1,7 +1,7 @@
 internal import RoostModel
 package import RoostProtocol
 
-/// Handing leadership on (Ongaro 2014, 3.10).
+/// Leadership transfer (Ongaro 2014, 3.10).
 extension RaftGroup {
     /// The voter to hand leadership to: reachable, fit, not draining, and the furthest; one that has just failed to take it
     /// comes last. Nil if there is none.
@@ -26,7 +26,7 @@ extension RaftGroup {
         if transfer?.target.node == node { giveUpTransfer() }
     }
 
-    /// The target may still take over: then its term ends this leadership. Meanwhile it goes on.
+    /// Resumes leading. If the target campaigns after all, its higher term ends this leadership.
     mutating func giveUpTransfer() {
         failedTarget = transfer?.target
         transfer = nil
@@ -44,7 +44,7 @@ extension RaftGroup {
         tellTransferTarget(position, &actions)
     }
 
-    /// Once it has all, it is told to campaign; nothing is appended meanwhile.
+    /// Tells the target to campaign once it has caught up. Nothing is appended in the meantime.
     mutating func tellTransferTarget(_ position: Int, _ actions: inout [Action]) {
         guard let transfer, !transfer.isTold, transfer.target == peers[position].peer,
             peers[position].match == log.lastIndex

@@ -34,12 +34,12 @@ package struct RaftGroup: Sendable {
     package internal(set) var role = Role.follower
     package internal(set) var leader: RaftPeer?
     package internal(set) var commitIndex: UInt64
-    /// Handed out as committed, through this.
+    /// The last index handed out as committed.
     package internal(set) var appliedIndex: UInt64
     package var term: UInt64 { hardState.term }
     package var vote: RaftPeer? { hardState.vote }
     package var lastIndex: UInt64 { log.lastIndex }
-    /// Synced here, through this.
+    /// The last index synced locally.
     package var persistedIndex: UInt64 { log.persisted }
     /// In force: the last in the log, committed or not.
     package var configuration: RaftConfiguration { log.configuration }
@@ -67,7 +67,7 @@ package struct RaftGroup: Sendable {
     // Elections
     /// When to campaign or, as a learner, to give up the leader.
     var electionDeadline: UInt64?
-    /// Drawn anew for each attempt.
+    /// Randomised for each election.
     var electionTimeout: UInt64 = 0
     var leaderHeardAt: UInt64 = 0
     /// The leader's node is reported unreachable since it was last heard.
@@ -84,7 +84,7 @@ package struct RaftGroup: Sendable {
     var termStart: UInt64 = 0
     var uncommittedBytes = 0
     var transfer: Transfer?
-    /// Whom the last transfer that failed was for: others come before it.
+    /// The target of the last failed transfer. Other peers are tried first.
     var failedTarget: RaftPeer?
     var reads = RaftReads()
 
@@ -94,7 +94,7 @@ package struct RaftGroup: Sendable {
     var lastLoad: UInt64 = 0
 
     var announced: Announcement
-    /// Something that must not happen: what came was not as Raft makes it, and was not followed.
+    /// Describes a message that violated Raft's rules and was ignored.
     package internal(set) var fault: String?
 
     struct Transfer: Sendable {
@@ -154,7 +154,7 @@ package struct RaftGroup: Sendable {
         finish(now, &actions)
     }
 
-    /// Appends commands. Nil where they cannot be taken: not the leader, handing leadership on, storage full, or too
+    /// Appends commands. Nil if they cannot be taken: not the leader, handing leadership on, storage full, or too
     /// much is uncommitted already. Else their indices, ascending; their term is `term`.
     package mutating func propose(
         _ payloads: [ByteBuffer], now: UInt64, into actions: inout [Action]
@@ -193,7 +193,7 @@ package struct RaftGroup: Sendable {
     /// The last thing in every call.
     mutating func finish(_ now: UInt64, _ actions: inout [Action]) {
         deliver(&actions)
-        // Those not handed out yet are loaded again: while a long log is applied, new entries must not pile up here.
+        // Evict unapplied entries too, or new ones would pile up while a long log is replayed. They are reloaded.
         log.evict(through: min(commitIndex, log.persisted), limit: options.cacheBytes)
         outbox.flush(lastIndex: log.lastIndex, into: &actions)
         let current = Announcement(role: role, term: term, leader: leader)

@@ -7,13 +7,13 @@ internal import RoostProtocol
 struct RaftLog: Sendable {
     private(set) var runs: [RaftTermRun]
     private(set) var lastIndex: UInt64
-    /// Synced here through this.
+    /// The last index synced locally.
     private(set) var persisted: UInt64
     /// Ascending: the last committed one, if known, and what came after it.
     private(set) var configurations: [RaftConfigurationRecord]
     /// The newest entries, ending at `lastIndex`.
     private var cache: Deque<RaftEntry> = []
-    /// What these take in memory.
+    /// Memory used by the cached entries.
     private(set) var cacheBytes = 0
 
     init(_ restored: RaftRestored) {
@@ -136,7 +136,7 @@ struct RaftLog: Sendable {
         }
     }
 
-    /// Whether `entries` stand in this log: a stored answer may be of a log that was truncated since.
+    /// Whether `entries` are still in this log, which may have been truncated while they were loading.
     func matches(_ entries: [RaftEntry], from: UInt64) -> Bool {
         var index = from
         for entry in entries {

@@ -2,19 +2,19 @@ package import RoostModel
 
 /// Timing and limits of a Raft group. All times are nanoseconds of the monotonic clock given as `now`.
 package struct RaftOptions: Sendable {
-    /// A follower that hears nothing from a leader for this long, or up to twice this (drawn anew for each attempt),
+    /// A follower that hears nothing from a leader for this long, or up to twice this (drawn again for each attempt),
     /// campaigns; one that has heard a leader within this time takes no part in elections; a leader that has not heard
     /// a quorum within it steps down. Default 600 ms: an outage of the leader that nobody reports ends within 2 s.
     package var electionTimeout: UInt64 = 600_000_000
-    /// How often a leader shows itself. Default 150 ms: a quarter of the election timeout, so three may be lost.
+    /// Default 150 ms: a quarter of the election timeout, so three heartbeats may be lost.
     package var heartbeatInterval: UInt64 = 150_000_000
     /// Without proposals or reads for this long, and with nothing left to replicate, a group stops its timers.
     /// Default 3 s.
     package var hibernateAfter: UInt64 = 3_000_000_000
     /// Payload bytes of one append; a larger single entry goes alone. Default 512 KiB.
     package var maxAppendBytes = 512 << 10
-    /// Payload bytes of what is read from disk at once, to be applied here or for a peer that is behind. Default 64 KiB:
-    /// whoever takes it in does nothing else meanwhile.
+    /// Payload bytes read from disk at once, to apply here or to send to a lagging peer. Default 64 KiB, because
+    /// processing a batch blocks other work.
     package var catchUpBytes = 64 << 10
     /// Appends read from disk on their way to one peer. Default 2: one is taken in while the next is under way.
     package var maxCatchUpAppends = 2

@@ -1,8 +1,7 @@
 internal import DequeModule
 internal import RoostProtocol
 
-/// Orders what is written and what may be said: stages writes until the end of an event, and holds back messages until
-/// the writes they speak of are synced.
+/// Collects the writes of an event, and holds back messages until the writes that they depend on are synced.
 struct RaftOutbox: Sendable {
     enum Held: Sendable {
         case message(RaftMessage, to: RaftPeer)
@@ -49,7 +48,7 @@ struct RaftOutbox: Sendable {
         return max(hardStateTicket, first?.ticket ?? lastTicket + 1)
     }
 
-    /// At once if `ticket` is synced, else then.
+    /// Sends as soon as `ticket` is synced.
     mutating func send(
         _ message: RaftMessage, to peer: RaftPeer, after ticket: UInt64, into actions: inout [RaftGroup.Action]
     ) {
@@ -57,7 +56,7 @@ struct RaftOutbox: Sendable {
             actions.append(.send(message, to: peer))
             return
         }
-        // A later answer to the same peer says more: repeated messages must not grow the queue.
+        // A later reply to the same peer replaces the earlier one, so repeated messages do not grow the queue.
         let position = held.firstIndex {
             guard $0.ticket == ticket, case .message(let old, peer) = $0.item else { return false }
             return Self.supersedes(message, old)
@@ -88,7 +87,7 @@ struct RaftOutbox: Sendable {
     /// A new term: nobody waits for answers of the old one.
     mutating func dropHeld() { held.removeAll(keepingCapacity: true) }
 
-    /// Returns how far the log is synced by this ticket, or nil if that is known.
+    /// Returns the last index that this ticket has synced, or nil if that is not news.
     mutating func persisted(ticket: UInt64) -> UInt64? {
         guard ticket > syncedTicket, ticket <= lastTicket else { return nil }
         syncedTicket = ticket
@@ -100,7 +99,7 @@ struct RaftOutbox: Sendable {
         return through
     }
 
-    /// What may be said now, one after the other. An answer that the next one includes is left out.
+    /// The next message that may be sent. Skips a reply that the following one supersedes.
     mutating func nextReleased() -> Held? {
         while let first = held.popFirst(where: { $0.ticket <= syncedTicket }) {
             if let next = held.first, next.ticket <= syncedTicket, case .message(let old, let peer) = first.item,

@@ -4,7 +4,7 @@ internal import RoostProtocol
 /// What a leader knows of one other member (Ongaro 2014, sections 3.5 and 10.2.1). Followers keep it for reachability.
 struct RaftProgress: Sendable {
     enum Mode: Sendable, Equatable {
-        /// Where the logs part is not known: one append at a time. `awaiting`: it is on its way.
+        /// It is unknown where the logs diverge, so one append is sent at a time. `awaiting`: it is in flight.
         case probing(awaiting: Bool)
         /// The logs match so far: appends follow each other without waiting.
         case replicating
@@ -13,7 +13,7 @@ struct RaftProgress: Sendable {
     let peer: RaftPeer
     var isVoter: Bool
     var isReachable = true
-    /// Synced there through this, in this term.
+    /// The last index that the peer has confirmed in this term.
     private(set) var match: UInt64 = 0
     /// The first entry that the next append carries.
     private(set) var next: UInt64 = 1
@@ -27,7 +27,7 @@ struct RaftProgress: Sendable {
     var movedAt: UInt64 = 0
     /// The newest round of heartbeats that it has answered.
     var round: UInt64 = 0
-    /// A round, and what was confirmed before it was sent: an answer to it or a later one must have at least that.
+    /// A heartbeat round and the index confirmed before it. Replies from then on must report at least that index.
     var check: (round: UInt64, match: UInt64)?
 
     init(peer: RaftPeer, isVoter: Bool) {
@@ -35,7 +35,7 @@ struct RaftProgress: Sendable {
         self.isVoter = isVoter
     }
 
-    /// A new leader's first guess is that all have all it has.
+    /// A new leader first assumes that every peer has its whole log.
     mutating func reset(lastIndex: UInt64, now: UInt64) {
         match = 0
         next = lastIndex + 1
@@ -84,7 +84,7 @@ struct RaftProgress: Sendable {
         return isNews
     }
 
-    /// The logs part at or before `next - 1`; try after `candidate`. Returns false if that is old news.
+    /// The logs diverge at or before `next - 1`, so retry after `candidate`. Returns false for a stale rejection.
     mutating func rejected(tryAfter candidate: UInt64) -> Bool {
         let attempt = max(candidate, match) + 1
         guard attempt < next else { return false }

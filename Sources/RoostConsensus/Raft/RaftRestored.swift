@@ -20,7 +20,7 @@ package struct RaftConfigurationRecord: Sendable, Equatable {
     }
 }
 
-/// What a group knows of itself when it starts: all of it synced.
+/// The synced state that a group starts from.
 package struct RaftRestored: Sendable {
     package var hardState: RaftHardState
     /// Ascending by index. The last two of the log suffice, since at most one is not committed; the one before is what

@@ -1,11 +1,10 @@
 package import RoostModel
 package import RoostProtocol
 
-/// What a leader changes next in its group's membership, so that every node that should hold a replica holds one under
-/// the store it has now, and no other does. A node that is to hold one is added as a learner and filled by ordinary
-/// appends; one that lost its disk comes back under a new store id, and its former peer is removed first; then the
-/// learner is promoted. Who is not wanted any more is removed last, when all that are wanted vote: there are never fewer
-/// voters than there should be. One committed entry after the other.
+/// Chooses a leader's next membership change, so that exactly the wanted nodes hold replicas, under their current
+/// stores. A new node is added as a learner, filled by ordinary appends and promoted. A node that lost its disk has a
+/// new store id, and its old peer is removed before the promotion. Unwanted voters are removed last, so that there are
+/// never too few. Each change is committed before the next.
 package enum ReplicaPlan {
     /// - Parameters:
     ///   - status: all members but `me`, as the leader sees them.
@@ -41,9 +40,9 @@ package enum ReplicaPlan {
         return surplus(me: me, configuration: configuration, status: status, wanted: wanted).map { .giveUp($0) }
     }
 
-    /// Under the first of the store's identities that never was removed here.
+    /// Uses the store's first identity that has never been removed from this group.
     private static func newPeer(_ node: NodeID, _ store: StoreID, _ configuration: RaftConfiguration) -> RaftPeer? {
-        // A disk that was replaced, and is put back while the new one's replica is there: nothing may come of it.
+        // Ignore an old disk that is put back while its replacement's replica is a member.
         let hasOther = configuration.voters.contains { $0.node == node }
         for number in 0..<(hasOther ? 1 : StoreID.replicaNumbers) {
             let peer = RaftPeer(node: node, store: store.replica(number))
@@ -52,7 +51,7 @@ package enum ReplicaPlan {
         return nil
     }
 
-    /// A voter too many, those out of reach first; the leader itself is not removed, it hands leadership over first.
+    /// A surplus voter to remove, unreachable ones first. Never the leader, which must hand over first.
     private static func surplus(
         me: RaftPeer, configuration: RaftConfiguration, status: [RaftGroup.PeerStatus], wanted: [NodeID]
     ) -> RaftPeer? {

@@ -1,8 +1,7 @@
 internal import RoostModel
 package import RoostProtocol
 
-/// What an identified call was answered, as a row. What it answered with a conversation is looked up when it is asked for
-/// again.
+/// The stored answer to a call with an identity. A conversation in the answer is looked up again when needed.
 package struct CallRow: Sendable, Equatable {
     package enum Answer: Sendable, Equatable {
         case done
@@ -11,7 +10,7 @@ package struct CallRow: Sendable, Equatable {
     }
     package var caller: RaftPeer
     package var id: UInt64
-    /// Below it the caller is answered nothing any more, as of this entry.
+    /// The caller's oldest pending call as of this entry.
     package var oldest: UInt64
     package var answer: Answer
     package var index: UInt64
@@ -25,7 +24,7 @@ package struct CallRow: Sendable, Equatable {
 }
 
 extension CallRow.Answer {
-    /// Nil where a repetition needs no memory.
+    /// Nil for a result that need not be remembered.
     init?(_ result: CommandResult) {
         switch result {
         case .done: self = .done
@@ -35,7 +34,7 @@ extension CallRow.Answer {
         }
     }
 
-    /// Stands in tables: a number is never given twice.
+    /// Stored on disk: never reuse a number.
     package var code: Int64 {
         switch self {
         case .done: 1
@@ -56,18 +55,18 @@ extension CallRow.Answer {
     }
 }
 
-/// What the calls of each node were answered that it may still send again: a call that reaches the log twice is applied
-/// once. A caller says with each call from which on it waits for answers; below that, nothing is applied any more.
+/// Remembers the answers to each node's recent calls, so that a call that reaches the log twice is applied once. Every
+/// call names its caller's oldest pending call, and older ones are never applied again.
 ///
-/// Bounded: of a caller the latest `limit` answers, and of a node the four stores that called last. Nothing of the kind
-/// happens but to calls that nobody answers while a thousand others are; then they are `unavailable`, not applied.
+/// It keeps `limit` answers per caller and four stores per node. A call that stays pending for longer than that fails
+/// as `unavailable` and is not applied.
 struct AnsweredCalls: Sendable {
     private struct Caller {
         /// Calls below it are not applied.
         var floor: UInt64 = 0
         /// Ascending by id.
         var rows: [CallRow] = []
-        /// Of its last call.
+        /// The log index of its last call.
         var index: UInt64 = 0
     }
 
@@ -89,7 +88,7 @@ struct AnsweredCalls: Sendable {
         return place == 0 && caller.rows.count >= limit ? .past : .new
     }
 
-    /// Of one that is new.
+    /// Records the answer to a new call.
     mutating func note(
         _ call: CallIdentity, _ answer: CallRow.Answer, index: UInt64, limit: Int, into changes: inout [StateChange]
     ) {

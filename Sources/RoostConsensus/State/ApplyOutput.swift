@@ -1,7 +1,7 @@
 package import RoostModel
 package import RoostProtocol
 
-/// What applying entries brought about, in their order. One output gathers a batch of entries.
+/// The effects of applying a batch of entries, in order.
 package struct ApplyOutput: Sendable {
     /// Rows to write, in order; a later row of the same key replaces an earlier one (see `coalesced`).
     package var changes: [StateChange] = []
@@ -9,18 +9,18 @@ package struct ApplyOutput: Sendable {
     package var results: [(index: UInt64, result: CommandResult)] = []
     /// New messages, to be delivered.
     package var committed: [CommittedMessage] = []
-    /// Cursors went forward by themselves, not by sending.
+    /// Cursors were advanced by acknowledgements or read marks, not just by sending.
     package var hasReceipts = false
-    /// Conversations that are others now than these users know: who belongs to them, what they are called.
+    /// Conversations whose members or name changed, and the users to notify.
     package var news: [(conversation: ConversationID, users: [UserID])] = []
     /// Users whose sessions and tokens end.
     package var revoked: [UserID] = []
-    /// Users of whose tokens some are refused from now on.
+    /// Users with newly revoked tokens.
     package var tokensRevoked: [UserRevocations] = []
     package var signingKeysChanged = false
     /// The ring, where it changed.
     package var ring: Ring?
-    /// Devices given up: their cursors elsewhere are of no use any more.
+    /// Removed devices, whose cursors in other partitions can be dropped.
     package var forgotten: [DeviceSighting] = []
 
     package init() {}
@@ -43,6 +43,6 @@ package struct ApplyOutput: Sendable {
 package struct CommittedMessage: Sendable, Equatable {
     package var index: UInt64
     package var message: Message
-    /// When the one before it in the conversation was sent; 0 where it is the first.
+    /// When the one before it in the conversation was sent; 0 if it is the first.
     package var previousSentAt: Int64
 }

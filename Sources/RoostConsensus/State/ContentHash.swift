@@ -2,8 +2,8 @@ package import NIOCore
 internal import RoostModel
 package import RoostProtocol
 
-/// Tells whether a message sent again under its id is the same one. It stands in tables, so it never changes.
-/// Not cryptographic: who makes collisions deceives only himself, since his own ids are compared with each other.
+/// Detects whether a message resent under the same id has the same content. It is stored, so it must never change. It
+/// need not be cryptographic: only a sender's own messages are compared, so a collision fools nobody else.
 package enum ContentHash {
     package static func of(_ send: SendCommand) -> UInt64 {
         if let hash = send.originalHash { return hash }

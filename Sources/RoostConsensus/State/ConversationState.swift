@@ -13,7 +13,7 @@ struct ConversationState: Sendable {
     let parametersHash: UInt64
     var lastSeq: UInt64
     var lastSentAt: Int64
-    /// Of messages, changes not counted.
+    /// Counts messages, not changes.
     var lastNumber: UInt64
     var lastMessageAt: Int64
     var retention: ConversationRetention
@@ -43,7 +43,7 @@ struct ConversationState: Sendable {
             lastMessageAt: lastMessageAt, retention: retention)
     }
 
-    /// Of two users, or of one with himself: its id is derived, and its members are for ever.
+    /// A direct or self conversation: its id is derived from its members, who never change.
     var isDirect: Bool { type == .direct || type == .self }
 
     /// When the last message was sent, or it was made.
@@ -92,12 +92,12 @@ struct ConversationState: Sendable {
         }
     }
 
-    /// Somebody whom they have blocked has written to them, and nothing else is there.
+    /// True if the conversation holds nothing but messages from somebody whom the user has blocked.
     func isHidden(from user: UserID) -> Bool {
         members.settings(of: user).hiddenAbove != nil && lastReadable(by: user) == nil
     }
 
-    /// The last the user may read, or could before it was removed.
+    /// The last seq that the user may read, including removed messages.
     func lastReadable(by user: UserID) -> UInt64? {
         for range in members.visible(to: user).reversed() {
             let through = min(range.through ?? lastSeq, lastSeq)

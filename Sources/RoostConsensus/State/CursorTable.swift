@@ -4,7 +4,7 @@ internal import RoostModel
 struct CursorTable: Sendable {
     struct Slot: Sendable {
         var user: UserID
-        /// Of `DeviceNames`.
+        /// A number from `DeviceNames`.
         var device: UInt32
         var seq: UInt64
     }
@@ -50,10 +50,10 @@ struct CursorTable: Sendable {
     }
 }
 
-/// Small numbers for device names, which are texts of up to 64 bytes and stand in many cursors. The numbers are of this
-/// process: nothing that leaves it may depend on them.
+/// Interns device names, which are up to 64 bytes long and appear in many cursors. The numbers are local to this
+/// process and must not affect any output.
 struct DeviceNames: Sendable {
-    /// Of the read marks (`DeviceID.reader`), always.
+    /// The fixed number of `DeviceID.reader`, which holds the read marks.
     static let reader: UInt32 = 0
     private var numbers: [DeviceID: UInt32] = [.reader: reader]
     private var names: [DeviceID] = [.reader]

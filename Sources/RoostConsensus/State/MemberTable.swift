@@ -1,11 +1,11 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// Who is and was a member of one conversation. The current members are a ready array, since every message is checked
-/// and delivered by it; what is over stands apart, and in most conversations there is nothing.
+/// The current and former members of a conversation. Current members are kept in an array, because every message needs
+/// them. Past memberships are kept separately, and most conversations have none.
 struct MemberTable: Sendable {
     private struct Standing {
-        /// The first readable seq of this membership is one above.
+        /// This membership can read seqs above this one.
         var after: UInt64
         var role: MemberRole
         var hasWritten = false
@@ -26,7 +26,7 @@ struct MemberTable: Sendable {
     /// Sorted by user.
     private var past: [Past] = []
     private(set) var formerCount = 0
-    /// Of those who have set something.
+    /// Only for members who have changed a setting.
     private var settings: [UserID: MemberSettings] = [:]
 
     var everCount: Int { users.count + formerCount }
@@ -34,13 +34,13 @@ struct MemberTable: Sendable {
     func isCurrent(_ user: UserID) -> Bool { current(user) != nil }
     func isCurrentOrFormer(_ user: UserID) -> Bool { current(user) != nil || pastPosition(user) != nil }
 
-    /// Nil where the user is not a member now.
+    /// Nil if the user is not a member now.
     func role(of user: UserID) -> MemberRole? { current(user).map { standings[$0].role } }
 
-    /// Whether they have sent a message since they joined. Being added is not their own doing; this is.
+    /// Whether they have sent a message since joining. Unlike being added, that is their own choice.
     func hasWritten(_ user: UserID) -> Bool { current(user).map { standings[$0].hasWritten } ?? false }
 
-    /// What the user may read; the last range is open where he is a member now.
+    /// What the user may read. The last range is open for a current member.
     func ranges(of user: UserID) -> [SeqRange] {
         var ranges = pastPosition(user).map { past[$0].ranges } ?? []
         if let position = current(user) { ranges.append(SeqRange(after: standings[position].after, through: nil)) }
@@ -60,14 +60,14 @@ struct MemberTable: Sendable {
         return past[position].ranges.contains { $0.contains(seq) }
     }
 
-    /// How many ranges a user who is no member has once he joins: one more, unless he goes on where he left.
+    /// How many ranges a non-member would have after joining: one more, unless they continue where they left.
     func rangeCount(of user: UserID, joiningAfter seq: UInt64) -> Int {
         guard let position = pastPosition(user) else { return 1 }
         let goesOn = past[position].ranges.last?.through == seq
         return past[position].ranges.count + (goesOn ? 0 : 1)
     }
 
-    /// Nil where he never was a member.
+    /// Nil if the user was never a member.
     func row(of user: UserID) -> MemberRow? {
         let ranges = ranges(of: user)
         guard !ranges.isEmpty else { return nil }
@@ -82,13 +82,12 @@ struct MemberTable: Sendable {
         settings[user] = changed == MemberSettings() ? nil : changed
     }
 
-    /// Current members but for those who have the other one blocked.
+    /// Current members, except one who has blocked the other.
     var receivers: [UserID] {
         settings.isEmpty ? users : users.filter { settings[$0]?.hiddenAbove == nil }
     }
 
-    /// What the user may see: what was sent while they were a member, but for what they have cleared, and for what the other
-    /// wrote while blocked.
+    /// What was sent while the user was a member, minus what they cleared and what a blocked user wrote.
     func visible(to user: UserID) -> [SeqRange] {
         let ranges = ranges(of: user)
         guard let own = settings[user] else { return ranges }
@@ -99,18 +98,18 @@ struct MemberTable: Sendable {
         }
     }
 
-    /// Changes that came later are not for the user: they have left, or have blocked who makes them.
+    /// The user may not see changes after this seq, because they left or blocked the other member.
     func changesEnd(for user: UserID) -> UInt64 {
         if let hidden = settings[user]?.hiddenAbove { return hidden }
         return isCurrent(user) ? .max : ranges(of: user).last?.through ?? 0
     }
 
-    /// In a conversation of two: up to where the other one, who has blocked the user, still sees what they wrote.
+    /// In a direct conversation: whether the other member, who has blocked `user`, can still see this message.
     func isShown(_ seq: UInt64, toWhoBlocked user: UserID) -> Bool {
         settings.contains { $0.key != user && $0.value.hiddenAbove.map { seq <= $0 } ?? false }
     }
 
-    /// What came above `seq` stays unseen for good; from here on they see what comes.
+    /// Permanently hides the messages between `seq` and `head` from the user.
     mutating func skip(for user: UserID, from seq: UInt64, to head: UInt64) {
         guard let position = current(user), seq < head else { return }
         let after = standings[position].after
@@ -158,7 +157,7 @@ struct MemberTable: Sendable {
         if !ranges.isEmpty || open == nil { insertPast(Past(user: row.user, ranges: ranges)) }
     }
 
-    /// The caller has seen that he is not a member now. Coming back before anything was sent goes on where he left.
+    /// The user must not be a current member. If nothing was sent since they left, their old range continues.
     mutating func join(_ user: UserID, role: MemberRole, after seq: UInt64) {
         var standing = Standing(after: seq, role: role)
         if let position = pastPosition(user) {
@@ -172,7 +171,7 @@ struct MemberTable: Sendable {
         insertCurrent(user, standing)
     }
 
-    /// The last he may read is `seq`. Does nothing where he is not a member.
+    /// `seq` is the last that they may read. Does nothing if they are not a member.
     mutating func leave(_ user: UserID, at seq: UInt64) {
         guard let position = current(user) else { return }
         let range = SeqRange(after: standings[position].after, through: seq)
@@ -190,7 +189,7 @@ struct MemberTable: Sendable {
         if let position = current(user) { standings[position].role = role }
     }
 
-    /// True where it is their first message since they joined.
+    /// True if it is their first message since they joined.
     mutating func noteWriting(of user: UserID) -> Bool {
         guard let position = current(user), !standings[position].hasWritten else { return false }
         standings[position].hasWritten = true

@@ -1,7 +1,7 @@
 /// The conversations of one user, by their positions in the partition's state, ascending.
 struct Memberships: Sendable {
     private(set) var current: [UInt32] = []
-    /// Of which he is a member no more.
+    /// Conversations that the user has left.
     private(set) var former: [UInt32] = []
 
     var count: Int { current.count + former.count }
@@ -17,8 +17,8 @@ struct Memberships: Sendable {
         Self.insert(position, into: &former)
     }
 
-    /// Whether both are members now of a conversation that is as wanted. Costs as much as the shorter list is long, not the
-    /// longer one: that may be the doing of others.
+    /// Whether both users are in a conversation that satisfies `isWanted`. Walks the shorter list, because other people
+    /// can make a user's list long.
     func shares(with other: Memberships, where isWanted: (Int) -> Bool) -> Bool {
         let (few, many) = current.count < other.current.count ? (current, other.current) : (other.current, current)
         return few.contains { position in

@@ -8,7 +8,7 @@ package final class MessageFilter: KnownMessages {
     private var words: [UInt64]
     private let mask: UInt64
     private var count = 0
-    /// More ids than this and it no longer spares much: make one of twice the size.
+    /// Beyond this many ids the filter loses its effect, and should be replaced by one twice the size.
     private let capacity: Int
     /// False until every id in the tables has been inserted: till then everything may be known.
     package private(set) var isComplete = false

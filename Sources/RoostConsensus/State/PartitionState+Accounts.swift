@@ -11,7 +11,7 @@ extension PartitionState {
         return .created(at: record.createdAt)
     }
 
-    /// The same record again is a retry: its salted hash and its time are nobody else's.
+    /// An identical record is a retry: no other request has the same salted hash and time.
     func answer(toCreating record: AccountRecord) -> CommandResult? {
         guard let present = accountsByUser[record.user], !limits.planted.contains(.accountOverwritten) else {
             return nil
@@ -32,13 +32,13 @@ extension PartitionState {
         let former = record
         switch command.change {
         case .disabled(let disabled):
-            // Or they would hold again once it is enabled.
+            // Otherwise the tokens would work again when the account is enabled.
             if disabled, !record.disabled {
                 record.dateRevocations(lastStamp)
                 record.revocations.revokeAll()
             }
             record.disabled = disabled
-            // Once more for one already disabled: a session may have slipped in where the first news got lost.
+            // Repeat this for a disabled account, in case a node missed the first notice.
             if disabled { output.revoked.append(user) }
         case .hidesLastSeen(let hides): record.hidesLastSeen = hides
         case .hidesReceipts(let hides): record.hidesReceipts = hides
@@ -65,7 +65,7 @@ extension PartitionState {
             record.dateRevocations(lastStamp)
             if !record.disabled { record.revocations.revokeAll() }
             record.disabled = true
-            // No password has it.
+            // No password matches an empty hash.
             record.passwordHash = ""
             record.profile = UserProfile()
             record.blocked = []

@@ -3,7 +3,7 @@ internal import RoostProtocol
 
 /// Calls that reach the log twice, since a node sends an unanswered one again to the next leader.
 extension PartitionState {
-    /// What it was answered before; nil where it is to be applied.
+    /// The stored result if this call was applied before; nil if it is new.
     func answer(toCalled identity: CallIdentity, _ command: Command) -> CommandResult? {
         if limits.planted.contains(.callsApplyTwice) { return nil }
         switch calls.standing(of: identity, limit: limits.callsRemembered) {
@@ -21,8 +21,8 @@ extension PartitionState {
         }
     }
 
-    /// Of a call that the log does not know. Another try may be on its way, so the log decides; but a device that is refused
-    /// and then registered by that does no harm, and may be refused often.
+    /// Refuses a new call early. Normally only the log may refuse, because a duplicate could be in flight. Device
+    /// registrations are the exception: they can be refused often, and a late success is harmless.
     func refusal(ofCalled command: Command, at now: Int64?) -> CommandResult? {
         guard case .registerDevice(let command) = command else { return nil }
         return refusal(ofRegistering: command, at: now ?? lastStamp)

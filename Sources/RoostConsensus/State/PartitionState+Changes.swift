@@ -1,8 +1,8 @@
 package import RoostModel
 package import RoostProtocol
 
-/// Changes of messages. Whether one may be made is decided by the leader, one after the other for each message, since that
-/// takes a look at the message (`refusal`); applying records it.
+/// Changes to messages. The leader decides them (`refusal`), one at a time per message, because that needs the stored
+/// message. Applying only records the decision.
 extension PartitionState {
     mutating func apply(
         _ change: MessageChange, _ command: SendCommand, hash: UInt64, index: UInt64, stamp: Int64,
@@ -52,7 +52,7 @@ extension PartitionState {
     }
 
     /// Why the sender may not make the change; nil: they may.
-    /// - Parameter message: as it is now; nil where there is none of that seq.
+    /// - Parameter message: as it is now; nil if there is none of that seq.
     package func refusal(of command: SendCommand, _ change: MessageChange, of message: Message?) -> Rejection? {
         guard let position = position(of: command.conversation) else {
             return .noConversation(command.conversation)
@@ -65,7 +65,7 @@ extension PartitionState {
             conversation.members.canRead(command.sender, change.target)
         else { return .unknownMessage }
         let isManaged = !conversation.isDirect
-        // Who has blocked somebody is not reached by them this way either.
+        // A blocked user must not reach the other through edits or reactions either.
         if conversation.isDirect, change.kind != .hide,
             conversation.members.isShown(change.target, toWhoBlocked: command.sender)
         {
@@ -80,7 +80,7 @@ extension PartitionState {
         }
     }
 
-    /// The answer to a change that was made already, of whose answer nobody heard.
+    /// The original answer to a change that is being retried.
     package func answer(toRepeated command: SendCommand, known: some KnownMessages) -> CommandResult? {
         if let change = command.change, change.kind == .hide,
             hidden(by: command.sender, in: command.conversation).contains(change.target)

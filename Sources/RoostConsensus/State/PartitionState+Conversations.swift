@@ -6,7 +6,7 @@ extension PartitionState {
         _ command: CreateConversationCommand, stamp: Int64, into output: inout ApplyOutput
     ) -> CommandResult {
         if let answer = answer(toCreating: command) { return answer }
-        // A direct one is called after its members: one of them must not name it "Support".
+        // A direct conversation is named after its members, so that nobody can call one "Support".
         let isNamed = command.type == .group || command.type == .channel
         let row = ConversationRow(
             id: command.id, type: command.type, name: isNamed ? command.name : nil, createdAt: stamp,
@@ -25,14 +25,14 @@ extension PartitionState {
                 command.id == ConversationID(direct: command.creator, peer)
             else { return .rejected(.invalid) }
         case .group, .channel:
-            // A group must not sit on the id of two users' direct conversation.
+            // A group must not take the id of two users' direct conversation.
             if command.id.isDerived { return .rejected(.invalid) }
         }
         if let position = position(of: command.id) {
             let present = conversations[position]
             let same = present.type == command.type && present.parametersHash == parametersHash(of: command)
             guard same else { return .rejected(.conflict) }
-            // Who has left sees no more of it than others who have.
+            // A creator who has left gets no more than any other former member.
             return present.members.isCurrent(command.creator)
                 ? .conversation(shown(present, to: command.creator)) : .rejected(.notMember)
         }
@@ -45,13 +45,12 @@ extension PartitionState {
         return nil
     }
 
-    /// Counts what they created, whatever became of it: nobody can use up what another may do.
+    /// Counts only conversations that the user created, so that nobody can use up another's quota.
     func isAtConversationLimit(_ user: UserID) -> Bool {
         created[user]?.conversations ?? 0 >= limits.conversationsPerUser
     }
 
-    /// Largest conversations that one user may create in a partition, or as many members in smaller ones: each takes memory
-    /// of all replicas.
+    /// A user's quota of members per partition, in full-size conversations. Each member takes memory on every replica.
     private static let largestConversations = 16
 
     func mayGather(_ added: Int, in creator: UserID) -> Bool {
@@ -103,7 +102,7 @@ extension PartitionState {
         output.changes.append(.member(conversation: conversations[position].id, row))
     }
 
-    /// The command's members as a set in order, whatever its sender made of the rule.
+    /// The command's members, sorted and without duplicates, even if the proposer did not ensure that.
     private func otherMembers(of command: CreateConversationCommand) -> [UserID] {
         sortedOnce(command.members.filter { $0 != command.creator })
     }
@@ -114,7 +113,7 @@ extension PartitionState {
         return once
     }
 
-    /// Direct and self conversations are the same whoever makes them, and under whatever name.
+    /// A direct or self conversation has no parameters that could conflict: creator and name don't matter.
     private static var directParametersHash: UInt64 { 0 }
 
     private func parametersHash(of command: CreateConversationCommand) -> UInt64 {

@@ -2,8 +2,8 @@ package import RoostModel
 package import RoostProtocol
 
 extension PartitionState {
-    /// Advances that lead back, beyond the head, or are of one who was never a member are passed over: too low a cursor
-    /// delivers again, too high a one would lose.
+    /// Ignores advances that go backwards or beyond the head, and those of non-members. A cursor that is too low only
+    /// causes a redelivery; one that is too high would lose messages.
     mutating func advanceCursors(_ advances: [CursorAdvance], into output: inout ApplyOutput) {
         for advance in advances {
             guard let position = position(of: advance.conversation),
@@ -17,7 +17,7 @@ extension PartitionState {
         }
     }
 
-    /// Nil where the device never acknowledged anything there: its start tells then.
+    /// Nil if the device has never acknowledged anything there. Its start time applies then.
     package func cursor(_ user: UserID, _ device: DeviceID, _ conversation: ConversationID) -> UInt64? {
         guard let position = position(of: conversation), let number = deviceNames.number(of: device) else {
             return nil

@@ -1,10 +1,10 @@
 internal import RoostModel
 package import RoostProtocol
 
-/// A user's devices, and which of them are given up. A device that is not seen for `deviceExpiry` may be; until then it
-/// may come back for what was sent meanwhile. Another one takes its place only where a node says so (`Node.makeRoom`).
+/// A user's devices. A device keeps its backlog until it has been away for `deviceExpiry`, and may be removed after
+/// that. It is evicted earlier only by `Node.makeRoom`.
 extension PartitionState {
-    /// A device known keeps its first start, and is seen. At the limit one that may be given up makes room.
+    /// A known device keeps its start time and is marked as seen. At the limit, an expired device makes room.
     mutating func registerDevice(
         _ command: RegisterDeviceCommand, at stamp: Int64, into output: inout ApplyOutput
     ) -> CommandResult {
@@ -26,7 +26,7 @@ extension PartitionState {
         return .done
     }
 
-    /// Nil where it is registered, or seen.
+    /// Nil if the registration is allowed.
     func refusal(ofRegistering command: RegisterDeviceCommand, at stamp: Int64) -> CommandResult? {
         guard let account = accountsByUser[command.user] else { return .rejected(.unknownUser) }
         if account.disabled { return .rejected(.accountDisabled) }
@@ -38,7 +38,7 @@ extension PartitionState {
         return expired(devices, at: stamp) == nil ? .rejected(.limitExceeded) : nil
     }
 
-    /// The place of the one seen least recently, if that is long enough ago.
+    /// The index of the least recently seen device, if it has expired.
     private func expired(_ devices: [DeviceRecord], at stamp: Int64) -> Int? {
         guard let oldest = devices.indices.min(by: { devices[$0].seenAt < devices[$1].seenAt }),
             stamp &- devices[oldest].seenAt > limits.deviceExpiry

@@ -2,7 +2,7 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension PartitionState {
-    /// What must hold after every entry; each line is a breach. For tests and simulation: it walks everything.
+    /// Returns one line per violated invariant. For tests and simulations: it walks everything.
     package func checkInvariants() -> [String] {
         var problems = sendOrders.checkInvariants() + calls.checkInvariants(limit: limits.callsRemembered)
         if positions.count != conversations.count || activity.count != conversations.count {

@@ -2,7 +2,7 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension PartitionState {
-    /// All or nothing. What is so already is no error, so that a retry finds it done.
+    /// All or nothing. A change that is already in effect is not an error, so retries succeed.
     mutating func changeMembers(
         _ command: ChangeMembersCommand, at stamp: Int64, into output: inout ApplyOutput
     ) -> CommandResult {
@@ -81,7 +81,8 @@ extension PartitionState {
         if members.users.count + added.count > limits.members { return .limitExceeded }
         if members.everCount + unseen > limits.membersEver { return .limitExceeded }
         if unseen > 0, !mayGather(unseen, in: conversation.creator) { return .limitExceeded }
-        // An admin who removes and adds the same member over and over leaves the owner room to bring them back.
+        // Reserve some memberships for the owner, so that an admin cannot lock a member out by removing and adding
+        // them.
         let memberships = role == .owner ? limits.memberships : limits.memberships / 2
         let interrupted = added.contains {
             members.rangeCount(of: $0, joiningAfter: conversation.lastSeq) > memberships
@@ -89,7 +90,7 @@ extension PartitionState {
         return interrupted ? .limitExceeded : nil
     }
 
-    /// An admin may remove members, and himself with them; the owner anyone.
+    /// An admin may remove members and themselves. The owner may remove anybody.
     private func refusalOfRemoving(
         _ users: [UserID], by actor: UserID, _ role: MemberRole, from conversation: ConversationState
     ) -> Rejection? {

@@ -43,7 +43,7 @@ extension PartitionState {
 
     package var accountCount: Int { accountsByUser.count }
     package var conversationCount: Int { conversations.count }
-    /// Those in which he is or was a member.
+    /// Conversations that the user is or was in.
     package func conversationCount(of user: UserID) -> Int { memberships[user]?.count ?? 0 }
     package func currentConversationCount(of user: UserID) -> Int { memberships[user]?.current.count ?? 0 }
 
@@ -52,14 +52,14 @@ extension PartitionState {
         position(of: id).map { shown(conversations[$0], to: viewer) }
     }
 
-    /// Those of the user, in the order of lists, that come after `place`.
+    /// The user's conversations after `place`, most recently active first.
     package func conversations(
         of user: UserID, after place: ConversationPlace? = nil, limit: Int
     ) -> [ConversationPlace] {
         var first = Lowest<ConversationPlace>(limit)
         for position in memberships[user]?.current ?? [] {
             var next = ConversationPlace(activeAt: activity[Int(position)], conversation: ConversationID(.zero))
-            // Most are passed over by this number alone, since it lies side by side with the others.
+            // This check rejects most conversations, and reads only one contiguous array.
             guard next.activeAt <= place?.activeAt ?? .max, first.hasRoom(for: next),
                 !conversations[Int(position)].isHidden(from: user)
             else { continue }
@@ -113,7 +113,7 @@ extension PartitionState {
         position(of: conversation).map { conversations[$0].lastSeq }
     }
 
-    /// The highest seq whose message was sent before `stamp`; 0 where there is none, nil where only the tables tell.
+    /// The highest seq whose message was sent before `stamp`; 0 if there is none, nil if only the tables tell.
     package func lastSeq(of conversation: ConversationID, sentBefore stamp: Int64) -> UInt64? {
         guard let position = position(of: conversation) else { return 0 }
         let known = conversations[position]
@@ -127,7 +127,7 @@ extension PartitionState {
         position(of: conversation).map { conversations[$0].members.users } ?? []
     }
 
-    /// Those of them to whom messages go.
+    /// The members who receive new messages.
     package func receivers(of conversation: ConversationID) -> [UserID] {
         position(of: conversation).map { conversations[$0].members.receivers } ?? []
     }
@@ -187,7 +187,7 @@ extension PartitionState {
         return (users.isEmpty ? members.everyone : users.sorted()).filter { members.canRead($0, seq) }
     }
 
-    /// The user's memberships, ascending; the last is open where he is a member now. Empty: never a member.
+    /// The user's memberships in order. The last is open for a current member. Empty if they never were one.
     package func readableRanges(_ user: UserID, _ conversation: ConversationID) -> [SeqRange] {
         position(of: conversation).map { conversations[$0].members.ranges(of: user) } ?? []
     }

@@ -1,7 +1,7 @@
 package import RoostModel
 package import RoostProtocol
 
-/// How far members have read, as others may see it. Whoever hides it is not told of others either.
+/// Read receipts. Users who hide their own do not see other people's.
 extension PartitionState {
     mutating func hideReceipts(_ command: HideReceiptsCommand, into output: inout ApplyOutput) {
         let isNews =

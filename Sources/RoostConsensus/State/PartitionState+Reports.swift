@@ -3,7 +3,7 @@ internal import RoostProtocol
 
 /// Messages that operators should look at.
 extension PartitionState {
-    /// In one partition; then operators have to look first.
+    /// Per partition. Further reports are refused until operators close some.
     private static let maxReports = 1_000
     private static let maxReportsOfUser = 16
     /// UTF-8 bytes.

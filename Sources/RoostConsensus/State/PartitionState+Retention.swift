@@ -1,9 +1,8 @@
 package import RoostModel
 package import RoostProtocol
 
-/// Removing what is older than the retention: first the content of messages, then, after a while, their ids. Both are
-/// entries of the log, and what decides entries never looks at what is removed, so that replaying a log whose old
-/// messages have no content any more comes to the same.
+/// Retention removes the content of old messages first, and their ids later. Both steps are log entries. No decision
+/// depends on removed data, so replaying a stripped log gives the same state.
 extension PartitionState {
     mutating func raiseFloors(_ raises: [FloorRaise], at stamp: Int64, into output: inout ApplyOutput) {
         for raise in raises {
@@ -31,7 +30,7 @@ extension PartitionState {
             guard seq > before else { continue }
             retention.idFloor = seq
             if seq >= min(retention.markSeq, conversations[position].lastSeq &- 1) {
-                // What was removed since then waits its time from now on.
+                // Ids of messages removed since the mark start their waiting period now.
                 let more = retention.floor > retention.markSeq
                 retention.markSeq = more ? retention.floor : 0
                 retention.markAt = more ? stamp : 0

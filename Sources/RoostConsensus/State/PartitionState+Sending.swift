@@ -2,8 +2,8 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension PartitionState {
-    /// In this order: is the message known, is it its turn in its session, may it be sent. A send that was answered,
-    /// with whatever but `outOfOrder`, has had its turn.
+    /// Checks in order: is the id known, is it the session's next send, is it allowed? Any answer but `outOfOrder` uses
+    /// up the send's turn.
     mutating func send(
         _ command: SendCommand, index: UInt64, stamp: Int64, known: some KnownMessages, into output: inout ApplyOutput
     ) -> CommandResult {
@@ -25,7 +25,7 @@ extension PartitionState {
         return append(command, to: position, hash: hash, index: index, stamp: stamp, into: &output)
     }
 
-    /// Nil where it makes a message.
+    /// Nil if the send becomes a message.
     private mutating func answerWithoutMessage(
         to command: SendCommand, hash: UInt64, index: UInt64, known: some KnownMessages, into output: inout ApplyOutput
     ) -> CommandResult? {
@@ -40,8 +40,8 @@ extension PartitionState {
     func answer(to command: SendCommand, known: some KnownMessages) -> CommandResult? {
         let hash = hash(of: command)
         if let result = answer(toKnown: command, hash: hash, before: .max, known: known) { return result }
-        // One that is past stays so. One that is early may be the next when it is applied, and if it is refused for
-        // another reason, all that follow it are refused now instead of waiting for each other's turn.
+        // A past send is always out of order. An early one may be next by the time it is applied, so check its other
+        // refusals now rather than make a whole pipeline wait.
         if case .past = sendOrders.standing(of: command.order, in: command.conversation),
             !limits.planted.contains(.orderIgnored)
         {
@@ -54,8 +54,7 @@ extension PartitionState {
         command.removedHash ?? ContentHash.of(command)
     }
 
-    /// The first answer again. When the log is applied anew the tables may know messages of entries still to come, or
-    /// of this very one: those do not count.
+    /// The original answer to a repeated send. During a replay, ignores rows from this entry or later ones.
     func answer(
         toKnown command: SendCommand, hash: UInt64, before index: UInt64, known: some KnownMessages
     ) -> CommandResult? {
@@ -92,7 +91,7 @@ extension PartitionState {
     }
 
     private func refusal(of command: SendCommand, in conversation: ConversationState) -> Rejection? {
-        // A message meant for one user must not end up among others, whoever took the id for a group.
+        // A direct message must never end up in a group that has taken its conversation's id.
         if command.peer != nil && !conversation.isDirect { return .conflict }
         guard let role = conversation.members.role(of: command.sender) else { return .notMember }
         if let seq = command.details?.replyTo, !canRead(command.sender, conversation.id, seq) { return .unknownMessage }
@@ -101,7 +100,7 @@ extension PartitionState {
         return conversation.type == .channel && role == .member ? .notAllowed : nil
     }
 
-    /// Of a send to a conversation that does not exist.
+    /// Checks a send to a conversation that does not exist yet.
     private func refusalOfFirst(_ command: SendCommand) -> Rejection? {
         guard let peer = command.peer else { return .noConversation(command.conversation) }
         guard command.conversation == ConversationID(direct: command.sender, peer) else { return .invalid }
@@ -143,7 +142,7 @@ extension PartitionState {
                     lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
                     mentions: isMessage ? command.details?.mentions ?? [] : [],
                     expiresAt: isMessage ? details?.ttl.map { sentAt + Int64($0) * 1_000_000 } ?? 0 : 0)))
-        // Applied again when its content is long removed: nobody waits for it.
+        // A stripped entry is being replayed, so there is nothing to deliver.
         guard command.removedHash == nil else {
             return .sent(conversation: command.conversation, seq: seq, sentAt: sentAt)
         }
@@ -167,7 +166,7 @@ extension PartitionState {
         return details
     }
 
-    /// Whoever writes has read what was there.
+    /// Sending a message moves the sender's read mark.
     private mutating func noteSending(
         of sender: UserID, _ seq: UInt64, at position: Int, into output: inout ApplyOutput
     ) {

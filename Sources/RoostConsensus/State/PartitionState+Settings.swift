@@ -11,7 +11,7 @@ extension PartitionState {
         }
         let former = conversations[position].row
         guard let role = conversations[position].members.role(of: command.actor) else { return .rejected(.notMember) }
-        // A direct one is called after its members, and both of them decide how long its messages stay.
+        // A direct conversation has no name of its own, and either member may set its message lifetime.
         let isNamed = command.name != nil || command.avatar != nil
         guard conversations[position].isDirect ? !isNamed : role != .member else { return .rejected(.notAllowed) }
         if conversations[position].isDirect, conversations[position].members.isShown(0, toWhoBlocked: command.actor) {
@@ -78,7 +78,7 @@ extension PartitionState {
             if isAtConversationLimit(command.other) { return .rejected(.limitExceeded) }
             position = openDirect(command.conversation, command.other, command.user, stamp: stamp, into: &output)
             output.changes.append(.conversation(conversations[position].row))
-            // Only the one who is not to notice hears of it.
+            // Notify only the blocked user, who must not notice the block.
             output.news.removeLast()
             output.news.append((command.conversation, [command.other]))
         }

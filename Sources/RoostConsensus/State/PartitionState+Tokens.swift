@@ -1,7 +1,7 @@
 package import RoostModel
 package import RoostProtocol
 
-/// Which tokens hold, and the keys that sign them.
+/// Token revocation and signing keys.
 extension PartitionState {
     /// False for a user who is not here.
     package func permits(_ token: TokenStamp, of user: UserID, on device: DeviceID?) -> Bool {
@@ -59,7 +59,7 @@ extension PartitionState {
     mutating func addSigningKey(_ key: SigningKey, into output: inout ApplyOutput) -> CommandResult {
         if let answer = answer(toAdding: key) { return answer }
         var key = key
-        // Nothing is signed with another that a node could know instead.
+        // The first key is active at once, because there is no other to sign with.
         key.activeAt = keys.isEmpty ? max(1, key.createdAt) : 0
         keys.insert(key, at: keys.lowerBound { $0.id < key.id })
         output.changes.append(.signingKey(key))

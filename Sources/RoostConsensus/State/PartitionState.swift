@@ -11,7 +11,7 @@ package import RoostProtocol
 /// 3. A `KnownMessages` knows at least the rows up to the last `stateDurable` index, and up to the restored index.
 package struct PartitionState: Sendable {
     package let partition: PartitionID
-    /// Those of this node's file; a command that carries its own is decided by those.
+    /// From this node's configuration. Limits recorded in an entry take precedence.
     package private(set) var limits: StateLimits
     package internal(set) var appliedIndex: UInt64
     /// The term of the last entry applied; 0 after restoring until there is one.
@@ -38,10 +38,10 @@ package struct PartitionState: Sendable {
     /// Positions in `conversations`, which never shrinks.
     var positions: [ConversationID: UInt32] = [:]
     var conversations: ContiguousArray<ConversationState> = []
-    /// Of each conversation `activeAt`, side by side: all of a user's are looked through by it.
+    /// Each conversation's `activeAt`, contiguous for fast scans of a user's list.
     var activity: ContiguousArray<Int64> = []
     var memberships: [UserID: Memberships] = [:]
-    /// By who created them: conversations, and all who are or were members of these.
+    /// Quota use per creator: conversations, and their current and former members.
     var created: [UserID: (conversations: Int, members: Int)] = [:]
     /// When the newest message here was sent: every later one is sent later.
     package internal(set) var lastSentAt: Int64 = 0
@@ -131,10 +131,9 @@ package struct PartitionState: Sendable {
         appliedTerm = term
     }
 
-    /// The leader's look ahead, against what is applied: the answer where nothing needs to be appended, nil where it
-    /// does. Only applying decides. A refusal holds as of `appliedIndex`; while entries above it are not yet applied,
-    /// one of them may be an earlier try of the same command, so that a caller that must not refuse what may yet
-    /// succeed appends then. `now` is what the entry would be stamped with, in microseconds.
+    /// The leader's early check against the applied state. Returns the answer if no entry is needed, otherwise nil. A
+    /// refusal is valid only as of `appliedIndex`: an unapplied entry may be an earlier attempt of the same command, so
+    /// the caller should append while there are any. `now` is the entry's would-be stamp, in microseconds.
     package func rejection(
         of command: Command, call: CallIdentity? = nil, known: some KnownMessages, at now: Int64? = nil
     ) -> CommandResult? {
@@ -150,7 +149,7 @@ package struct PartitionState: Sendable {
         case .addSigningKey(let key): answer(toAdding: key)
         case .changeRing(let change): answer(toChanging: change)
         case .file(let command): files.refusal(of: command, at: max(now ?? 0, lastStamp)).map(CommandResult.rejected)
-        // What others say is known when they are applied.
+        // Other commands are decided only when applied.
         default: nil
         }
     }

@@ -1,8 +1,8 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// Where the sessions stand with their sends, by (session, conversation), and from the oldest send to the newest, so
-/// that expiry by index costs nothing to find. What is in it depends on the log alone, not on when a node restarted.
+/// The last send of each (session, conversation), linked by age so that expiry is cheap. Its contents depend only on
+/// the log, not on restarts.
 struct SendOrderTable: Sendable {
     private struct Key: Hashable {
         var session: SessionID
@@ -40,9 +40,9 @@ struct SendOrderTable: Sendable {
     enum Standing {
         /// The next of its session.
         case next
-        /// Its turn is over, whatever else may come.
+        /// Its turn has passed permanently.
         case past
-        /// It may come to be the next when others have been applied.
+        /// It may become the next after earlier sends are applied.
         case early
     }
 

@@ -19,8 +19,8 @@ extension StateChange {
         case receiptsHidden(UserID)
     }
 
-    /// Of the rows that later ones of the batch replace only the last is left, in the order of those: a busy
-    /// conversation's row is written once a batch instead of once a message. Writing the result comes to the same.
+    /// Keeps only the last version of each row, so that a busy conversation's row is written once per batch, not once
+    /// per message.
     package static func coalesced(_ changes: [StateChange]) -> [StateChange] {
         var kept: [StateChange] = []
         kept.reserveCapacity(changes.count)
@@ -44,7 +44,7 @@ extension StateChange {
         }
     }
 
-    /// Nil where a row is written only once.
+    /// Nil if a row is written only once.
     private var replaceableKey: Key? {
         switch self {
         case .account(let record): .account(record.user)

@@ -9,9 +9,9 @@ package enum StateChange: Sendable, Equatable {
     case deviceForgotten(user: UserID, device: DeviceID)
     case conversation(ConversationRow)
     case member(conversation: ConversationID, MemberRow)
-    /// The event stands in the log at `index`; here only how to find it.
+    /// Points to the event, which is stored in the log at `index`.
     case message(MessageRow)
-    /// What has become of a message. What it replaces goes from the log.
+    /// A change to a message. Text that it replaces is stripped from the log.
     case changed(ChangeRow)
     case cursor(CursorAdvance)
     case cursorDropped(user: UserID, device: DeviceID, conversation: ConversationID)
@@ -19,12 +19,11 @@ package enum StateChange: Sendable, Equatable {
     case pushSetup(PushSetup)
     case pushMark(PushMark)
     case pushMarkDropped(PushTarget)
-    /// Type and content of these messages go from the log.
+    /// Strips type and content of these messages from the log.
     case stripped(conversation: ConversationID, SeqRange)
-    /// Type and content of this entry go from the log: a send that made no message, and no floor will ever reach it. The
-    /// hash stands for them.
+    /// Replaces type and content of a send that never became a message with `hash`. Retention would never reach it.
     case sendStripped(index: UInt64, hash: UInt64)
-    /// The rows of these messages go; their entries stay.
+    /// Deletes these messages' rows. Their log entries stay.
     case idsForgotten(conversation: ConversationID, SeqRange)
     case sendOrder(SendOrderRow)
     case sendOrderExpired(session: SessionID, conversation: ConversationID)
@@ -49,17 +48,17 @@ package struct ConversationRow: Sendable, Equatable {
     package var type: ConversationType
     package var name: String?
     package var avatar: String?
-    /// Of messages without one of their own, in seconds; 0: they stay.
+    /// The default lifetime of messages, in seconds. 0 keeps them.
     package var ttl: UInt32
     /// Microseconds since 1970.
     package var createdAt: Int64
-    /// Whose limits it and its members count into, whoever owns it by now.
+    /// The user whose quota it counts against, even after the owner changes.
     package var creator: UserID
     /// Stable hash of the parameters it was made with: a retry with others is a conflict.
     package var parametersHash: UInt64
     package var lastSeq: UInt64
     package var lastSentAt: Int64
-    /// Of the newest message, changes not counted.
+    /// The number of the newest message. Changes do not count.
     package var lastNumber: UInt64
     package var lastMessageAt: Int64
     package var retention: ConversationRetention
@@ -86,14 +85,13 @@ package struct ConversationRow: Sendable, Equatable {
     }
 }
 
-/// What of a conversation was removed.
+/// How much of a conversation retention has removed.
 package struct ConversationRetention: Sendable, Equatable {
     /// The content of messages up to this seq is removed.
     package var floor: UInt64 = 0
     /// The ids of messages up to this seq are forgotten; at most `floor`.
     package var idFloor: UInt64 = 0
-    /// A floor of before, whose ids are the next to be forgotten, and the stamp of when it was reached; 0 where there is
-    /// none.
+    /// An earlier floor and when it was reached. Its ids are the next to be forgotten. 0 if there is none.
     package var markSeq: UInt64 = 0
     package var markAt: Int64 = 0
     package init(floor: UInt64 = 0, idFloor: UInt64 = 0, markSeq: UInt64 = 0, markAt: Int64 = 0) {
@@ -104,11 +102,11 @@ package struct ConversationRetention: Sendable, Equatable {
     }
 }
 
-/// A member may read the sequence numbers of his memberships.
+/// A current or former member, who may read what was sent during their memberships.
 package struct MemberRow: Sendable, Equatable {
     package var user: UserID
     package var role: MemberRole
-    /// Ranges of seq he was a member in, ascending; the last is open where he still is one.
+    /// The seq ranges of their memberships, in order. The last is open for a current member.
     package var ranges: [SeqRange]
     /// They have sent a message since they joined; false for a former member.
     package var hasWritten: Bool
@@ -145,14 +143,14 @@ package struct MessageRow: Sendable, Equatable {
     package var sender: UserID
     /// Stable hash of what the sender wrote.
     package var contentHash: UInt64
-    /// Of the message, or of the last one before a change.
+    /// The message's number. A change has the number of the last message before it.
     package var number: UInt64
     /// Of a change: the seq of its message, and when the last message before it was sent. 0 for a message.
     package var target: UInt64
     package var lastMessageAt: Int64
     /// Who is mentioned. Not a column: each is a row of its own.
     package var mentions: [UserID]
-    /// When it has to go, microseconds since 1970; 0: it stays. No column either.
+    /// In microseconds since 1970, or 0 for never. Stored in a separate table.
     package var expiresAt: Int64
     package init(
         conversation: ConversationID, seq: UInt64, index: UInt64, sentAt: Int64, id: MessageID, sender: UserID,
@@ -174,10 +172,10 @@ package struct MessageRow: Sendable, Equatable {
     }
 }
 
-/// A change of a message, of those that it has had the last of its kind.
+/// A message's latest change of one kind.
 package struct ChangeRow: Sendable, Equatable {
     package var conversation: ConversationID
-    /// Its own.
+    /// The change's own seq.
     package var seq: UInt64
     package var change: MessageChange
     /// Of an edit: whom the message mentions from now on.
@@ -200,7 +198,7 @@ package struct SendOrderRow: Sendable, Equatable {
     }
 }
 
-/// Everything a partition's state machine needs to go on from `appliedIndex`.
+/// Everything a partition's state machine needs to continue from `appliedIndex`.
 package struct StateSnapshot: Sendable {
     package var appliedIndex: UInt64
     package var accounts: [AccountRecord]

@@ -1,15 +1,15 @@
 package import RoostModel
 package import RoostProtocol
 
-/// Bounds of one partition's state. Part of what decides entries, so the same on every replica: those that a file may
-/// change come with the command (`CommandLimits`), and these hold where it carries none.
+/// Limits on a partition's state. They affect decisions, so they must be equal on all replicas: configurable ones are
+/// recorded in the entry (`CommandLimits`), and these apply otherwise.
 package struct StateLimits: Sendable, Equatable {
     private let partitions: Int
     /// Current members of a group or channel.
     package var members: Int
     /// Current and former members of a conversation together; former ones keep a row for what they may read.
     package var membersEver: Int
-    /// Ranges of seq that one user's membership of one conversation may fall into.
+    /// How many separate memberships one user may have in a conversation.
     package var memberships: Int
     /// Conversations of this partition that a user has created.
     package var conversationsPerUser: Int
@@ -61,7 +61,7 @@ package struct StateLimits: Sendable, Equatable {
             && (profile.meta?.utf8.count ?? 0) <= Self.metaBytes
     }
 
-    /// These, but where the leader says.
+    /// These limits, overridden by those that the leader recorded.
     package func with(_ limits: CommandLimits) -> StateLimits {
         var changed = self
         changed.members = Int(limits.members)

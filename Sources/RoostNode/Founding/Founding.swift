@@ -2,8 +2,9 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// How a cluster comes to be, once: the lowest id proposes the record, each blank node promises once (synced), and it
-/// holds when every node of the file has. A node that lost its disk meets a founded cluster: it founds nothing and joins.
+/// Creates a cluster. The node with the lowest id proposes a founding record, and each blank node promises, on disk, to
+/// accept only that one. The cluster exists once every node in `cluster.json` has promised. A node that lost its disk
+/// finds the existing cluster and joins it instead.
 struct Founding: Sendable {
     enum Action: Sendable {
         /// Sync these facts, then report `saved`.
@@ -11,7 +12,7 @@ struct Founding: Sendable {
         case send(FoundingMessage, to: NodeID)
         /// The cluster is founded, and this node with this store belongs to it.
         case founded(FoundingRecord)
-        /// A line for the operator, said once.
+        /// A line for the log, reported only once.
         case report(String)
     }
 
@@ -24,7 +25,7 @@ struct Founding: Sendable {
     private var reported: Set<String> = []
     private var makeID: SeededGenerator
     private var announced = false
-    /// Of a founded cluster that this blank node has met.
+    /// The ring of an existing cluster that this blank node has met.
     private var offeredRing: Ring?
 
     init(facts: NodeFacts, configuration: ClusterConfig, me: NodeID, seed: UInt64) {
@@ -106,7 +107,7 @@ struct Founding: Sendable {
     private mutating func propose(into actions: inout [Action]) {
         guard me == lowest, facts.founded == nil, saving == nil, !facts.joinsOnly else { return }
         guard others.allSatisfy({ linked[$0] != nil }) else { return }
-        // Whoever meets a founded node is no founder; that node tells what it is.
+        // If a peer already belongs to a cluster, it will send its record. Do not found another.
         guard linked.values.allSatisfy({ $0.clusterID == .zero }) else { return }
         if let record = facts.promised, fits(record) {
             sendProposals(record, into: &actions)
@@ -125,7 +126,7 @@ struct Founding: Sendable {
         save(into: &actions) { founding, actions in founding.sendProposals(record, into: &actions) }
     }
 
-    /// The members are here with the stores that the record names.
+    /// Whether every member is linked and has the store that the record names.
     private func fits(_ record: FoundingRecord) -> Bool {
         record.configurationHash == configuration.foundingHash
             && record.members.allSatisfy { $0.store == ($0.node == me ? facts.store : linked[$0.node]?.store) }
@@ -179,7 +180,7 @@ struct Founding: Sendable {
             return
         }
         guard saving == nil else { return }
-        // Promised and synced before: written again it would only keep `founded` from being heard meanwhile.
+        // Already promised and synced. Saving again would make this node miss a `founded` in the meantime.
         if facts.promised == record {
             actions.append(.send(.promise(clusterID: record.clusterID), to: node))
             return
@@ -198,7 +199,7 @@ struct Founding: Sendable {
             return
         }
         if let own, own.store != facts.store {
-            // Its disk was lost or set aside: it founds nothing, votes for nothing, and is filled by the leaders.
+            // This node's disk was lost or set aside. It has no vote until the leaders have refilled it.
             report(
                 "the cluster \(record.clusterID) knows \(me) with another store (\(own.store)): this data directory is "
                     + "blank, so this node joins as a learner and is filled", into: &actions)

@@ -6,7 +6,7 @@ struct Alarm: Sendable {
     var isSet: Bool { due != nil }
     func rings(by time: UInt64) -> Bool { due.map { $0 <= time } ?? false }
 
-    /// On the node's clock. `ring` calls `hasRung` first.
+    /// `time` is on the node's clock. `ring` must call `hasRung` first.
     mutating func set(_ time: UInt64, _ clock: any NodeClock, _ ring: @escaping @Sendable () -> Void) {
         if rings(by: time) { return }
         timer?.cancel()

@@ -3,7 +3,7 @@ import NIOCore
 import RoostModel
 package import RoostProtocol
 
-/// What a call is for: routed to the leader of its partition.
+/// A request that is routed to the leader of its partition.
 enum CallKind: Sendable {
     case propose(Command)
     case read(ReadRequest)
@@ -12,7 +12,7 @@ enum CallKind: Sendable {
 enum CallOutcome: Sendable {
     case applied(CommandResult)
     case read(ReadAnswer)
-    /// No answer within the time-out: what became of it is unknown.
+    /// No answer within the timeout. The outcome is unknown.
     case unavailable
 
     var result: CommandResult { if case .applied(let result) = self { result } else { .rejected(.unavailable) } }
@@ -20,7 +20,7 @@ enum CallOutcome: Sendable {
 }
 
 extension PartitionRead {
-    /// What is not understood is as good as no answer.
+    /// An answer that cannot be decoded counts as no answer.
     package func result(_ answer: ReadAnswer) -> Result<Answer, Rejection> {
         answer.flatMap { bytes in
             Result { () throws(PeerCodecError) in try Self.decode(bytes) }.mapError { _ in .unavailable }
@@ -38,21 +38,21 @@ struct CallTable: Sendable {
         }
         var partition: PartitionID
         var body: Body
-        /// It carries an identity, which tells up to which call of the partition nobody waits any more.
+        /// Whether it carries a `CallIdentity`.
         var isIdentified = false
-        /// Whom it is for, where that is not whoever leads.
+        /// The node to ask, if not the leader.
         var target: NodeID?
         /// On the node's clock.
         var deadline: UInt64
         /// When it was last sent; nil while it waits for a leader to be known.
         var sentAt: UInt64?
-        /// The life of the node that it was sent to last.
+        /// The node and epoch that it was last sent to.
         var server: Server?
-        /// It was sent to another before: what one of them refuses another may still take.
+        /// It was sent to more than one leader, so a refusal by one is not final.
         var isScattered = false
-        /// Answers that it came out of its session's order.
+        /// How often it was refused as out of order.
         var disorders = 0
-        /// Makes of the command what it would be now, for one that is sent again after such an answer.
+        /// Updates the command before it is resent after such a refusal.
         var remade: (@Sendable (Command) -> Command?)?
         var completion: @Sendable (CallOutcome) -> Void
     }
@@ -67,7 +67,7 @@ struct CallTable: Sendable {
     private var identified: [PartitionID: Deque<UInt64>] = [:]
     private(set) var next: UInt64
 
-    /// Ids of one life must not meet those of another: a leader may still answer what the former life asked.
+    /// Ids include the epoch, because a leader may still answer a call from before a restart.
     init(epoch: Epoch) { next = CallTable.firstID(epoch: epoch) }
 
     static func firstID(epoch: Epoch) -> UInt64 { epoch << 32 | 1 }
@@ -81,7 +81,7 @@ struct CallTable: Sendable {
         return next
     }
 
-    /// The oldest call with an identity that the partition has not answered; the next one where there is none.
+    /// The partition's oldest unanswered call with an identity, or the next id if there is none.
     func oldest(of partition: PartitionID) -> UInt64 { identified[partition]?.first ?? next }
 
     subscript(id: UInt64) -> Call? { calls[id] }
@@ -103,7 +103,7 @@ struct CallTable: Sendable {
     }
     mutating func unsent(_ id: UInt64) { calls[id]?.sentAt = nil }
 
-    /// It came out of order: it goes again with the others, made anew. Nil where that has been tried often enough.
+    /// Prepares a call that was refused as out of order for resending. Nil after too many attempts.
     mutating func outOfOrder(_ id: UInt64) -> Call? {
         guard var call = calls[id], call.disorders < Self.maxDisorders else { return nil }
         call.disorders += 1
@@ -118,10 +118,10 @@ struct CallTable: Sendable {
         return call
     }
 
-    /// With all of its pipeline sent again each time, a few rounds put it into order unless its turn is over.
+    /// The whole pipeline is resent each time, so a few rounds restore the order if that is still possible.
     private static let maxDisorders = 10
 
-    /// All of a partition, in the order in which they were made.
+    /// The partition's calls, oldest first.
     func ids(of partition: PartitionID) -> [UInt64] {
         calls.compactMap { $0.value.partition == partition ? $0.key : nil }.sorted()
     }

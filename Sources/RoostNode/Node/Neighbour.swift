@@ -1,16 +1,16 @@
 import RoostModel
 
-/// What this node knows of another one beyond what SWIM and the ring say. It is forgotten when that one is removed.
+/// What this node knows about a peer beyond SWIM and the ring. Dropped when the peer is removed.
 struct Neighbour: Sendable {
     /// The disk that it had when its link last came up.
     var disk: StoreID?
-    /// With whom it has links itself.
+    /// The nodes that it has links to.
     var reaches: Set<NodeID> = []
     /// It takes no leadership.
     var isDraining = false
-    /// The log said last that it does not answer.
+    /// It was last logged as unresponsive.
     var isSilent = false
-    /// Where it says that it listens now.
+    /// The new address that it has announced.
     var address: String?
     var unfitness = Unfitness()
 }

@@ -11,10 +11,10 @@ struct CursorKey: Hashable, Sendable {
     }
 }
 
-/// What devices have acknowledged and no leader knows yet: of each conversation the newest.
+/// Acknowledgements not yet sent to a leader: the latest per device and conversation.
 struct AckBuffer: Sendable {
 
-    /// Of one partition.
+    /// Per partition.
     private static let limit = 100_000
 
     private var cursors: [PartitionID: [CursorKey: UInt64]] = [:]
@@ -22,15 +22,15 @@ struct AckBuffer: Sendable {
     var isEmpty: Bool { cursors.isEmpty }
     var partitions: [PartitionID] { cursors.keys.sorted() }
 
-    /// At the bound, which takes a partition without a leader for long, the newest are not remembered: then the device is
-    /// sent them again, in its next session.
+    /// The limit is reached only if a partition has no leader for a long time. New acknowledgements are then dropped,
+    /// and the device gets those messages again in its next session.
     mutating func note(_ advance: CursorAdvance, in partition: PartitionID) {
         let key = CursorKey(user: advance.user, device: advance.device, conversation: advance.conversation)
         guard cursors[partition]?.count ?? 0 < Self.limit || cursors[partition]?[key] != nil else { return }
         cursors[partition, default: [:]][key] = advance.seq
     }
 
-    /// In one order whatever came when.
+    /// Sorted, so that the result is deterministic.
     mutating func take(_ partition: PartitionID) -> [CursorAdvance] {
         let taken = cursors.removeValue(forKey: partition) ?? [:]
         return taken.map { $0.key.advanced(to: $0.value) }
@@ -43,7 +43,7 @@ struct AckBuffer: Sendable {
 }
 
 extension Node {
-    /// Acknowledgements gather for so long, nanoseconds.
+    /// How long acknowledgements are batched, in nanoseconds.
     private static let ackInterval: UInt64 = 200_000_000
 
     func acknowledged(_ advance: CursorAdvance) {

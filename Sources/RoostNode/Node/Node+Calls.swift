@@ -4,16 +4,15 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// Proposals and reads of this node: to the leader as known, again when it changes or is silent, until they are
-/// answered or their time is up.
+/// Sends this node's proposals and reads to the leader, and retries until they are answered or time out.
 extension Node {
     func leader(of partition: PartitionID) -> NodeID? {
         Int(partition.value) < receivers.count ? receivers[Int(partition.value)].leader : nil
     }
 
     /// - Parameters:
-    ///   - target: whom to ask; nil for whoever leads the partition.
-    ///   - deadline: on the node's clock; it ends within `proposal_timeout_ms` in any case.
+    ///   - target: the node to ask; nil for the partition's leader.
+    ///   - deadline: on the node's clock. The call never takes longer than `proposal_timeout_ms`.
     @discardableResult
     func call(
         _ kind: CallKind, partition given: PartitionID? = nil, to target: NodeID? = nil, deadline: UInt64? = nil,
@@ -28,7 +27,7 @@ extension Node {
             guard command.since <= spoken else { return refuseLater(completion) }
             partition = given ?? command.partition(count: partitionCount) ?? 0
             isIdentified = command.needsIdentity
-            // Most commands fit, so that it does not grow in steps.
+            // Large enough for most commands, to avoid regrowing.
             var buffer = ByteBufferAllocator().buffer(capacity: 512)
             ProposedCommand(call: isIdentified ? nextIdentity(in: partition) : nil, command).encode(into: &buffer)
             body = .propose(buffer)
@@ -47,7 +46,7 @@ extension Node {
         return id
     }
 
-    /// What a later version brings, some node could not read.
+    /// Refuses an operation from a newer protocol version, which some node could not decode.
     private func refuseLater(_ completion: @escaping @Sendable (CallOutcome) -> Void) -> UInt64 {
         context.clock.schedule(after: 0) { completion(.unavailable) }
         return 0
@@ -99,8 +98,8 @@ extension Node {
     func received(_ result: ProposalResult, from node: NodeID) {
         switch result.outcome {
         case .applied(.rejected(.outOfOrder)):
-            // Something before it is missing in the log, or was answered without it: all go again, in their order,
-            // with the next retry. One whose turn is over will not be heard of again: its outcome is unknown.
+            // An earlier send is missing from the log, or was answered without an entry. The next retry resends all of
+            // them in order. If that keeps failing, the outcome is unknown.
             if calls.outOfOrder(result.id) == nil { calls.remove(result.id)?.completion(.unavailable) }
         case .applied(let answer):
             guard let call = calls.remove(result.id) else { return }
@@ -118,8 +117,8 @@ extension Node {
         }
     }
 
-    /// The hint says where to ask only if this node knows no better; the retry comes with the next tick, so that two
-    /// nodes that are both wrong don't send a call to and fro.
+    /// Follows the hint only if this node knows no better. The retry waits for the next tick, so that two misinformed
+    /// nodes do not bounce a call between them.
     private func notLeader(_ id: UInt64, said node: NodeID, hint: NodeID?) {
         guard let call = calls[id] else { return }
         guard call.target == nil else {
@@ -142,12 +141,12 @@ extension Node {
         for partition in calls.waiting(since: now > retry ? now - retry : 0) { resendCalls(of: partition) }
     }
 
-    /// Ends calls whose session has given them up; in order.
+    /// Fails calls that their session has abandoned, in order.
     func giveUp(_ ids: [UInt64]) {
         for id in ids { calls.remove(id)?.completion(.unavailable) }
     }
 
-    /// Raft or a status told who leads.
+    /// Called when Raft or a stream status names the leader.
     func leaderChanged(_ partition: PartitionID, term: UInt64, leader: NodeID?) {
         let index = Int(partition.value)
         guard index < receivers.count else { return }

@@ -4,27 +4,27 @@ import RoostModel
 import RoostProtocol
 import Synchronization
 
-/// The wall clock, checked against those of the others: stamps and log time must not follow one clock that is wrong.
+/// Compares the wall clock with the peers', so that one wrong clock cannot corrupt timestamps.
 extension Node {
     /// Microseconds since 1970 by this node's clock, or by the others' where that is off by more than the bound.
     var clusterTime: Int64 { clocks.time(own: context.clock.wall(), now: context.clock.now()) }
 
-    /// By which it is judged what is old enough to be removed; nil while there are other nodes and none was heard.
+    /// The time used to decide what is old enough to remove. Nil until a peer's clock is known, if there are peers.
     var removalTime: Int64? {
         guard peers.keys.contains(where: { $0 != me }) else { return clusterTime }
         return clocks.removalTime(own: context.clock.wall(), now: context.clock.now())
     }
 
-    /// How far the own clock is ahead of what the others allow, microseconds.
+    /// How far this node's clock is ahead of its peers', in microseconds.
     package var clockSkew: Int64 { clocks.skew(own: context.clock.wall(), now: context.clock.now()) }
 
-    /// Once a second: tells the others, and the operator when the clock goes wrong or is right again.
+    /// Runs once a second. Sends the time to peers, and logs when this clock goes wrong or recovers.
     func watchClocks() {
         let wall = context.clock.wall()
         for peer in peers.keys.sorted() where peer != me { send(control: .clock(wall: wall), to: peer) }
         let skew = clockSkew
         context.clockCorrection.store(abs(skew) > clocks.bound ? skew : 0, ordering: .relaxed)
-        // It must come back well within the bound: no line for each swing about it.
+        // Hysteresis, so that a clock near the limit does not flood the log.
         let isOff = abs(skew) > (clocks.isOff ? clocks.bound / 2 : clocks.bound)
         guard isOff != clocks.isOff else { return }
         clocks.isOff = isOff
@@ -41,7 +41,7 @@ extension Node {
 }
 
 extension Partition {
-    /// What log time is compared with: stamps, expiries and the retention must not follow one clock that is wrong.
+    /// The time for stamps, expiry and retention. See `Node.clusterTime`.
     var clusterTime: Int64 { node.onCore { $0.clusterTime } }
     var removalTime: Int64? { node.onCore { $0.removalTime } }
 }

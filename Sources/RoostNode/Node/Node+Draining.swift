@@ -29,7 +29,7 @@ extension Node {
         guard !peers.isEmpty else { return }
         sendAcks()
         tellSwim(.leave)
-        // One more beat for the goodbye, the last acknowledgements and the last rows.
+        // Allow a moment for the goodbye, the last acknowledgements and the last writes.
         drainState.isParting = true
         await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
             drainState.waiters.append { continuation.resume() }
@@ -37,17 +37,17 @@ extension Node {
         }
     }
 
-    /// Takes no more sessions, and asks those that are here and the leaderships to go elsewhere.
+    /// Refuses new sessions, closes existing ones and hands over leaderships.
     func beginDraining() {
         phase = .draining
         emptyEntrance()
         let leads = partitions.values.count { $0.onCore { $0.isLeader } }
         context.logger.notice("draining", metadata: ["leads": "\(leads)", "sessions": "\(sessions.count)"])
         for partition in sortedPartitions { partition.onCore { $0.receive(.draining(me)) } }
-        // On its way before any leadership is.
+        // Peers must hear this before any leadership transfer.
         for peer in peers.keys.sorted() where peer != me { send(control: .draining, to: peer) }
         handOverLeaderships()
-        // Paced, so that the others are not stormed: all within half of the drain's time.
+        // Spread the closes over half of the drain time, so that the other nodes are not flooded.
         let slots = sessions.keys.sorted()
         let pace = max(1, slots.count / max(1, configuration.timing.drainMilliseconds / 2 / 20) + 1)
         closePaced(slots[...], pace: pace)
@@ -62,22 +62,22 @@ extension Node {
         schedule(afterMilliseconds: 20) { $0.closePaced(rest, pace: pace) }
     }
 
-    /// A linked node takes no leadership from now on, not even one that is on its way to it.
+    /// A peer is draining. It must not become leader, even by a transfer that has already begun.
     func draining(_ node: NodeID) {
         neighbours[node, default: Neighbour()].isDraining = true
         for partition in sortedPartitions { partition.onCore { $0.receive(.draining(node)) } }
         if phase == .draining { handOverLeaderships() }
     }
 
-    /// It is gone, or will say so again.
+    /// The peer's link is gone. If it is still draining, it says so again on the next link.
     func drainingEnded(_ node: NodeID) {
         guard neighbours[node]?.isDraining == true else { return }
         neighbours[node]?.isDraining = false
         for partition in sortedPartitions { partition.onCore { $0.receive(.drainingEnded(node)) } }
     }
 
-    /// Again and again while this node drains: a target may be slow or fail, and where nobody else could lead, this node
-    /// had to. With all others draining, too, there is nobody to hand over to.
+    /// Called repeatedly while draining: a transfer may fail, or this node may be re-elected. If all other nodes are
+    /// draining too, there is no target.
     func handOverLeaderships() {
         for partition in sortedPartitions {
             partition.onCore { partition in
@@ -89,7 +89,7 @@ extension Node {
         }
     }
 
-    /// Sessions are closed and leaderships handed over, or the time is up.
+    /// Finishes the drain once sessions are closed and leaderships handed over, or the time is up.
     func drained() {
         guard phase == .draining, !drainState.waiters.isEmpty, !drainState.isParting else { return }
         let leading = partitions.values.contains { partition in

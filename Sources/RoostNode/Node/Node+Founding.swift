@@ -7,9 +7,9 @@ import RoostStorage
 
 /// A node that does not serve yet.
 struct Startup {
-    /// Since everything was loaded.
+    /// Ticks since all replicas were loaded.
     var ticks = 0
-    /// Why it waits, as the log said last.
+    /// The last reason for waiting that was logged.
     var said: String?
     var waiters: [@Sendable () -> Void] = []
 }
@@ -41,7 +41,7 @@ extension Node {
                 switch result {
                 case .success: then(node)
                 case .failure(.full):
-                    // What waits for it waits: a node that could not write this must not say so.
+                    // Retry. The caller must not proceed until the facts are on disk.
                     node.schedule(afterMilliseconds: 1_000) { $0.saveFacts(then) }
                 case .failure(let error): node.storageFailed(error, doing: "writing the node's identity")
                 }
@@ -79,11 +79,11 @@ extension Node {
         }
     }
 
-    /// Ticks for which partitions may be without a leader before the others are served without them.
+    /// How many ticks to wait for leaderless partitions before serving without them.
     private static let patience = 100
 
-    /// Serving begins when every partition has a leader as far as this node knows, or some have, and the others had time
-    /// to elect one; and a key to sign tokens with.
+    /// Starts serving once there is a signing key and every partition has a leader. After `patience`, some leaders are
+    /// enough.
     func checkServing() {
         guard replicas.loading.isEmpty else { return }
         let leaderless = receivers.count { $0.leader == nil }
@@ -104,7 +104,7 @@ extension Node {
 
     // MARK: Balance
 
-    /// Leadership goes to the replica that the layout prefers, if it is well.
+    /// Moves leadership to the replica that the layout prefers, if that is healthy.
     func balanceLeaders() {
         guard phase == .serving else { return }
         var moved = 0

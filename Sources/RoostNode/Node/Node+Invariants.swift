@@ -4,9 +4,9 @@ package import RoostModel
 package import RoostProtocol
 import RoostStorage
 
-/// For simulations and tests: it walks everything.
+/// Inspection for simulations and tests. Too slow for production.
 extension Node {
-    /// What must hold between events; each line is a breach.
+    /// Returns one line per violated invariant.
     package func checkInvariants() -> [String] {
         var broken = presence.checkInvariants() + watch.checkInvariants()
         for partition in sortedPartitions {
@@ -36,13 +36,13 @@ extension Node {
         sortedPartitions.filter { partition in partition.onCore { $0.isLeader } }.map(\.id)
     }
 
-    /// Those that are here and those that should be.
+    /// Replicas that this node holds or should hold.
     package var replicasHere: Int {
         layout.indices.count { layout[$0].contains(me) || partitions[PartitionID(UInt16($0))] != nil }
     }
     package var replicasWithVote: Int { partitions.values.count { partition in partition.onCore { $0.isVoter } } }
 
-    /// Where replicas are not where the ring wants them, as far as this node holds or leads them.
+    /// Describes local or locally led replicas that are not yet where the ring wants them.
     package func unsettled() -> [String] {
         var found: [String] = []
         if !replicas.loading.isEmpty { found.append("loads \(replicas.loading.sorted())") }
@@ -68,12 +68,12 @@ extension Node {
     /// A message of the log, and who may read it.
     package struct LedMessage: Sendable {
         package var seq: UInt64
-        /// Nil where it is below the retention floor, or a change of another.
+        /// Nil for a change, or below the retention floor.
         package var message: Message?
         package var readers: [UserID]
     }
 
-    /// Everything sent to the conversations of the replicas that lead here, as it stands in the tables.
+    /// All stored messages of the partitions that this node leads.
     package func ledMessages() -> [ConversationID: [LedMessage]] {
         var found: [ConversationID: [LedMessage]] = [:]
         let store = context.storage.store
@@ -149,7 +149,7 @@ extension Node {
         }
     }
 
-    /// What waits in this node; each line is something that is not done. Empty once a cluster is at rest.
+    /// Describes work in progress. Empty once the cluster is at rest.
     package func unfinished() -> [String] {
         var found: [String] = []
         if calls.count > 0 { found.append("\(calls.count) calls not answered") }

@@ -5,10 +5,10 @@ import RoostConsensus
 import RoostModel
 package import RoostProtocol
 
-/// The keys that sign tokens: made by the leader of partition 0, known to its replicas from the log and to all other
-/// nodes because they ask. A new key signs once every node alive has it; an old one goes when what it signed has expired.
+/// Token signing keys. The leader of partition 0 creates them; its replicas learn them from the log, and other nodes
+/// ask. A new key is used once every live node has it. An old key is removed when its tokens have expired.
 extension Node {
-    /// Seconds after its successor signs in which a node may still sign with the former key, not having heard.
+    /// How long a node may keep signing with the old key because it has not heard of the new one.
     private static let keyGraceSeconds: Int64 = 600
 
     /// The leader of partition 0 makes the first key; every replica of the partition learns it from the log.
@@ -51,7 +51,7 @@ extension Node {
         return false
     }
 
-    /// Every second: the leader of partition 0 tells the others, and takes the next step with its keys.
+    /// Runs once a second on the leader of partition 0: checks who has the keys, then advances the rotation.
     func tendSigningKeys() {
         guard phase == .serving, let partition = partitions[0],
             let keys = partition.onCore({ $0.isLeader ? $0.state.signingKeys : nil }), !keys.isEmpty
@@ -78,7 +78,7 @@ extension Node {
         if answer == .success(true) { signing.held.nodes.insert(node) }
     }
 
-    /// Whoever dies and comes back asks anew when it starts.
+    /// A node that restarts fetches the keys again.
     func forgetKeysHeld(by node: NodeID) {
         signing.held.nodes.remove(node)
         signing.held.asked.remove(node)
@@ -101,7 +101,7 @@ extension Node {
         }
     }
 
-    /// One whose successor has signed for longer than any token of its own can live.
+    /// A key whose successor has been active for longer than a token lives.
     private func expiredKey(_ keys: [SigningKey]) -> SigningKey? {
         let ordered = keys.filter { $0.activeAt > 0 }.sorted { ($0.activeAt, $0.id) < ($1.activeAt, $1.id) }
         guard ordered.count > 1 else { return nil }
@@ -109,7 +109,7 @@ extension Node {
         return ordered[1].activeAt + kept < clusterTime ? ordered[0] : nil
     }
 
-    /// Adds a key; the rest follows by itself. One that does not sign yet is answered instead of another.
+    /// Adds a key, which starts a rotation. If one is already in progress, returns its key.
     package func rotateSigningKey() async -> Result<SigningKey, Rejection> {
         if let pending = await refreshSigningKeys()?.first(where: { $0.activeAt == 0 }) { return .success(pending) }
         let key = makeSigningKey()
@@ -122,7 +122,7 @@ extension Node {
         return (try? await read(SigningKeysRead()).get()) ?? []
     }
 
-    /// An unknown key is looked up where keys are made, before a token is refused.
+    /// Asks partition 0, so that a token is not refused because its key is new.
     package func refreshSigningKeys() async -> [SigningKey]? {
         guard case .success(let keys) = await read(SigningKeysRead()), !keys.isEmpty else { return nil }
         signing.keys = keys
@@ -144,7 +144,7 @@ package struct SigningKeys {
     var isBusy = false
 }
 
-/// Who has the keys of a digest, as far as the leader of partition 0 has asked.
+/// The nodes that have confirmed holding the keys with this digest.
 struct KeysHeld {
     var digest: UInt64?
     var nodes: Set<NodeID> = []

@@ -41,14 +41,14 @@ extension Node {
 
     private func linked(_ link: LinkPeer) {
         guard let peer = peers[link.node] else { return }
-        // What hung on a former link is over, whether or not its end was told.
+        // Clean up after the previous link, even if its end was never reported.
         if peer.onCore({ $0.relay != nil }) { lostTouch(with: link.node) }
         if link.node != me { unlinked(link.node, reason: "replaced by a newer one") }
         peer.onCore { $0.linkUp(link) }
         neighbours[link.node]?.isSilent = false
         context.logger.info(
             "\(link.node): link up", metadata: ["epoch": "\(link.epoch)", "store": "\(link.store)"])
-        // Before anything that this node may be asked to stamp.
+        // Send the time first, before any proposal needs a stamp.
         send(control: .clock(wall: context.clock.wall()), to: link.node)
         tellRing(to: link)
         var actions: [Founding.Action] = []
@@ -67,9 +67,9 @@ extension Node {
         for id in partitionsLed(by: link.node) { resendCalls(of: id) }
     }
 
-    /// A node with a blank disk knows no epoch of its former life, and in the same one what it says of itself would be taken
-    /// for that life's: it hears that it left in it, which it never said, and raises its epoch. An incarnation it never had
-    /// would not do: it may have denied its death meanwhile.
+    /// A node with a blank disk does not know its old epoch and may reuse it, so that its gossip would be mistaken for
+    /// the old process's. Telling it that it has left in that epoch makes it raise the epoch. A higher incarnation
+    /// would not work, because it may have refuted its death in the meantime.
     private func remindOfFormerLife(_ link: LinkPeer, epoch: Epoch) {
         let former = neighbours[link.node]?.disk
         neighbours[link.node, default: Neighbour()].disk = link.store
@@ -82,7 +82,7 @@ extension Node {
     func unlinked(_ node: NodeID, reason: String) {
         guard let peer = peers[node], peer.onCore({ $0.isUp }) else { return }
         peer.onCore { $0.linkDown() }
-        // Who has said goodbye may hang up, and that a node is dead has been said.
+        // No warning if the node said goodbye, or has already been logged as dead.
         let status = swim.state(of: node)?.status
         let expected =
             status == .left || ring?[node]?.state == .removed || status == .dead || neighbours[node]?.isDraining == true
@@ -120,7 +120,7 @@ extension Node {
     func send(read: ReadCall, to node: NodeID) { toPeer(node) { $0.reads.append(read) } }
     func send(reply: ReadReply, to node: NodeID) {
         var reply = reply
-        // A link that is behind gets no more by the megabyte: were its queue full, all that rides on it would suffer.
+        // No large replies on a congested link: a full queue would hurt all its traffic.
         if reply.isLarge, context.transport.queuedBytes(to: node) > configuration.limits.maxLinkQueueBytes / 4 {
             reply.outcome = .answered(.failure(.unavailable))
         }
@@ -229,7 +229,7 @@ extension Node {
         node == me ? facts.store : peers[node]?.onCore { $0.link?.store }
     }
 
-    /// To the replica here.
+    /// Passes a proposal to the local replica.
     private func propose(_ proposal: Proposal, from node: NodeID) {
         guard let partition = partitions[proposal.partition] else {
             send(

@@ -17,8 +17,8 @@ extension Node {
         }
     }
 
-    /// What the loop could not do in time may have been the answer to a probe: this node trusts its own verdicts less,
-    /// by a point for every 100 ms that it was late.
+    /// A late event loop may have missed the answer to a probe. Lowers SWIM's local health by a point per 100 ms of
+    /// lag.
     func feelLag(since due: UInt64) {
         let now = context.clock.now()
         guard now > due, now - due >= 100_000_000 else { return }
@@ -65,14 +65,14 @@ extension Node {
         guard new.node != me, new.isHeard else { return }
         if new.status == .dead || new.status == .left {
             tellPartitions(lost: new.node)
-            // A link that still seems to stand would only hold frames back.
+            // A link to a dead node that still looks open would only hold frames back.
             if isUp(new.node), new.status == .dead { context.transport.reset(new.node, reason: "the node is dead") }
         } else if new.status == .alive, isUp(new.node) {
             for partition in sortedPartitions { partition.onCore { $0.receive(.peerReachable(new.node)) } }
         }
     }
 
-    /// Links tell of themselves: what a link has just said is not said again.
+    /// Logs a change of status, unless the link's own log line already covers it.
     private func tell(old: MemberState?, new: MemberState) {
         guard new.isHeard, new.node != me, old?.status != new.status else { return }
         let epoch: Logger.Metadata = ["epoch": "\(new.epoch)"]
@@ -87,7 +87,7 @@ extension Node {
             context.logger.notice("\(new.node): does not answer", metadata: epoch)
         case .left:
             neighbours[new.node]?.isSilent = false
-            // Where all stop together, nobody needs to hear it from everybody.
+            // Stay quiet when the whole cluster shuts down.
             let level: Logger.Level = phase == .draining ? .debug : .notice
             context.logger.log(level: level, "\(new.node): left, drained", metadata: epoch)
         case .alive:
@@ -110,7 +110,7 @@ extension Node {
         for action in actions {
             switch action {
             case .send(let message, let node):
-                // A snapshot may be megabytes: not in the way of probes and votes.
+                // A snapshot may be megabytes long, so keep it off the lane of probes and votes.
                 if case .snapshot = message {
                     send(stream: .presence(message), to: node)
                 } else {

@@ -3,11 +3,11 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// Telling sessions who is online: of whom they have asked for, when nothing else is to be written to them.
+/// Sends presence updates to subscribed sessions, at the lowest priority.
 extension Node {
-    /// Changes gather for so long, nanoseconds.
+    /// How long changes are batched, in nanoseconds.
     private static let presenceTick: UInt64 = 50_000_000
-    /// In one tick, of all sessions together and of one: when a thousand users come at once, messages go first.
+    /// Frames per tick, in total and per session, so that messages go first when a thousand users connect at once.
     private static let framesATick = 2_000
     private static let framesASession = 64
     /// Sessions looked at in one tick.
@@ -39,7 +39,7 @@ extension Node {
 
     // MARK: Who may watch whom
 
-    /// Those of `users` whose presence the user may see, as the leaders say; nil where that can't be known.
+    /// Those of `users` whose presence the user may see, as the leaders say; nil if that can't be known.
     /// `blocking` are those whom the user could see, had they not blocked the user.
     func contacts(
         of user: UserID, among users: [UserID],
@@ -71,7 +71,7 @@ extension Node {
         }
     }
 
-    /// Without those who have blocked the user: their accounts tell, wherever the two meet.
+    /// Removes those who have blocked the user. A block is stored in the account, so it applies in groups too.
     private func leaveOutBlocking(
         _ user: UserID, among users: [UserID], _ completion: @escaping @Sendable ([UserID]?) -> Void
     ) {
@@ -92,15 +92,14 @@ extension Node {
         }
     }
 
-    /// As the replica here says; nil where there is none.
+    /// Answers from the local replica. Nil if there is none.
     private func blocks(_ user: UserID, _ other: UserID) -> Bool? {
         partitions[PartitionID(of: user.uuid, count: partitionCount)]?.onCore { partition in
             partition.state.account(user).map { Welcome($0, of: other).isBlocked }
         }
     }
 
-    /// As `contacts`, of those whom the session watches already. What the replicas here say is enough to go on; only
-    /// who is not found in them is asked for.
+    /// Like `contacts`, for users who are already watched. Trusts local replicas, and asks leaders only about the rest.
     func stillContacts(
         of user: UserID, among users: [UserID], _ completion: @escaping @Sendable ([UserID]?) -> Void
     ) {
@@ -122,7 +121,7 @@ extension Node {
         }
     }
 
-    /// False where there is no room for so many.
+    /// False if the node's subscription limit is reached.
     func startWatching(_ slot: UInt32, _ users: [UserID]) -> Bool {
         guard sessions[slot] != nil else { return true }
         let taken = watch.subscribe(slot, to: users, now: context.clock.now()) { user in
@@ -168,7 +167,7 @@ extension Node {
         scheduleWatch()
     }
 
-    /// What can't be read is not told.
+    /// If the read fails, the time is omitted.
     private func readLastSeen(_ users: [UserID]) {
         var byPartition: [PartitionID: [UserID]] = [:]
         for user in users { byPartition[PartitionID(of: user.uuid, count: partitionCount), default: []].append(user) }

@@ -38,7 +38,7 @@ extension Node {
         }
     }
 
-    /// What rode on the way to the node may have got lost.
+    /// Frames in transit to the node may have been lost.
     func lostTouch(with node: NodeID) {
         for partition in sortedPartitions { partition.onCore { $0.endStream(to: node) } }
         for index in receivers.indices where receivers[index].leader == node { receivers[index].leaderLost() }
@@ -58,7 +58,7 @@ extension Node {
         }
     }
 
-    /// For this node, or to be passed on: then from the neighbour whose it is, to another neighbour.
+    /// Receives or forwards a relayed frame. Only a neighbour's own frames are forwarded, so there is one hop at most.
     func received(_ relayed: RelayedFrame, from node: NodeID) {
         guard relayed.target == me else {
             if relayed.origin == node, isUp(relayed.target) { send(stream: .relayed(relayed), to: relayed.target) }

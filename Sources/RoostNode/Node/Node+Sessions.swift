@@ -4,18 +4,17 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// How sessions come in.
+/// Admission of new sessions.
 struct Entrance {
     var admission: SessionAdmission
-    /// Who waits for a turn: as many as come in `SessionAdmission.maxHold`.
+    /// Sessions waiting for their turn, each for at most `SessionAdmission.maxHold`.
     var waiting: [UInt64: CheckedContinuation<Void, Never>] = [:]
     var count: UInt64 = 0
 }
 
 /// Admitting sessions, and ending them.
 extension Node {
-    /// The user's leader says which session is newer, and a device's first appearance is committed, before anything is
-    /// said to the client.
+    /// Gets a generation from the user's leader, and commits the device if it is new, before the client is answered.
     package func openSession(_ request: SessionRequest) async -> Result<any PendingSession, SessionRefusal> {
         if let refusal = refusalNow { return .failure(refusal) }
         switch entrance.admission.admit(request.user, now: context.clock.now(), using: &generator) {
@@ -56,8 +55,7 @@ extension Node {
         return .failure(.unavailable)
     }
 
-    /// The device that was not seen for longest loses its place. Where all are connected, it is as if the user had removed
-    /// one of them.
+    /// Evicts the device that has been away longest. If all are connected, the oldest is signed out.
     private func makeRoom(for request: SessionRequest) async -> Bool {
         let user = request.user
         guard case .success(let devices?) = await read(DevicesRead(of: user)) else { return false }
@@ -83,7 +81,7 @@ extension Node {
         }
     }
 
-    /// They are told at once that they are not taken in.
+    /// Wakes all waiting sessions, so that they are refused at once.
     func emptyEntrance() {
         let waiting = entrance.waiting.sorted { $0.key < $1.key }
         entrance.waiting.removeAll()
@@ -95,8 +93,8 @@ extension Node {
         return sessions.count < configuration.limits.maxConnections ? nil : .unavailable
     }
 
-    /// `now` looks back ten seconds and what two nodes' clocks may differ by: in doubt, too much is delivered. A time is
-    /// one of `sent_at`, and exact; one that is still to come is `now`.
+    /// `now` goes back ten seconds plus possible clock skew: delivering too much is safer than too little. An explicit
+    /// time is compared exactly with `sent_at`. A time in the future means `now`.
     private func startAt(_ start: SessionRequest.Start) -> Int64 {
         let now = clusterTime
         switch start {
@@ -164,7 +162,7 @@ extension Node {
         schedulePresenceFlush()
         presenceChanged(session.request.user, isGone: true)
         watch.end(session.slot)
-        // The device may open again at once, elsewhere: its leaders must know by then what it has.
+        // The device may reconnect elsewhere at once, so its leaders need its acknowledgements now.
         if !acks.isEmpty { sendAcks() }
         let end = SubscriptionEnd(slot: session.slot, session: session.id)
         for leader in Set(receivers.compactMap { $0.phase != .closed ? $0.leader : nil }).sorted() {
@@ -185,14 +183,14 @@ extension Node {
 
     // MARK: Revoking
 
-    /// An account was disabled, by the log.
+    /// Called when an applied entry disables an account.
     func revokedHere(_ user: UserID, announce: Bool) {
         endSessions(of: user)
         guard announce else { return }
         for peer in peers.keys.sorted() where peer != me { send(stream: .revoked([user]), to: peer) }
     }
 
-    /// Some tokens of a user were revoked, by the log.
+    /// Called when an applied entry revokes some of a user's tokens.
     func tokensRevokedHere(_ revoked: UserRevocations, announce: Bool) {
         judgeSessions(by: revoked)
         guard announce else { return }

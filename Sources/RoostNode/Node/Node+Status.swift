@@ -2,10 +2,10 @@ package import NIOCore
 package import RoostModel
 import RoostProtocol
 
-/// Writes what a node says of itself to operators; answers on the core executor.
+/// Produces this node's status report for operators. Calls back on the core executor.
 package typealias StatusWriter = @Sendable (@escaping @Sendable (ByteBuffer) -> Void) -> Void
 
-/// Operators ask one node for what all say of themselves.
+/// Lets one node collect the status reports of all nodes.
 extension Node {
     package func tellStatus(by writer: @escaping StatusWriter) { statusWriter = writer }
 

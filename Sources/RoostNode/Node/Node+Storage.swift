@@ -4,8 +4,8 @@ import RoostModel
 import RoostStorage
 
 extension Node {
-    /// The disk is full, or has room again. Until it has, writes wait and nothing is confirmed: leadership goes elsewhere,
-    /// sends are refused, reads and deliveries go on.
+    /// Called when the disk fills up or has space again. While it is full, writes wait and leadership moves away; reads
+    /// and deliveries continue.
     func storageStalled(_ error: StoreError?) {
         disk.isFull = error != nil
         if case .full(let detail)? = error {
@@ -23,9 +23,8 @@ extension Node {
         tellFitness()
     }
 
-    /// What became of a write. `.full` is a queue at its bound: the write is tried again, with all that follows it in
-    /// its partition, and until then the partition is led elsewhere. Anything else leaves unknown what is on disk, so
-    /// the process ends.
+    /// Handles the result of a write. On `.full` the queue is full: the partition steps down and its writes are retried
+    /// in order. Any other error leaves the disk in an unknown state, so the process exits.
     func written(_ write: PendingWrite, _ result: Result<Void, StoreError>) {
         writes.answered(write)
         switch result {
@@ -61,20 +60,20 @@ extension Node {
         if !writes.isEmpty { needTurn() }
     }
 
-    /// What is on disk is unknown. Damaged rows that a write met were not written over: they are met again.
+    /// The state of the disk is unknown. Damaged rows were not overwritten, so the next start finds them again.
     private func writeFailed(_ error: StoreError) {
         switch error {
         case .damagedState(_, let text):
             fail("writing to the database: \(text); the next start rebuilds the tables from the log")
         case .internalError(let text):
             internalError("writing to the database: \(text)")
-            // What follows would stand behind a hole.
+            // Later writes would leave a gap in the log.
             fail("writing to the database: internal error: \(text). Nothing of it was written")
         default: storageFailed(error, doing: "writing to the database")
         }
     }
 
-    /// A read, or what can be tried again. Damage is mended where it can be; the rest ends the process with one line.
+    /// Handles the failure of a read or a retryable write. Repairs damage if possible, and exits otherwise.
     func storageFailed(_ error: StoreError, doing what: String) {
         switch error {
         case .full(let detail): context.logger.warning("\(what): \(detail); trying again")
@@ -87,7 +86,7 @@ extension Node {
         }
     }
 
-    /// A fault of the program: whoever asked was told that it failed, and the database stays as it is. Each is said once.
+    /// Reports a bug, once per message. The caller has already failed, and the database is left alone.
     func internalError(_ line: String) {
         context.counters.internalErrors.increment()
         guard disk.saidErrors.count < 100, disk.saidErrors.insert(line).inserted else { return }

@@ -10,29 +10,29 @@ struct StreamOpenings: Sendable {
         var unanswered: [PartitionID: Int]
         var reset: Bool
         var leader: NodeID
-        /// How long the leader may say nothing, in nanoseconds, and until when.
+        /// How long the leader may stay silent, in nanoseconds.
         var patience: UInt64
         var deadline: UInt64
     }
 
     var nextID: UInt64
     var underWay: [UInt64: Request] = [:]
-    /// Slots of those that came since the last requests.
+    /// Slots of sessions attached since the last request.
     var sessions: [UInt32] = []
-    /// When they may be opened, and whether that is waited for.
+    /// The earliest time for the next request, and whether a timer is set for it.
     var notBefore: UInt64 = 0
     var isWaiting = false
     var isReopening = false
 }
 
-/// The receiving side of the streams: opens them, proves them complete, hands messages to devices.
+/// The receiving side of streams: opens them, checks for gaps, and passes messages to sessions.
 extension Node {
     // MARK: Opening
 
-    /// A frame to each leader serves one session as well as a herd: those that follow within this gather, nanoseconds.
+    /// Sessions that arrive within this many nanoseconds share one frame per leader.
     private static let openingInterval: UInt64 = 20_000_000
 
-    /// New sessions, at once where none was opened just now.
+    /// Opens new sessions, at once unless others were just opened.
     func openGathered() {
         let now = context.clock.now()
         guard now < openings.notBefore else {
@@ -54,7 +54,7 @@ extension Node {
         guard !fresh.isEmpty else { return }
         var byLeader: [NodeID: [PartitionID]] = [:]
         for index in receivers.indices {
-            // A stream that is just being opened lets them join as well: they were not in its request.
+            // Also join a stream that is still opening: its request did not include these sessions.
             guard receivers[index].phase != .closed, let leader = receivers[index].leader, isReachable(leader) else {
                 continue
             }
@@ -67,10 +67,10 @@ extension Node {
         reopenStreams()
     }
 
-    /// Some 100 bytes each.
+    /// About 100 bytes each.
     private static let sessionsAFrame = 500
 
-    /// Bounded frames: many sessions go in several requests, of which the first resets and the others join.
+    /// Splits many sessions over several requests. Only the first one resets the stream.
     private func sendOpen(
         to leader: NodeID, partitions: [PartitionID], sessions: [SubscribedSession], reset: Bool
     ) {
@@ -111,7 +111,7 @@ extension Node {
         }
     }
 
-    /// What a leader has not answered in time is asked anew, unless the stream is another by now.
+    /// Closes streams whose request timed out, so that they are reopened, unless a newer request has replaced it.
     private func expireOpens() {
         let now = context.clock.now()
         for (id, open) in openings.underWay where now > open.deadline {
@@ -143,7 +143,7 @@ extension Node {
         }
     }
 
-    /// A leader's side: the partitions asked for, each for itself.
+    /// The leader's side: passes the request to each partition.
     func open(_ request: OpenRequest, from node: NodeID) {
         for id in request.partitions {
             if let partition = partitions[id] {
@@ -164,8 +164,8 @@ extension Node {
         else {
             return
         }
-        // The leader answers in parts, one request after the other: while it gets on, none that is still to come is asked
-        // again. One that it has passed over was lost on its way, or its answer was.
+        // The leader answers requests in order, so progress extends the deadline of later ones. An earlier request that
+        // is still unanswered was lost, or its answer was.
         let now = context.clock.now()
         for (id, other) in openings.underWay where other.leader == open.leader && id >= reply.id {
             openings.underWay[id]?.deadline = now + other.patience
@@ -185,7 +185,7 @@ extension Node {
         } else {
             isStream = receivers[index].joined(by: node, term: term, ends: answered && !open.reset)
         }
-        // Where it is another stream by now, its own opening covers these sessions.
+        // If the stream was reopened in the meantime, that request covers these sessions.
         guard isStream else { return }
         for item in unread {
             sessions[item.slot]?.session.onCore {
@@ -236,7 +236,7 @@ extension Node {
         }
     }
 
-    /// What this node says, as a leader, of each stream; one frame per node.
+    /// Sends the status of the streams that this node leads, in one frame per node.
     func sendStreamStatus() {
         let targets = peers.keys.sorted()
         for target in targets where isReachable(target) {
@@ -247,8 +247,8 @@ extension Node {
 
     // MARK: Reading what a stream left out
 
-    /// From the replica here if it knows all up to `head`, else from the leader: one that is behind would show messages as they
-    /// were before a change. Nil where neither could be read just now.
+    /// Reads from the local replica if it has everything up to `head`, otherwise from the leader: a lagging replica
+    /// would show outdated messages. Nil if neither can be read right now.
     func backlog(
         _ conversation: ConversationID, user: UserID, after: UInt64, head: UInt64, since: Int64, limit: Int,
         _ completion: @escaping @Sendable (Backlog?) -> Void
@@ -262,7 +262,7 @@ extension Node {
             replica.onCore { replica in
                 replica.backlog(conversation, user, after: after, since: since, limit: limit) {
                     [weak self] replica, backlog in
-                    // Not in the tables here, and not to come there soon: the disk is full.
+                    // The local tables lack it, and may for a while if the disk is full.
                     if backlog == nil, !replica.isLeader, let self {
                         self.onCore { _ = $0.ask(read) { completion(try? $0.get()) } }
                     } else {

@@ -26,7 +26,7 @@ extension Node {
             filling: fillingView)
         view.storage = storageView
         view.ring = ring?.members ?? []
-        // What nodes say of themselves, and what their leaders here see.
+        // Combine what nodes report with what local leaders see.
         view.unfilledEverywhere = max(
             neighbours.values.reduce(unfilledWithFiles) { $0 + $1.unfitness.unfilled },
             view.filling.reduce(0) { $0 + $1.replicas })
@@ -64,12 +64,12 @@ extension Node {
         return urls
     }
 
-    /// What a node that moved has said of itself is newer than the file.
+    /// Nil for a node that has moved: its own announcement is newer than the file.
     private func fileEntry(of node: NodeID) -> ClusterConfig.Node? {
         ring?[node].map { $0.moved > 0 } == true ? nil : configuration.node(node)
     }
 
-    /// A start that takes long says why, once for each reason.
+    /// Logs why a start is taking long, once per reason.
     func tellWaiting() {
         guard phase == .founding || phase == .starting, let reason = waitingFor, reason != startup.said else { return }
         startup.said = reason
@@ -101,7 +101,7 @@ extension Node {
         presence.users(after: user, limit: limit)
     }
 
-    /// When a device that is not connected was so last, microseconds since 1970, where it is remembered.
+    /// When an offline device was last connected, in microseconds since 1970, if known.
     package func lastOnline(user: UserID, device: DeviceID) async -> Int64? {
         presence.lastOnline(user: user, device: device)
     }

@@ -6,7 +6,7 @@ package enum Reception: Sendable {
     case welcome
     /// The user takes messages of contacts only, or of nobody.
     case refused
-    /// By whoever writes.
+    /// The sender has blocked the recipient.
     case blocked
     case unknownUser
     case unavailable
@@ -17,9 +17,9 @@ extension Node {
         await withCheckedContinuation { answered in knock(guest, at: host) { answered.resume(returning: $0) } }
     }
 
-    /// Before `guest` writes to `host` in a conversation that this node does not know. Who has blocked the host does not write
-    /// to them. Where the host has blocked the guest, their conversation is opened so that the host sees nothing of it: the
-    /// guest is not to notice.
+    /// Checks whether `guest` may write to `host` in a conversation that this node does not know. A guest who has
+    /// blocked the host may not. If the host has blocked the guest, the conversation is created hidden from the host,
+    /// so that the guest cannot tell.
     func knock(_ guest: UserID, at host: UserID, _ completion: @escaping @Sendable (Reception) -> Void) {
         let partition = PartitionID(of: guest.uuid, count: partitionCount)
         ask(WelcomesRead(by: [guest], of: host), of: partition) { [weak self] answer in
@@ -50,7 +50,7 @@ extension Node {
         }
     }
 
-    /// It is not the first message where there is a conversation.
+    /// Allows the message if the two already have a conversation.
     private func enterKnown(_ guest: UserID, to host: UserID, _ completion: @escaping @Sendable (Reception) -> Void) {
         let direct = ConversationID(direct: guest, host)
         let partition = PartitionID(of: direct.uuid, count: partitionCount)

@@ -7,11 +7,11 @@ import RoostModel
 import RoostProtocol
 package import RoostStorage
 
-/// This process as a member of the cluster: owns its links, partitions, users and sessions, and carries between them.
+/// This process as a member of the cluster. It owns the links, partitions and sessions, and routes between them.
 ///
-/// All actors of a node share its executor and enter one another synchronously. What is to be sent, written or proposed
-/// is gathered while a turn lasts and goes out when it ends (`endTurn`): one frame per peer, one append per partition,
-/// one flush per socket, however many events the turn took in.
+/// All actors of a node share one executor and call each other synchronously. Frames, writes and proposals are
+/// collected during a turn and go out in `endTurn`: one batch per peer, one append per partition and one flush per
+/// socket, however many events the turn handled.
 package actor Node: CoreActor {
     package nonisolated let context: NodeContext
     nonisolated let me: NodeID
@@ -29,15 +29,15 @@ package actor Node: CoreActor {
     /// Called once when this node has left the cluster: the process ends.
     let onLeft: @Sendable () -> Void
     var generator: SeededGenerator
-    /// Nil where there is no admin port.
+    /// Nil if there is no admin port.
     var statusWriter: StatusWriter?
     /// Nil in simulations, which have the records of files but not their bytes.
     var fileHost: (any FileHost)?
 
     // The ring.
-    /// The newest heard of; nil until the cluster is founded.
+    /// The newest ring seen. Nil until the cluster is founded.
     var ring: Ring?
-    /// By the ring, for each partition: who should hold it.
+    /// For each partition, the nodes that should hold it according to the ring.
     var layout: [[NodeID]] = []
     /// Version of the peer protocol that all members speak.
     var spoken: UInt16 = 1
@@ -58,7 +58,7 @@ package actor Node: CoreActor {
 
     // Partitions.
     var partitions: [PartitionID: Partition] = [:]
-    /// Who leads, and how the streams from there stand; by partition.
+    /// Each partition's leader and the state of its stream.
     var receivers: [StreamReceiver] = []
     var calls: CallTable
     package var signing = SigningKeys()
@@ -77,7 +77,7 @@ package actor Node: CoreActor {
     var sessionDigests = DigestHistory()
     var nextSlot: UInt32
     var entrance: Entrance
-    /// Deliveries of each user's messages that leaders here hand out.
+    /// Limits each user's fan-out in the partitions that this node leads.
     var deliveries: BucketTable<UserID>
     var openings: StreamOpenings
     var acks = AckBuffer()
@@ -110,7 +110,7 @@ package actor Node: CoreActor {
         var unflushed: Set<PartitionID> = []
     }
 
-    /// `facts` are those of this life: the epoch is raised and synced before a node is made.
+    /// The caller has already raised the epoch in `facts` and synced it.
     package init(
         context: NodeContext, facts: NodeFacts, seed: UInt64, onLeft: @escaping @Sendable () -> Void = {},
         onFailure: @escaping @Sendable (String) -> Void
@@ -125,7 +125,7 @@ package actor Node: CoreActor {
         calls = CallTable(epoch: facts.epoch)
         openings = StreamOpenings(nextID: CallTable.firstID(epoch: facts.epoch))
         generator = SeededGenerator(seed: seed)
-        // What was meant for a session of a former life must not meet one of this.
+        // Start at a random slot, so that frames for sessions from before a restart miss the new ones.
         nextSlot = UInt32(truncatingIfNeeded: generator.next()) & 0x0fff_ffff
         founding = Founding(facts: facts, configuration: configuration, me: context.id, seed: generator.next())
         swim = Swim(
@@ -191,9 +191,9 @@ package actor Node: CoreActor {
         for waiter in waiting { waiter() }
     }
 
-    /// Nothing is known any more of what is on disk, or of what the log says: the process must end.
+    /// Ends the process, because the disk or the log can no longer be trusted.
     func fail(_ line: String) {
-        // What it still asks of a storage that is being shut down is refused.
+        // Storage errors during shutdown are expected.
         guard failure == nil, !isStopped else { return }
         failure = line
         onFailure(line)
@@ -222,7 +222,7 @@ package actor Node: CoreActor {
         needTurn()
     }
 
-    /// `completion` is called once it is on disk, and never where it is not known whether it is: then the process ends.
+    /// Calls `completion` once the write is synced. If its outcome is unknown, the process exits instead.
     func write(
         _ write: PartitionWrite, _ urgency: PendingWrite.Urgency, completion: @escaping @Sendable () -> Void
     ) {
@@ -230,8 +230,8 @@ package actor Node: CoreActor {
         if !writes.isEmpty { needTurn() }
     }
 
-    /// Everything gathered goes out. What this node sends itself is taken in at once, and may bring more: a bounded
-    /// number of rounds, then another turn.
+    /// Sends everything collected in this turn. Frames to this node are handled at once and may cause more work, for up
+    /// to 8 rounds. The rest waits for the next turn.
     private func endTurn() {
         var rounds = 0
         while rounds < 8 {
@@ -269,7 +269,7 @@ package actor Node: CoreActor {
         turn.unflushed.removeAll(keepingCapacity: true)
     }
 
-    /// State rows ride along with log entries where there are some; alone they wait a little for company.
+    /// State rows share a transaction with log entries if there are any, and otherwise wait a little.
     private func submitWrites() {
         guard !writes.isEmpty else { return }
         flushStates()

@@ -2,8 +2,7 @@ import Logging
 import RoostModel
 import RoostProtocol
 
-/// One other node, or this one itself: what is to be sent there is gathered here and goes out once per turn. To itself
-/// a node sends by the same way, without a link.
+/// The outgoing frames for one node, collected and sent once per turn. A node also has a queue for itself.
 actor PeerQueue {
     nonisolated let context: NodeContext
     nonisolated let id: NodeID
@@ -11,7 +10,7 @@ actor PeerQueue {
 
     /// Nil while there is no link.
     private(set) var link: LinkPeer?
-    /// Who passes frames on while there is no link; nil where nobody can.
+    /// The node that relays frames while there is no direct link, if any.
     private(set) var relay: NodeID?
     private var batch = PeerBatch()
     private var isDirty = false
@@ -54,15 +53,14 @@ actor PeerQueue {
         return batch.frames
     }
 
-    /// To this node itself: the frames, for the node to take in at once.
+    /// Returns the frames that this node has sent to itself.
     func takeForSelf() -> [PeerFrame] {
         let (urgent, bulk) = take()
         return urgent + bulk
     }
 
-    /// Hands what was gathered to the transport. Where it is not taken (the link's queue is full, or the link is just
-    /// breaking), the link is made anew: everything that rides on it repairs itself by a new link, nothing by a hole in
-    /// it. Returns what has to go through the relay.
+    /// Hands the frames to the transport, or returns them if they must be relayed. If the transport refuses them, the
+    /// link is reset: every protocol recovers from a new link, but none from a silent gap.
     func flush() -> [PeerFrame] {
         let (urgent, bulk) = take()
         guard link != nil else { return relay == nil ? [] : urgent + bulk }

@@ -1,15 +1,14 @@
 import RoostModel
 import RoostStorage
 
-/// Writes that this node has made and its storage has not done yet. Those of a partition stand on disk in the order in
-/// which they were made, also where the storage's queue refused some.
+/// Writes that are not on disk yet. Keeps each partition's writes in order, even if the storage refuses some.
 struct WriteBacklog: Sendable {
     private var count: UInt64 = 0
     /// Made in this turn.
     private var gathered: [PendingWrite] = []
     /// Submitted and not answered.
     private(set) var underWay: [PartitionID: Int] = [:]
-    /// Refused by a queue at its bound, with what was made after them.
+    /// Writes refused by a full queue, and all later writes of the same partition.
     private var stalled: [PartitionID: [PendingWrite]] = [:]
 
     var isEmpty: Bool { gathered.isEmpty }
@@ -32,22 +31,22 @@ struct WriteBacklog: Sendable {
         return gathered
     }
 
-    /// Whatever became of it.
+    /// Call for both success and failure.
     mutating func answered(_ write: PendingWrite) { underWay[write.partition, default: 1] -= 1 }
 
-    /// True for the first of its partition.
+    /// Returns true if this stalls the partition.
     mutating func refused(_ write: PendingWrite) -> Bool {
         defer { stalled[write.partition, default: []].append(write) }
         return stalled[write.partition] == nil
     }
 
-    /// Gathers again what was refused of the partition; `whenThrough` is called after the last of it is on disk. False while
-    /// others are still to be answered: refusals may come in another order than the writes were made.
+    /// Requeues the partition's refused writes, and calls `whenThrough` when the last is on disk. Returns false while
+    /// other writes are unanswered, because refusals can arrive out of order.
     mutating func retry(_ partition: PartitionID, whenThrough: @escaping @Sendable () -> Void) -> Bool {
         guard underWay[partition, default: 0] == 0, var writes = stalled.removeValue(forKey: partition) else {
             return false
         }
-        // What was gathered before the refusal came back is of the same row.
+        // Include writes made before the refusal arrived.
         writes += gathered.filter { $0.partition == partition }
         gathered.removeAll { $0.partition == partition }
         writes.sort { $0.number < $1.number }

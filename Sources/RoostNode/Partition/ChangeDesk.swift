@@ -3,9 +3,8 @@ import NIOCore
 import RoostModel
 import RoostProtocol
 
-/// Changes of messages that wait for their decision. It takes a look at the message as it is, so there is one at a time for
-/// each message. Reactions gather meanwhile, and for a second after the last: however many people react to a message, its
-/// readers are told once a second.
+/// Queues changes to messages on the leader. A decision reads the message's current state, so each message has one in
+/// progress at most. Reactions are batched: however many people react, readers get one update a second.
 struct ChangeDesk: Sendable {
     struct Target: Hashable, Sendable {
         var conversation: ConversationID
@@ -20,7 +19,7 @@ struct ChangeDesk: Sendable {
 
     enum Step: Sendable {
         case wait
-        /// Nanoseconds until it is to be asked again.
+        /// Ask again after this many nanoseconds.
         case later(UInt64)
         /// All reactions, or one change of another kind.
         case decide([Job])
@@ -36,17 +35,17 @@ struct ChangeDesk: Sendable {
 
     /// Between two entries with reactions to one message, in nanoseconds.
     static let reactionInterval: UInt64 = 1_000_000_000
-    /// Changes of a partition that wait.
+    /// Per partition.
     static let maxWaiting = 10_000
     /// Reactions in one entry.
     private static let maxTogether = 1_000
 
     private var queues: [Target: Queue] = [:]
     private var waiting = 0
-    /// By the proposal that stands for them in the log: the message, and whose reactions went with it.
+    /// For each proposed entry: its target, and the other proposals whose reactions were merged into it.
     private var entries: [Partition.ProposalOrigin: (target: Target, others: [Partition.ProposalOrigin])] = [:]
 
-    /// False where too many wait.
+    /// False if too many wait.
     mutating func add(_ job: Job, to target: Target) -> Bool {
         guard waiting < Self.maxWaiting else { return false }
         waiting += 1
@@ -57,7 +56,7 @@ struct ChangeDesk: Sendable {
     mutating func next(_ target: Target, now: UInt64) -> Step {
         guard var queue = queues[target], !queue.isBusy else { return .wait }
         guard let first = queue.jobs.first else {
-            // Remembered only for as long as reactions to it have to wait.
+            // Keep an empty queue only while it still delays reactions.
             guard queue.quietUntil > now else {
                 queues[target] = nil
                 return .wait
@@ -91,17 +90,17 @@ struct ChangeDesk: Sendable {
         entries[origin] = (target, others)
     }
 
-    /// All that was decided of the message is answered.
+    /// The decision in progress has been answered, so the next can begin.
     mutating func settled(_ target: Target) { queues[target]?.isBusy = false }
 
-    /// The proposal is answered: whose reactions went with it, and of which message it is the next change's turn.
+    /// Call when a proposal is answered. Returns its target and the proposals merged into it.
     mutating func ended(
         _ origin: Partition.ProposalOrigin
     ) -> (target: Target, others: [Partition.ProposalOrigin])? {
         entries.isEmpty ? nil : entries.removeValue(forKey: origin)
     }
 
-    /// This leads no longer: those that wait here are to ask another.
+    /// Call on losing leadership. Returns the waiting proposals, which must go to the new leader.
     mutating func clear() -> [Partition.ProposalOrigin] {
         let origins = queues.values.flatMap { $0.jobs.map(\.origin) }
         queues = [:]

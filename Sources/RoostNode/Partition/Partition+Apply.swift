@@ -21,7 +21,7 @@ extension Partition {
             let stamped: StampedCommand
             do {
                 stamped = try StampedCommand(decoding: &payload)
-                // What a build cannot read it does not know; one of a simulation may.
+                // A real old build fails to decode a newer command. A simulated one needs this check.
                 guard stamped.command.since <= context.configuration.speaks else {
                     throw PeerCodecError.invalid("command")
                 }
@@ -85,14 +85,13 @@ extension Partition {
         case .file(let record): node.onCore { $0.fileHost?.changed(record.id) }
         case .idsForgotten(_, let range): context.counters.idsForgotten.increment(by: length(range))
         case .cursorDropped(let user, let device, let conversation):
-            // What it acknowledged last must not come back with a device of the same name.
+            // A new device with the same name must not inherit a pending acknowledgement.
             cursors[CursorKey(user: user, device: device, conversation: conversation)] = nil
         default: break
         }
     }
 
-    /// A lookup met a damaged row: what was decided by it is no decision. Nothing of it goes out, and this replica ends for
-    /// one whose tables are made anew.
+    /// If a lookup hit a damaged row, decisions based on it are void. Discards them, starts a rebuild and returns true.
     func abandonsDistrusted() -> Bool {
         guard let reason = context.storage.store.distrust(of: id) else { return false }
         guard !isAbandoned else { return true }
@@ -103,7 +102,7 @@ extension Partition {
         return true
     }
 
-    /// Inserts the ids of all messages in the tables, in the background. What is applied meanwhile inserts itself.
+    /// Loads all stored message ids into the filter in the background. Applying an entry adds its own id.
     func fillFilter() {
         fills += 1
         let fill = fills
@@ -125,7 +124,7 @@ extension Partition {
         }
     }
 
-    /// A part at a time: the node's other work must not wait for all of millions.
+    /// Works in slices, so that millions of ids do not block the node.
     private func insert(_ hashes: ArraySlice<UInt64>, _ fill: UInt64) {
         // A later fill is for a larger filter.
         guard fill == fills else { return }
@@ -135,7 +134,7 @@ extension Partition {
         schedule(after: 0) { $0.insert(rest, fill) }
     }
 
-    /// Some 50 µs of work.
+    /// About 50 µs of work.
     private static let idsATurn = 1 << 10
 
     /// Whether rows must go to the writer now. Routine rows wait up to a second, and then share pages.
@@ -192,7 +191,7 @@ extension Partition {
         writeWaiters.append(WriteWaiter(index: index, body: body, failed: failed))
         flushState(urgent: true)
         if writtenIndex < waitingIndex {
-            // It is on its way already.
+            // The rows are already queued, but at low urgency.
             waitingIndex = 0
             hurryWriter()
         }

@@ -5,7 +5,7 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// The leader's part of changing messages: it looks at the message as it is, decides, and proposes what all replicas record.
+/// The leader's side of changing a message: read its current state, decide, and propose the result.
 extension Partition {
     func change(_ command: SendCommand, _ change: MessageChange, from origin: ProposalOrigin) {
         let target = ChangeDesk.Target(conversation: command.conversation, seq: change.target)
@@ -30,7 +30,7 @@ extension Partition {
         }
     }
 
-    /// Leadership is proven, and all that former leaders committed is applied.
+    /// Called once leadership is confirmed and everything that earlier leaders committed is applied.
     func decide(_ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target) {
         guard let first = jobs.first, isLeader else { return giveUp(jobs, of: target) }
         let partition = id
@@ -82,7 +82,7 @@ extension Partition {
         change.author = message.sender
         switch change.kind {
         case .edit:
-            // What an edit does not say stays as it was.
+            // Fields that the edit omits keep their value.
             var details = message.details ?? MessageDetails()
             if let given = command.details { details.mentions = given.mentions }
             details.ttl = nil
@@ -102,7 +102,7 @@ extension Partition {
         append(encoded, .send(command), origin: last.origin)
     }
 
-    /// The last word of each user, and what it makes of the reactions that there are.
+    /// Merges each user's latest reactions with the stored ones.
     private static func gather(_ jobs: [ChangeDesk.Job], with sets: [UserReactions]) -> ReactionChange {
         var latest: [UserID: UserReactions] = [:]
         for job in jobs {
@@ -113,7 +113,7 @@ extension Partition {
         return ReactionChange(users: users, counts: ReactionCount.of(sets.filter { latest[$0.user] == nil } + users))
     }
 
-    /// A proposal is answered: with it those whose reactions went along, and it is the next change's turn.
+    /// Answers the proposals merged into this one, then starts the message's next change.
     func changeEnded(_ origin: ProposalOrigin, _ answer: (ProposalOrigin) -> Void) {
         guard let (target, others) = desk.ended(origin) else { return }
         for other in others { answer(other) }

@@ -3,20 +3,20 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// Giving up devices that have not been seen for `device_expiry_seconds`. The log knows of a device when it first
-/// appears, again when it connects after `sightingInterval`, and about as often while it stays connected.
+/// Removes devices not seen for `device_expiry_seconds`. The log records a device when it first connects, and then
+/// about once per `sightingInterval` in which it is connected.
 extension Partition {
-    /// Microseconds for which a sighting in the log is good enough.
+    /// How long a recorded sighting stays fresh, in microseconds.
     var sightingInterval: Int64 { min(86_400_000_000, context.configuration.limits.deviceExpiry / 4) }
 
     /// Devices in one entry.
     private static let devicesAnEntry = 256
 
-    /// The leader, now and then.
+    /// Runs periodically on the leader.
     func sweepDevices() {
         guard isLeader else { return }
         let now = clusterTime
-        // Without another clock to compare with, nobody is given up.
+        // Remove nothing until this clock has been compared with a peer's.
         let expiry = removalTime.map { $0 - context.configuration.limits.deviceExpiry }
         var seen: [DeviceSighting] = []
         var expired: [DeviceSighting] = []
@@ -35,7 +35,7 @@ extension Partition {
         }
     }
 
-    /// Their cursors go too, in every partition. Should this get lost, a few rows are left over that nobody reads.
+    /// Drops the devices' cursors in every partition. If that fails, a few unused rows remain.
     func dropCursors(of devices: [DeviceSighting]) {
         node.onCore { node in
             for index in 0..<node.partitionCount {
@@ -50,7 +50,7 @@ extension Node {
         presence.sessions(of: user).contains { $0.entry.device == device }
     }
 
-    /// One partition after the other, so that none of it is long; all of them within a minute, or a tenth of the expiry.
+    /// Spreads the partitions over a minute, or over a tenth of the expiry time if that is shorter.
     func sweepDevices(tick: UInt64) {
         let period = max(10, min(600, UInt64(configuration.limits.deviceExpirySeconds)))
         for (place, partition) in sortedPartitions.enumerated() where UInt64(place) % period == tick % period {

@@ -4,15 +4,15 @@ import RoostProtocol
 import RoostStorage
 
 struct ExpiryWatch: Sendable {
-    /// No message of the partition has to go before, microseconds since 1970; 0: nobody has looked yet.
+    /// The earliest possible expiry, in microseconds since 1970. 0 if unknown.
     var next: Int64 = 0
     /// Deletions that are not answered yet, or the search for them.
     var pending = 0
     var takesNewest = false
 }
 
-/// Messages whose time has come. Nobody can read them from then on. Their leader deletes them soon after, as their senders
-/// could, so that the content goes from every disk and clients hear of it.
+/// Expired messages are unreadable at once. Soon after, the leader deletes them as their sender would, which removes
+/// the content from every disk and notifies clients.
 extension Partition {
     /// In one sweep, which comes once a second.
     private static let messagesASweep = 256
@@ -21,7 +21,7 @@ extension Partition {
         guard isLeader, expiry.pending == 0, expiry.next <= clusterTime, let now = removalTime else { return }
         expiry.pending = 1
         expiry.next = .max
-        // From both ends in turn: a user with very many of them does not hold up the others.
+        // Alternate between both ends, so that one user's many messages do not delay everybody else's.
         expiry.takesNewest.toggle()
         let (partition, takesNewest) = (id, expiry.takesNewest)
         fromStore(
@@ -41,8 +41,7 @@ extension Partition {
         }
     }
 
-    /// Refused where it is deleted already, or where the sender's messages go to more members than they may for now: then it
-    /// is the turn of another sweep.
+    /// May be refused if the message is already deleted or the sender is over the fan-out limit. A later sweep retries.
     private func delete(_ message: ExpiringMessages.Item) {
         let partition = id
         node.onCore { node in

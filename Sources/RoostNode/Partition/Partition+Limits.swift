@@ -14,7 +14,7 @@ extension ClusterConfig.Limits {
 }
 
 extension Partition {
-    /// What decides the command beside itself. A send that makes its conversation needs none where there is one already.
+    /// The limits to record with the command. A send needs them only if it creates its conversation.
     func limits(of command: Command) -> CommandLimits? {
         guard command.isLimited else { return nil }
         if let send = command.sending, state.lastSeq(of: send.conversation) != nil { return nil }

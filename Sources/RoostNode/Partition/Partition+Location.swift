@@ -16,7 +16,7 @@ extension Partition {
         fromStore(
             for: nil, of: nil,
             { (store: any NodeStore) throws(StoreError) -> Found? in
-                // The oldest: others may have taken its id since.
+                // Take the oldest, because other senders may have reused the id.
                 let rows = try store.messages(withID: read.message, partition: partition)
                 guard let row = rows.min(by: { $0.sentAt < $1.sentAt }) else { return nil }
                 let stored = try store.messages(
@@ -43,7 +43,7 @@ extension Partition {
             readers: readers, cursors: state.cursors(of: row.conversation, readers))
     }
 
-    /// What this replica has of an entry, whoever leads. What is in the database is synced.
+    /// Reports this replica's copy of an entry, leader or not. Everything in the database is synced.
     func tellReplica(_ call: UInt64, _ read: ReplicaRead, to origin: NodeID) {
         let (partition, index) = (id, read.index)
         readStorage({ (store: any NodeStore) throws(StoreError) -> (term: UInt64, at: Int64?)? in

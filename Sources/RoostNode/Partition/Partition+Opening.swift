@@ -6,7 +6,7 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// A proven open that is being answered.
+/// An open request that is being answered, after leadership was proven.
 struct Opening: Sendable {
     var request: UInt64
     /// Those not answered yet.
@@ -14,15 +14,14 @@ struct Opening: Sendable {
     var origin: NodeID
 }
 
-/// Answering opens: a bounded number of conversations at a time, so that a node with very many sessions holds up nothing
-/// else. A later part is as of a later index, which is as good: what is committed after a session's answer comes by the
-/// stream, and what came before is in it.
+/// Answers open requests in slices, so that a node with many sessions blocks nothing else. Later slices reflect a later
+/// index. That is safe: a session gets earlier entries in its answer and later ones from the stream.
 extension Partition {
     /// Conversations looked at before other events have their turn.
     private static let conversationsATurn = 4_096
     /// Conversations in one part of an answer: some 32 bytes each.
     private static let replyUnread = 32_768
-    /// Sessions of which one part of an answer tells.
+    /// Sessions in one part of an answer.
     private static let replySessions = 1_024
 
     func answerOpen(request: UInt64, sessions: [SubscribedSession], from origin: NodeID) {
@@ -51,7 +50,7 @@ extension Partition {
         repeat {
             guard let session = rest.popFirst() else { break }
             slots.append(session.slot)
-            // News of a disabled account may have got lost with a link, or have overtaken a session's admission.
+            // Repeat revocations: the first notice may have been lost with a link, or have arrived before the session.
             if let account = state.account(session.user) {
                 if account.disabled { revoked.append(session.user) }
                 if !account.revocations.isEmpty {
@@ -85,7 +84,7 @@ extension Partition {
             let key = CursorKey(user: session.user, device: session.device, conversation: found.conversation)
             let cursor = max(found.cursor, cursors[key] ?? 0)
             guard cursor < found.head else { return nil }
-            // Whether it would have been for this device is told by what it reads.
+            // If the device's start is unknown, its backlog read reports the loss instead.
             var lost = unsure.contains(found.conversation) ? nil : found.lost
             if let range = lost {
                 lost = range.upperBound > cursor ? max(range.lowerBound, cursor + 1)...range.upperBound : nil

@@ -4,7 +4,7 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// What a replica does where a rule is broken on purpose.
+/// Deliberate bugs, which prove that the simulator's checkers work.
 extension Partition {
     nonisolated func isPlanted(_ fault: PlantedFaults) -> Bool { context.configuration.planted.contains(fault) }
 
@@ -33,7 +33,7 @@ extension Partition {
         changes.filter { if case .cursor(let cursor) = $0 { cursor.device != .reader } else { true } }
     }
 
-    /// Reactions beside those that their users had.
+    /// Adds to a user's reactions instead of replacing them.
     nonisolated func adding(_ jobs: [ChangeDesk.Job], to sets: [UserReactions]) -> [ChangeDesk.Job] {
         jobs.map { job in
             guard case .reactions(let change) = job.change.kind else { return job }

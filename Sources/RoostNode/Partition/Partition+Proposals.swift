@@ -6,24 +6,24 @@ import RoostProtocol
 import RoostStorage
 
 extension Partition {
-    /// A proposal from an ingress. Appended at the end of the turn, with all that came in it.
+    /// Handles a proposal from an ingress. All proposals of a turn are appended together at its end.
     func propose(_ proposal: Proposal, from origin: NodeID) {
         let key = ProposalOrigin(node: origin, id: proposal.id)
         guard isLeader else {
             refuse(key)
             return
         }
-        // Sent again while the first is under way: that one will be answered.
+        // A duplicate of a proposal in progress, which will be answered.
         guard !inFlight.contains(key) else { return }
         if let known = refusals[key] { return reply(known, to: key) }
         var body = proposal.command
         guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
         let command = proposed.command
-        // After `roost recover` the log may have an older ring than the node: that comes first (`ensureRing`).
+        // After `roost recover` the log's ring may be older than the node's. Wait for `ensureRing` to update it.
         if case .changeRing = command, node.onCore({ $0.ring?.version ?? 0 }) > state.ring?.version ?? 0 {
             return refuse(key)
         }
-        // Only the log has messages without content.
+        // Stripped sends exist only in the log and cannot be proposed.
         guard command.sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
         if let send = command.sending, let change = send.change { return self.change(send, change, from: key) }
         let early = state.rejection(of: command, call: proposed.call, known: filter, at: clusterTime)
@@ -37,7 +37,8 @@ extension Partition {
                     return
                 }
             } else if case .sent = early {
-                // The log gives the first answer again, and the send its turn: what follows in its session waits for it.
+                // A repeated send still goes through the log: later sends of its session wait for its place in the
+                // order.
             } else {
                 reply(early, to: key)
                 return
@@ -49,7 +50,7 @@ extension Partition {
         append(proposal.command, command, origin: key)
     }
 
-    /// A message is as much work as it has receivers: members, and their devices that are connected.
+    /// Charges the sender for the fan-out: each member's connected devices, and at least one per member.
     func mayDeliver(_ send: SendCommand) -> Bool {
         let count = state.members(of: send.conversation).reduce(0) { sum, user in
             sum + max(1, subscriptions.subscribers(of: user).count)
@@ -57,7 +58,7 @@ extension Partition {
         return mayDeliver(of: send.sender, to: count)
     }
 
-    /// Whether a user may still make so many deliveries at this node. Of a few nobody takes notice.
+    /// Applies the user's delivery rate limit at this node. Small fan-outs are free.
     func mayDeliver(of user: UserID, to receivers: Int) -> Bool {
         guard receivers > 16 else { return true }
         return node.onCore { node in
@@ -100,7 +101,7 @@ extension Partition {
         answerApplied()
     }
 
-    /// Answers what has been applied; results of entries that are older than their proposal's index wait in `answered`.
+    /// Answers the proposal at this index. Proposals whose entry was overwritten in another term are refused.
     func answer(index: UInt64, term: UInt64, result: CommandResult) {
         while let first = waiting.first, first.index < index {
             waiting.removeFirst()
@@ -124,7 +125,7 @@ extension Partition {
         }
     }
 
-    /// No longer the leader: whoever proposed asks the next one.
+    /// Call on losing leadership. Proposers retry at the next leader.
     func failWaiting() {
         let items = waiting.map(\.origin) + proposing.map(\.origin) + desk.clear()
         waiting.removeAll()

@@ -15,7 +15,7 @@ enum PendingRead: Sendable {
     case open(request: UInt64, sessions: [SubscribedSession], from: NodeID)
 }
 
-/// A call as its node knows it.
+/// Identifies a read: the node that asked, and its id there.
 struct ReadOrigin: Hashable, Sendable {
     var node: NodeID
     var id: UInt64
@@ -27,7 +27,7 @@ extension Partition {
     static let maxAccounts = 1_000
     /// Conversations in one answer, each with some members.
     static let maxConversations = 100
-    /// Messages in one answer that tells nothing of their contents.
+    /// Message outlines in one answer.
     static let maxOutlines = 100
     /// Members in one answer; with the cursors of all their devices it fits a frame.
     static let maxMembers = 1_000
@@ -88,7 +88,7 @@ extension Partition {
     }
 
     private func decideRefusal(_ proposal: Proposal, _ origin: ProposalOrigin) {
-        // A copy of it that came meanwhile is on its way through the log, which decides, or was refused before.
+        // A duplicate may have entered the log, or been refused, in the meantime.
         guard !inFlight.contains(origin) else { return }
         if let known = refusals[origin] { return reply(known, to: origin) }
         var body = proposal.command
@@ -108,7 +108,7 @@ extension Partition {
 
     private func serve(_ call: ReadCall, from origin: NodeID) {
         let key = ReadOrigin(node: origin, id: call.id)
-        // Asked again while it is being read: it is answered once.
+        // Ignore a duplicate of a read in progress.
         guard underway.insert(key).inserted else { return }
         let finish: Finish = { partition, answer in
             partition.underway.remove(key)
@@ -135,7 +135,7 @@ extension Partition {
         case .lastSeen(let read): answer(read, read.users.compactMap { state.lastSeen(of: $0) })
         case .contacts(let read): answer(read, state.contacts(of: read.user, among: read.among))
         case .session(let read):
-            // The proof may be older than the loss of leadership, and then the generation would be another's to give.
+            // Leadership may have been lost since the proof, and only the leader may issue a generation.
             guard isLeader else {
                 underway.remove(key)
                 return refuse(call, from: origin)
@@ -197,7 +197,7 @@ extension Partition {
         describe([found], for: viewer) { finish($0, read.answer($1.first)) }
     }
 
-    /// With what the conversations are to one of their members. Where the tables can't be read just now, without it.
+    /// Adds the member's unread counts and last message. Omits them if the tables cannot be read right now.
     private func describe(
         _ conversations: [ConversationSnapshot], for user: UserID,
         _ done: @escaping @Sendable (isolated Partition, [ConversationSnapshot]) -> Void
@@ -234,7 +234,7 @@ extension Partition {
             }, failed: { done($0, conversations) }, done)
     }
 
-    /// Only whom everybody may write to: strangers do not find the others.
+    /// Finds only users who accept messages from everybody.
     private func find(_ read: FindPeopleRead, _ finish: @escaping Finish) {
         let (partition, beginning) = (id, read.beginning)
         let limit = min(Int(read.limit), Self.maxMembers)
@@ -254,7 +254,7 @@ extension Partition {
         guard state.canRead(read.user, read.conversation, read.seq) else {
             return finish(self, .failure(.unknownMessage))
         }
-        // Who reacts, and so is still there, is not for former members.
+        // Former members must not learn who is still active.
         guard state.isMember(read.user, of: read.conversation) else { return finish(self, .failure(.notMember)) }
         let partition = id
         fromStore(
@@ -278,8 +278,7 @@ extension Partition {
         if let token = read.token, !account.revocations.permits(token, on: read.device) {
             return .failure(.tokenRevoked)
         }
-        // One that is not known, or that the log has not seen for a while, is to be committed first: then nobody gives it
-        // up while it has a session.
+        // A new or long unseen device must be recorded first, so that it does not expire while it has a session.
         guard let record = state.devices(of: read.user).first(where: { $0.device == read.device }),
             record.seenAt >= clusterTime - sightingInterval, read.token.map({ record.tokens.contains($0.id) }) ?? true
         else { return .success(nil) }
@@ -319,11 +318,11 @@ extension Partition {
 
     typealias Finish = @Sendable (isolated Partition, ReadAnswer) -> Void
 
-    /// Runs a job of storage once the tables are as new as the state, and `body` with what it found. While the disk is
-    /// full, only what the tables have is served.
+    /// Runs `job` once the tables have caught up with the state, then `body` with its result. While the disk is full,
+    /// fails if messages that it needs are still unwritten.
     /// - Parameters:
-    ///   - user: who waits for it; nil for an operator.
-    ///   - conversations: what it reads messages of; nil for any.
+    ///   - user: whom the read is for; nil for an operator.
+    ///   - conversations: whose messages it reads; nil for any.
     func fromStore<T: Sendable>(
         for user: UserID?, of conversations: [ConversationID]?,
         _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
@@ -345,12 +344,12 @@ extension Partition {
         failed: @escaping @Sendable (isolated Partition) -> Void,
         _ body: @escaping @Sendable (isolated Partition, T) -> Void
     ) {
-        // Whoever waits is answered, whatever becomes of this replica meanwhile.
+        // Captures `self` strongly, so that the caller is answered even if the replica is retired.
         context.storage.read(for: user, job) { [self] (result: Result<T, StoreError>) in
             onCore { partition in
                 switch result {
                 case .success(let value): body(partition, value)
-                // As many wait as may. It is no fault of the storage's.
+                // The read queue is full, which is not a storage fault.
                 case .failure(.full): failed(partition)
                 case .failure(let error):
                     failed(partition)
@@ -412,13 +411,13 @@ extension Partition {
                     room -= Self.bytes(of: page.messages)
                     toSkip -= page.skipped
                     found.append(contentsOf: page.messages.map(\.message))
-                    // Cut short by its bytes: what follows is not to be had without a hole.
+                    // The byte limit cut this range short. Reading the next one would leave a gap.
                     if !page.isWhole { break }
                 }
                 return found
             }, failed: { finish($0, .failure(.unavailable)) }
         ) { partition, messages in
-            // What was removed meanwhile, by a floor or with the tables, is no end of the page.
+            // Rows removed during the read, by retention or a rebuild, must not look like the end of the history.
             let isWhole = !partition.isRetired && partition.state.retention(of: conversation).floor == floor
             finish(partition, isWhole ? read.answer(messages) : .failure(.unavailable))
         }
@@ -430,14 +429,14 @@ extension Partition {
 
     private struct BacklogPage: Sendable {
         var messages: [Message]
-        /// Up to which everything was sent too early to be for the device.
+        /// The last seq that was sent before the device's start time.
         var start: UInt64 = 0
         /// The last seq looked at.
         var reached: UInt64 = 0
         var isBehind = false
     }
 
-    /// What a device reads next above `after`, of what was sent at `since` or later; nil where it can't be read just now.
+    /// What a device reads next above `after`, of what was sent at `since` or later; nil if it can't be read just now.
     func backlog(
         _ conversation: ConversationID, _ user: UserID, after: UInt64, since: Int64, limit: Int,
         _ finish: @escaping @Sendable (isolated Partition, Backlog?) -> Void
@@ -468,7 +467,7 @@ extension Partition {
                         page.messages += part.messages.map(\.message)
                         page.reached = max(page.reached, part.reached)
                         page.isBehind = page.isBehind || part.isBehind
-                        // Where it was not read to its end, also since the floor rose meanwhile, the next range waits.
+                        // Do not skip to the next range if this one is unfinished, for example because the floor rose.
                         if part.reached < range.through ?? head { break }
                     }
                     return page
@@ -482,7 +481,7 @@ extension Partition {
             guard partition.isLeader || !page.isBehind else { return finish(partition, nil) }
             let reached = max(page.reached, page.start)
             let isWhole = reached > 0 && reached >= ranges.last?.through ?? head || ranges.isEmpty
-            // The floor of now: what was removed while it was read is told as well.
+            // Use the current floor, to also report what was removed during the read.
             let lost = partition.state.lost(
                 by: user, in: conversation, after: max(after, page.start), before: page.messages.first?.seq)
             let messages = page.messages.filter { partition.state.shows($0, to: user) }

@@ -4,9 +4,9 @@ package import RoostModel
 import RoostProtocol
 
 extension Partition {
-    /// As leader: one step towards a replica on every wanted node, under the store it has now, and on no other.
+    /// On the leader: makes one membership change towards having replicas on exactly the wanted nodes and stores.
     /// - Parameters:
-    ///   - heirs: of the wanted nodes those that may lead, the best first.
+    ///   - heirs: the wanted nodes that may lead, best first.
     ///   - mayAdd: whether another replica may be filled now.
     func mend(wanted: [NodeID], stores: [NodeID: StoreID], heirs: [NodeID], mayAdd: Bool) {
         guard isLeader, !raft.isTransferring else { return }
@@ -17,7 +17,7 @@ extension Partition {
         make(change)
     }
 
-    /// A replica that nobody wants asks whether it is still a member: a leader made it, and its entry was lost.
+    /// Records the removal of an orphan: a replica that a leader created with an entry that was later lost.
     func bury(_ peer: RaftPeer) {
         let configuration = raft.configuration
         guard isLeader, !(configuration.voters + configuration.learners).contains(peer) else { return }
@@ -34,7 +34,7 @@ extension Partition {
         }
     }
 
-    /// A leader can't remove itself: where it is not wanted, one of the others does.
+    /// A leader cannot remove itself, so an unwanted one hands over first.
     private func handOverUnlessWanted(_ wanted: [NodeID], _ heirs: [NodeID]) {
         guard !wanted.contains(me.node), ReplicaPlan.isComplete(raft.configuration, wanted: wanted) else { return }
         let status = raft.peerStatus
@@ -56,9 +56,9 @@ extension Partition {
     var isVoter: Bool { raft.configuration.voters.contains(me) }
 }
 
-/// Nodes that lost their disk are filled without anybody acting; what the operator sees of it.
+/// Refills nodes that lost their disk, and reports the progress.
 extension Node {
-    /// The replicas that this node leads take in nodes that came back with another store.
+    /// Adjusts the membership of every group that this node leads.
     func mendReplicas() {
         guard phase == .serving || phase == .starting || leaving.hasBegun else { return }
         var stores: [NodeID: StoreID] = [:]
@@ -80,7 +80,7 @@ extension Node {
         reportFilling()
     }
 
-    /// Replicas led here that are filled at the same time: the others wait, so that sends are not slowed.
+    /// How many replicas this node fills at a time, so that sends are not slowed down.
     static let fillsAtOnce = 8
 
     /// Replicas that should be here and have no vote: blank, being filled, or not made yet.
@@ -91,7 +91,7 @@ extension Node {
         }
     }
 
-    /// Of those led here: where replicas are not on the nodes that should hold them yet.
+    /// Partitions led here whose replicas are not yet on the right nodes.
     private var unsettledPartitions: [Partition] {
         sortedPartitions.filter { partition in
             let wanted = layout[Int(partition.id.value)]
@@ -99,7 +99,7 @@ extension Node {
         }
     }
 
-    /// How many they are, and which nodes they wait for: some that should hold them are not there.
+    /// The number of unsettled partitions, and the unreachable nodes that they wait for.
     package var unsettledView: (count: Int, awaited: [NodeID]) {
         let unsettled = unsettledPartitions
         let holders = Set(unsettled.flatMap { layout[Int($0.id.value)] })
@@ -119,7 +119,7 @@ extension Node {
         return found.values.sorted { $0.node < $1.node }
     }
 
-    /// One line at the beginning and one at the end, at the leaders and at the node itself.
+    /// Logs the start and end of a refill, on the leaders and on the node itself.
     private func reportFilling() {
         let now = Dictionary(uniqueKeysWithValues: fillingView.map { ($0.node, $0.replicas) })
         for node in Set(now.keys).union(replicas.saidFilling.keys).sorted()

@@ -3,7 +3,7 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// Floors on their way up: the users' leaders are asked which devices there are before anything is proposed.
+/// A retention sweep in progress. It asks the users' leaders for their devices before it proposes new floors.
 struct RetentionSweep: Sendable {
     var number: UInt64
     var raises: [FloorRaise]
@@ -12,9 +12,8 @@ struct RetentionSweep: Sendable {
     var missing = 0
 }
 
-/// The leader's part of the retention: a few conversations at a time it looks for messages that are older than
-/// `retention_seconds`, and raises the floor above what every known device of every reader has acknowledged. What all
-/// replicas then remove, in the same entry, is `PartitionState.raiseFloors`.
+/// The leader's side of retention. A few conversations at a time, it finds messages older than `retention_seconds` that
+/// every reader's devices have acknowledged, and proposes a new floor. `PartitionState.raiseFloors` applies it.
 extension Partition {
     /// Conversations looked at in one sweep.
     private static let conversationsASweep = 64
@@ -42,7 +41,7 @@ extension Partition {
         let number = retentionSweeps
         retentionSweep = RetentionSweep(number: number, raises: [])
         let (partition, holds) = (id, feedHolds(at: now))
-        // Tables that lag only tell too little.
+        // Lagging tables are safe: they only make the sweep remove less.
         readStorage({ (store: any NodeStore) throws(StoreError) -> [FloorRaise] in
             var found: [FloorRaise] = []
             for id in candidates {
@@ -105,7 +104,7 @@ extension Partition {
     private func heard(of answer: Result<[DeviceRecord], Rejection>, _ number: UInt64) {
         guard retentionSweep?.number == number else { return }
         guard case .success(let devices) = answer else {
-            // Without its leader nobody knows who may still come: another time.
+            // The user's devices are unknown, so leave it to a later sweep.
             retentionSweep = nil
             return
         }
@@ -121,7 +120,7 @@ extension Partition {
         let raises = sweep.raises.compactMap { raise -> FloorRaise? in
             let floor = state.retention(of: raise.conversation).floor
             let seq = state.clearedFloor(of: raise.conversation, towards: raise.seq, devices: sweep.devices) { device in
-                // By memory alone: in doubt everything is kept.
+                // Uses only the state in memory. If in doubt, keep everything.
                 state.lastSeq(of: raise.conversation, sentBefore: device.startAt) ?? 0
             }
             return seq > floor ? FloorRaise(conversation: raise.conversation, seq: seq) : nil

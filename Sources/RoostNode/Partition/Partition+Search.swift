@@ -9,7 +9,7 @@ extension Partition {
     /// Bytes of the log that a search indexes first, so that it finds the newest messages.
     private static let indexedBySearch = 128 << 10
 
-    /// Of many conversations, those with the latest activity are searched.
+    /// Searches only the most recently active conversations, unless one is named.
     func search(_ read: SearchRead, _ finish: @escaping Finish) {
         guard context.configuration.searches else { return finish(self, .failure(.unavailable)) }
         var conversations = state.conversations(of: read.user, limit: Self.maxConversations).map(\.conversation)

@@ -5,10 +5,10 @@ import RoostConsensus
 import RoostModel
 import RoostProtocol
 
-/// Signals go from a session's node to the conversation's leader, who knows its members and their sessions, and from there
-/// to these. None is repeated or waited for.
+/// Signals travel from a session's node to the conversation's leader, and from there to the members' sessions. They are
+/// never acknowledged or retried.
 extension Partition {
-    /// Of the users' sessions those that want signals, by node.
+    /// The users' sessions that want signals, by node.
     private func listeners(_ users: [UserID]) -> [NodeID: [UInt32]] {
         var slots: [NodeID: [UInt32]] = [:]
         for user in users {
@@ -27,7 +27,7 @@ extension Partition {
     }
 
     func signal(_ signal: TypingSignal) {
-        // Who has blocked the other does not show them that they are there.
+        // A user who has blocked the other does not reveal their typing.
         guard isLeader, state.isMember(signal.user, of: signal.conversation),
             state.changesEnd(for: signal.user, in: signal.conversation) == .max
         else { return }
@@ -39,10 +39,10 @@ extension Partition {
         tell(listeners) { .typing([TypingNews(conversation: signal.conversation, users: users, slots: $0)]) }
     }
 
-    /// Up to so many members are told what each has received and read; in larger groups, how many have.
+    /// Groups up to this size get receipts per member. Larger ones get counts.
     private static let receiptMembers = 100
 
-    /// Cursors went forward: once a second at most, since that is how often they are committed.
+    /// Sends receipts for cursors that advanced. Cursors are committed at most once a second.
     func tellReceipts(_ changes: [StateChange]) {
         guard !subscriptions.isEmpty else { return }
         var moved: OrderedDictionary<ConversationID, Set<UserID>> = [:]
@@ -63,7 +63,7 @@ extension Partition {
                 self.tell(listeners) { .receipts([ReceiptNews(frame: frame, slots: $0)]) }
             }
             tell(members.filter { !state.hidesReceipts($0) }, as: nil)
-            // Each sees only how far they have read themselves. A count would tell them nothing.
+            // Users who hide their receipts see only their own read mark.
             if !isLarge { for user in members where state.hidesReceipts(user) { tell([user], as: user) } }
         }
     }
@@ -78,14 +78,14 @@ extension Partition {
         }
     }
 
-    /// The conversation is another than these users know.
+    /// Notifies the users that the conversation has changed.
     func tellNews(of conversation: ConversationID, to users: [UserID]) {
         tell(listeners(users)) { .conversationNews([ConversationNews(conversation: conversation, slots: $0)]) }
     }
 }
 
 extension Node {
-    /// To the conversation's leader; lost where there is none.
+    /// Sends the signal to the conversation's leader. Drops it if there is no leader.
     func signal(_ signal: TypingSignal) {
         let partition = PartitionID(of: signal.conversation.uuid, count: partitionCount)
         guard let leader = leader(of: partition) else { return }
@@ -123,7 +123,7 @@ extension Node {
         }
     }
 
-    /// Where a link is behind, signals are the first to be left out.
+    /// Signals are dropped first when a link is congested.
     func send(signal frame: PeerFrame, to node: NodeID) {
         guard context.transport.queuedBytes(to: node) < configuration.limits.maxLinkQueueBytes / 16 else { return }
         send(stream: frame, to: node)

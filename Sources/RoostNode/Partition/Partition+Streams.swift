@@ -34,14 +34,13 @@ extension Partition {
     /// The node is gone or out of reach: its stream is over.
     func endStream(to origin: NodeID) { subscriptions.end(node: origin) }
 
-    /// Where a device starts in a conversation it has no cursor in: after the last message sent before `startAt`. Nil
-    /// where memory does not tell: then it starts at 0, and what it reads leaves out what was sent before.
+    /// Where a device without a cursor starts: after the last message sent before `startAt`. Nil if that needs the
+    /// database; the device then starts at 0, and its backlog read skips the earlier messages.
     func initialCursor(of conversation: ConversationID, startAt: Int64) -> UInt64? {
         startAt > 0 ? state.lastSeq(of: conversation, sentBefore: startAt) : 0
     }
 
-    /// Where a subscriber stands as this leader knows it when a message is delivered, acknowledgements not yet committed
-    /// included.
+    /// A subscriber's cursor for a delivery, including acknowledgements that are not committed yet.
     private func cursor(of user: UserID, _ subscriber: SubscriptionTable.Subscriber, _ item: CommittedMessage) -> UInt64
     {
         let conversation = item.message.conversation
@@ -49,7 +48,7 @@ extension Partition {
         let waiting = cursors.isEmpty ? nil : cursors[key]
         if let committed = state.cursor(user, subscriber.device, conversation) { return max(committed, waiting ?? 0) }
         if let waiting { return waiting }
-        // Its first message there. That all before it are older than its start is committed now, since later nobody knows.
+        // The device's first message here. Commit its starting point now, while memory can still tell it.
         let isFirst = item.previousSentAt < subscriber.startAt
         var start = isFirst ? item.message.seq - 1 : 0
         if let range = state.readableRanges(user, conversation).first { start = max(start, range.after) }
@@ -61,7 +60,7 @@ extension Partition {
 
     // MARK: Delivering
 
-    /// Of one device that a message is for.
+    /// The approximate size of a `DeliverTarget`.
     private static let targetBytes = 16
 
     /// One `deliver` per node, however many messages and devices; several where they are large.
@@ -87,7 +86,7 @@ extension Partition {
         for item in committed {
             let conversation = item.message.conversation
             var targets: [(node: NodeID, list: [DeliverTarget])] = []
-            // Where the same batch changed members, those of now are not those of the message.
+            // If this batch changed the members, look up who was a member at the message's seq.
             var users =
                 membersChanged
                 ? state.readers(of: conversation, item.message.seq) : state.receivers(of: conversation)
@@ -147,7 +146,7 @@ extension Partition {
             guard cursors[key] ?? 0 < advance.seq,
                 state.cursor(advance.user, advance.device, advance.conversation) ?? 0 < advance.seq
             else { continue }
-            // At the bound the newest are not remembered: the device is sent them again, in its next session.
+            // At the limit, drop it. The device gets those messages again in its next session.
             guard cursors.count < 100_000 || cursors[key] != nil else { continue }
             cursors[key] = advance.seq
         }
@@ -163,8 +162,8 @@ extension Partition {
     private func commitCursors() {
         cursorCommitScheduled = false
         guard isLeader, !cursors.isEmpty else { return }
-        // What is proposed stays here until it is applied: whoever opens meanwhile starts from it.
-        // One that never will be, such as beyond the head, must not be proposed for ever.
+        // Proposed cursors stay here until applied, for sessions that open in the meantime. Drop those that can never
+        // be applied, such as cursors beyond the head.
         cursors = cursors.filter { key, seq in
             state.cursor(key.user, key.device, key.conversation) ?? 0 < seq
                 && state.lastSeq(of: key.conversation) ?? 0 >= seq
@@ -180,7 +179,7 @@ extension Partition {
                 }
             }
         }
-        // People look for what others have read: that does not wait for the next message to be synced.
+        // People wait for read receipts, so force a sync with an empty entry.
         if advances.contains(where: { $0.device == .reader }) {
             node.onCore { $0.proposeQuietly(.advanceCursors(.init([])), partition: partition) }
         }
@@ -191,7 +190,8 @@ extension Partition {
         scheduleCursorCommit()
     }
 
-    /// Before leadership goes elsewhere: an entry that waits for a sync would hold the others up. True where none does.
+    /// Whether no entry is waiting for a lazy sync, which would delay a leadership transfer. If one is, forces the
+    /// sync.
     func hasNothingWaiting() -> Bool {
         guard waitingEntry > raft.commitIndex, waitingEntry == raft.lastIndex else { return true }
         node.onCore { $0.proposeQuietly(.advanceCursors(.init([])), partition: self.id) }

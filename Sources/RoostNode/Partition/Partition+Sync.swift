@@ -52,7 +52,7 @@ extension Partition {
                 return reply
             }, failed: { finish($0, .failure(.unavailable)) }
         ) { partition, reply in
-            // What was removed meanwhile may have looked like the end of what there is.
+            // Rows removed during the read must not look like the end of the data.
             let isWhole =
                 !partition.isRetired
                 && sources.allSatisfy { partition.state.retention(of: $0.conversation).floor == $0.floor }
@@ -62,7 +62,7 @@ extension Partition {
         }
     }
 
-    /// Returns the last seq taken where there is no room for the next; nil where nothing is left.
+    /// Returns the last seq read if the reply is full, or nil if the conversation is finished.
     private static func read(
         _ source: Source, of partition: PartitionID, _ request: SyncRequest, at time: Int64,
         from store: any NodeStore, _ room: inout Int, into reply: inout SyncReply

@@ -8,10 +8,10 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// One replica here: a Raft group, the state machine above it and, where it leads, the streams to the nodes.
+/// A local replica: a Raft group, its state machine and, on the leader, the streams to the nodes.
 ///
-/// Synchronous around its machines: an event goes in, what they ask for is performed; what takes time (storage) comes
-/// back as an event. What it says to others is gathered by the node and goes out at the end of the turn.
+/// It feeds events to the machines and performs their actions synchronously. Storage results return as events. The node
+/// collects outgoing frames and sends them at the end of the turn.
 actor Partition: CoreActor {
     nonisolated let context: NodeContext
     nonisolated let id: PartitionID
@@ -64,12 +64,12 @@ actor Partition: CoreActor {
     var submittedIndex: UInt64
     /// The last applied entry with a row that is not routine (see `StateChange.isRoutine`).
     var promptIndex: UInt64 = 0
-    /// What was submitted with time up to this index.
+    /// The last index whose state rows were submitted for a lazy sync.
     var waitingIndex: UInt64 = 0
-    /// The last entry that was given to the log with time.
+    /// The last log entry that was submitted for a lazy sync.
     var waitingEntry: UInt64 = 0
     var writeWaiters: [WriteWaiter] = []
-    /// Nothing goes out of it any more.
+    /// A retired replica sends and writes nothing.
     private(set) var isRetired = false
     /// Its state is void, and it is about to be retired.
     var isAbandoned = false
@@ -82,7 +82,7 @@ actor Partition: CoreActor {
     var retentionSweep: RetentionSweep?
     var cursors: OrderedDictionary<CursorKey, UInt64> = [:]
     var cursorCommitScheduled = false
-    /// Entries with cursors whose outcome is not known yet: no more until then.
+    /// Cursor entries in progress. No more are proposed until they are answered.
     var cursorEntries = 0
 
     struct ProposalOrigin: Hashable, Sendable {
@@ -93,7 +93,7 @@ actor Partition: CoreActor {
     struct WriteWaiter: Sendable {
         var index: UInt64
         var body: @Sendable (isolated Partition) -> Void
-        /// Where that never comes, or not before there is space on the disk; nil for what waits however long.
+        /// Called if the replica is retired or the disk is full. If nil, the waiter waits out a full disk.
         var failed: (@Sendable (isolated Partition) -> Void)?
     }
 
@@ -130,7 +130,7 @@ actor Partition: CoreActor {
         // A node's caches together stay within 32 MiB, however many partitions there are.
         let share = (32 << 20) / max(1, context.configuration.partitions)
         options.cacheBytes = max(128 << 10, share)
-        // What is on its way to one node, of all partitions together, fits the link's queue.
+        // Keeps the appends of all partitions to one node within the link's queue.
         options.maxInflightBytes = max(1 << 20, share)
         options.hibernateAfter = UInt64(timing.hibernateMilliseconds) * 1_000_000
         raft = RaftGroup(
@@ -156,7 +156,7 @@ actor Partition: CoreActor {
         writeWaiters.removeAll()
     }
 
-    /// The replica ends while the node goes on: leadership is handed over, whoever waits is told.
+    /// Stops this replica while the node keeps running: steps down and fails everything that waits.
     func retire() {
         receive(.fitness(false))
         receive(.stepDown)
@@ -168,7 +168,7 @@ actor Partition: CoreActor {
         for waiter in waiters { waiter.failed?(self) }
     }
 
-    /// The disk is full: who waits for what is not written yet to read it turns to others.
+    /// The disk is full. Fails reads that wait for unwritten rows, so that they go to another replica.
     func storageFull() {
         receive(.storageFull)
         let waiters = writeWaiters.filter { $0.failed != nil }
@@ -205,7 +205,7 @@ actor Partition: CoreActor {
         case .persist(let ticket, let hardState, let truncateFrom, let entries):
             let write = PartitionWrite(
                 partition: id, hardState: hardState, truncateFrom: truncateFrom, entries: entries)
-            // Acknowledgements alone are worth no sync: unconfirmed they wait for the next one.
+            // Acknowledgements alone do not justify a sync. They wait, unconfirmed, for the next one.
             let mayWait =
                 hardState == nil && truncateFrom == nil && !entries.isEmpty
                 && entries.allSatisfy { $0.kind == .command && StampedCommand.mayWait($0.payload) }
@@ -223,7 +223,7 @@ actor Partition: CoreActor {
         case .load(let request, let from, let through, let maxBytes, .replicate):
             load(request: request, from: from, through: through, maxBytes: maxBytes, paced: true)
         case .load(let request, let from, let through, let maxBytes, .apply):
-            // A long log is applied as fast as its rows are written: one part of them waits, and others' writes pass between.
+            // Replay a long log no faster than its rows are written, so that other partitions' writes get through.
             whenWritten {
                 $0.load(request: request, from: from, through: through, maxBytes: maxBytes, paced: false)
             }
@@ -247,7 +247,7 @@ actor Partition: CoreActor {
         }
     }
 
-    /// A read waits for an entry whose sync has time, and which others have synced and committed: now it has none any more.
+    /// Forces a lazy sync if a read waits for an entry that the other replicas have already committed.
     private func hurryEntry() {
         guard let first = provenReads.first, first.index > state.appliedIndex, waitingEntry > state.appliedIndex
         else { return }
@@ -255,7 +255,7 @@ actor Partition: CoreActor {
         hurryWriter()
     }
 
-    /// What was handed to the writer and has time has none any more.
+    /// Makes the writer sync its lazy writes now.
     func hurryWriter() {
         node.onCore { $0.write(PartitionWrite(partition: self.id), .now) {} }
     }
@@ -269,7 +269,7 @@ actor Partition: CoreActor {
             switch result {
             case .success(let entries): partition.loaded(request, entries, paced: paced)
             case .failure(let error):
-                // Raft asks again: until a damaged row is mended it gets what stands before it.
+                // Raft will ask again. Until a damaged row is repaired, it gets only the entries before it.
                 partition.receive(.entriesLoaded(id: request, entries: []))
                 partition.node.onCore {
                     $0.storageFailed(error, doing: "reading the log of partition \(partition.id)")

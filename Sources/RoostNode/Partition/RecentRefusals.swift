@@ -2,10 +2,10 @@ import DequeModule
 import RoostModel
 import RoostProtocol
 
-/// What a leader refused of late, by the call. A copy of a call that comes later, since the answer was slow, is refused as
-/// the first was, whatever has changed since: its caller has been told, or will be, that it is not in the log.
+/// A leader's recent refusals. A late duplicate of a refused call must be refused too, even if the state has changed,
+/// because its caller is told that it is not in the log.
 struct RecentRefusals: Sendable {
-    /// Of a leader's partition; the oldest go first. 4,096: what a node has under way for it, and copies come within seconds.
+    /// Per partition; the oldest are dropped. Duplicates arrive within seconds, so a few thousand are enough.
     private let limit: Int
     private var results: [Partition.ProposalOrigin: CommandResult] = [:]
     private var order: Deque<Partition.ProposalOrigin> = []
@@ -14,7 +14,7 @@ struct RecentRefusals: Sendable {
 
     subscript(origin: Partition.ProposalOrigin) -> CommandResult? { results[origin] }
 
-    /// An answer that says nothing of the state, or asks for another copy, is not kept.
+    /// Ignores refusals that ask for a retry.
     mutating func note(_ result: CommandResult, to origin: Partition.ProposalOrigin) {
         guard case .rejected(let rejection) = result, rejection != .outOfOrder, rejection != .unavailable,
             results.updateValue(result, forKey: origin) == nil

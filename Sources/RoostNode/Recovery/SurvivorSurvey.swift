@@ -4,18 +4,18 @@ package import RoostModel
 package import RoostProtocol
 package import RoostStorage
 
-/// What one survivor holds, for a plan that takes in several (`UnsafeRecovery`).
+/// What one surviving node holds: the input to `UnsafeRecovery`.
 package struct SurvivorSurvey: Sendable, Equatable {
     package struct Replica: Sendable, Equatable {
         package var partition: PartitionID
-        /// The highest it has heard of.
+        /// The highest term it has seen.
         package var term: UInt64
         package var lastIndex: UInt64
         /// Known to it as committed and applied; what follows may or may not have been accepted.
         package var appliedIndex: UInt64
         /// The last entry before the first damaged row without which it can't start; `lastIndex` where there is none.
         package var wholeIndex: UInt64
-        /// Of that entry; 0 where it is 0.
+        /// The term at `wholeIndex`, or 0.
         package var wholeTerm: UInt64
         package var configuration: RaftConfiguration
         package init(
@@ -37,14 +37,14 @@ package struct SurvivorSurvey: Sendable, Equatable {
     package var node: NodeID
     package var store: StoreID
     package var record: FoundingRecord
-    /// Random: goes into the id of the new generation, so that no two recoveries make the same.
+    /// Random input to the new cluster id, so that no two recoveries get the same one.
     package var nonce: UInt64
     /// The newest that the node heard of.
     package var ring: Ring?
     /// Of the partitions that it has a log of, ascending.
     package var replicas: [Replica]
 
-    /// As whom it is a member of a replica's group: where it was given the partition again, under a later identity.
+    /// The node's identity in the replica's group. It changes each time the node is given the partition again.
     package func peer(of replica: Replica) -> RaftPeer {
         let members = replica.configuration.voters + replica.configuration.learners
         return members.first { $0.node == node && store.replicaNumber(of: $0.store) != nil }
@@ -62,7 +62,7 @@ package struct SurvivorSurvey: Sendable, Equatable {
         self.replicas = replicas
     }
 
-    /// Nil where the data directory holds no part of a founded cluster.
+    /// Nil if the data directory holds no part of a founded cluster.
     package init?(
         node: NodeID, facts: NodeFacts?, nonce: UInt64,
         load: (PartitionID) throws(StoreError) -> RestoredPartition
@@ -75,7 +75,7 @@ package struct SurvivorSurvey: Sendable, Equatable {
         for number in layout.indices {
             let id = PartitionID(UInt16(number))
             let restored = try load(id)
-            // One that is being deleted goes on being deleted at the next start.
+            // An unfinished deletion resumes at the next start.
             let isBeingDeleted = facts.givenBack.contains { $0.partition == id && $0.isBeingDeleted }
             guard restored.lastIndex > 0, !isBeingDeleted else { continue }
             var configuration = RaftConfiguration(

@@ -5,26 +5,24 @@ package import RoostModel
 package import RoostProtocol
 package import RoostStorage
 
-/// The operator's last resort, when a majority of the stores of some partition is gone for good: the survivors go on in
-/// a cluster of a new generation (a new cluster UUID), which nodes of the former one are refused by and blank nodes join
-/// as learners.
+/// The operator's last resort when a partition has permanently lost a majority of its stores. The survivors continue
+/// under a new cluster id, which locks out the old nodes. Blank nodes join as learners.
 ///
-/// Of each partition the survivor with the newest log, as an election would find it, is the only voter, and the other
-/// survivors are its learners; what its log lacks is lost. A log counts as far as its first damaged row. Whose log ends
-/// there, and is not chosen, gives the replica back and is filled anew, since it may have applied what is given up. Where
-/// a majority survives nothing is lost, and nothing but the generation changes. Of the same surveys everybody makes the
-/// same plan.
+/// In each partition, the survivor with the most up-to-date log becomes the only voter and the others become learners.
+/// Entries that its log lacks are lost. A log counts only up to its first damaged row. A damaged replica that is not
+/// chosen is deleted and refilled, because it may have applied lost entries. Partitions with a surviving majority lose
+/// nothing. The same surveys always produce the same plan.
 package struct UnsafeRecovery: Sendable {
     package struct Choice: Sendable, Equatable {
         package var partition: PartitionID
-        /// Nil where a majority survives, and goes on by itself.
+        /// Nil if a majority survives, so that the partition needs no recovery.
         package var voter: RaftPeer?
         /// Survivors that have it, ascending.
         package var survivors: [NodeID]
         /// As the newest log has it.
         package var configuration: RaftConfiguration
         package var newest: SurvivorSurvey.Replica
-        /// Survivors whose replica is damaged and is filled anew.
+        /// Survivors whose replica is damaged and will be refilled.
         package var damaged: [RaftPeer]
 
         /// Voters that may have confirmed what no survivor has.
@@ -34,12 +32,12 @@ package struct UnsafeRecovery: Sendable {
     }
 
     package enum Refusal: Error, Sendable, Equatable {
-        /// Nobody is named whose data directory holds a part of a founded cluster.
+        /// None of the named nodes has data from a founded cluster.
         case blank
         case twice(NodeID)
-        /// They are of different generations.
+        /// The two nodes have different cluster ids.
         case strangers(NodeID, NodeID)
-        /// None of those named holds these; with the nodes that the cluster's founding gave them to.
+        /// No survivor holds these partitions. Lists the nodes that held them at the founding.
         case lacks([PartitionID], [NodeID])
     }
 
@@ -85,14 +83,14 @@ package struct UnsafeRecovery: Sendable {
         let holders = surveys.compactMap { survey in
             survey.replica(of: id).map { (peer: survey.peer(of: $0), replica: $0) }
         }
-        // Whoever has what an election would prefer has all that the others know to be committed.
+        // The log that would win an election contains everything the others know to be committed.
         let best = holders.max { one, other in
             let (a, b) = (one.replica, other.replica)
             return (a.wholeTerm, a.wholeIndex, a.appliedIndex) < (b.wholeTerm, b.wholeIndex, b.appliedIndex)
         }
         guard let best else { return nil }
         let voters = best.replica.configuration.voters
-        // A damaged one votes again once it has its rows from another, which gives only what it knows to be committed.
+        // A damaged replica can vote only after a repair, and a repair supplies only entries known to be committed.
         let living = voters.count { voter in
             holders.contains {
                 $0.peer == voter
@@ -106,13 +104,13 @@ package struct UnsafeRecovery: Sendable {
             configuration: best.replica.configuration, newest: best.replica, damaged: damaged.sorted())
     }
 
-    /// To be saved with the writes, not behind them: from then on nodes of the former generation are refused.
+    /// The facts with the new cluster id. Save them in the same transaction as the writes.
     package func facts(_ former: NodeFacts) -> NodeFacts {
         var facts = former
         facts.promised = nil
         facts.founded = self.former
         facts.founded?.clusterID = clusterID
-        // The log of partition 0 may have lost its end: then its leader takes this one, which is newer than any.
+        // Partition 0 may have lost ring changes. Its leader will adopt this ring, which is newer than all others.
         if var ring = surveys.compactMap(\.ring).max(by: { $0.version < $1.version }) {
             ring.version += 1
             facts.ring = ring
@@ -127,7 +125,7 @@ package struct UnsafeRecovery: Sendable {
         return facts
     }
 
-    /// What changes on a survivor's disk: where it goes on alone, it says so in its log, in a term that nobody has seen.
+    /// The survivor's writes: in each partition where it becomes the only voter, a configuration entry in a new term.
     package func writes(of node: NodeID) -> [PartitionWrite] {
         choices.compactMap { choice in
             guard let voter = choice.voter, voter.node == node else { return nil }
@@ -152,8 +150,7 @@ package struct UnsafeRecovery: Sendable {
         }
     }
 
-    /// As whom the owners of damaged replicas took part, or may have without this log's knowing it: as none of these they
-    /// come back.
+    /// Every identity that a damaged replica may have used, even unknown to this log. None of them may return.
     private func givenBack(_ choice: Choice) -> [RaftPeer] {
         choice.damaged.flatMap { peer -> [RaftPeer] in
             guard let store = surveys.first(where: { $0.node == peer.node })?.store else { return [peer] }

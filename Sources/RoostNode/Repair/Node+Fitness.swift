@@ -4,9 +4,9 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// What this node should not lead, and what others say of themselves. Leadership goes where it can be used.
+/// Nodes tell each other which partitions they are unfit to lead, so that leadership goes to healthy replicas.
 extension Node {
-    /// A hole is usually mended within a round trip: nobody moves for that.
+    /// A damaged row is usually repaired within a round trip, which is no reason to move leadership.
     private static let patience: UInt64 = 2_000_000_000
 
     /// Tells Raft and the other nodes what has changed.
@@ -22,7 +22,7 @@ extension Node {
             repairs.oldest(of: id).map { now >= $0 + Self.patience } ?? false
         }
         let unfit = Set(holed).union(replicas.rebuilding.keys).sorted()
-        // Its group was told when it started, the others perhaps never: it may have taken less than a tick.
+        // Tell the group directly: a rebuild shorter than a tick never shows up in the comparison below.
         for id in rebuilt.sorted() where !unfit.contains(id) { partitions[id]?.onCore { $0.receive(.fitness(true)) } }
         let said = Unfitness(isFull: disk.isFull, partitions: unfit, unfilled: unfilledWithFiles)
         guard said != disk.unfitness else { return }
@@ -52,7 +52,7 @@ extension Node {
         for partition in sortedPartitions { tellUnfit(partition) }
     }
 
-    /// What others have said, for a group that starts.
+    /// Tells a group which peers are unfit to lead it.
     func tellUnfit(_ partition: Partition) {
         let nodes = neighbours.keys.sorted().filter { !mayLead($0, partition.id) }
         partition.onCore { if $0.raft.unfitNodes != nodes { $0.receive(.peersUnfit(nodes)) } }
@@ -65,11 +65,11 @@ extension Node {
 
     // MARK: A store that went back in time
 
-    /// The leader remembers what this store confirmed, and it is not there: an old copy of the disk was put back. Its
-    /// votes may be gone as well, so it must not go on.
+    /// The leader reports that this store lacks entries it had confirmed, so an old copy of the disk was restored. It
+    /// may have forgotten votes too, and must stop.
     func regressed(_ id: PartitionID, term: UInt64, store: StoreID, confirmed: UInt64, says node: NodeID) {
         guard let partition = partitions[id], store == partition.me.store else { return }
-        // What another term confirmed may have been truncated since; within a term that cannot be.
+        // Entries confirmed in another term may have been truncated legitimately, so only compare within the term.
         let has = partition.onCore { partition in
             partition.raft.term == term && partition.raft.leader?.node == node ? partition.raft.lastIndex : nil
         }
@@ -77,7 +77,7 @@ extension Node {
         condemn("partition \(id): it has only \(has) of \(confirmed) entries that it had confirmed to \(node)")
     }
 
-    /// The database is set aside at the next start, and this life ends.
+    /// Exits. The next start sets the database aside.
     func condemn(_ reason: String) {
         context.storage.store.condemn(reason)
         fail(

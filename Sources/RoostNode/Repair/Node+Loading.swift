@@ -5,25 +5,25 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// Replicas on their way to run here.
+/// Replicas that are being loaded, cleared or rebuilt.
 struct ReplicaWork {
-    /// By partition, as founded: who held what in the beginning.
+    /// The nodes that held each partition at the founding.
     var founding: [[NodeID]] = []
-    /// As whom leaders ask for replicas here.
+    /// The replica identities under which leaders have addressed this node.
     var wanted: [PartitionID: StoreID] = [:]
     var loading: Set<PartitionID> = []
-    /// Those that could not be loaded, until the next attempt: leaders go on asking for them.
+    /// Replicas that failed to load. Leaders' messages do not trigger another attempt until the pause is over.
     var resting: Set<PartitionID> = []
     /// Partitions whose tables are being emptied.
     var clearing: Set<PartitionID> = []
-    /// Partitions whose state is made anew, and up to which entry that must be before they should lead.
+    /// Partitions being rebuilt, and the index that each must reach before it may lead.
     var rebuilding: [PartitionID: UInt64] = [:]
-    /// What the log said last: replicas led here that are being filled, by their node; and how many here are.
+    /// The last logged counts: replicas being filled from here, by node, and unfilled local replicas.
     var saidFilling: [NodeID: Int] = [:]
     var saidUnfilled = 0
 }
 
-/// From the tables of a partition to a replica that runs, by way of what is damaged in them.
+/// Loads a partition's tables, repairs them if needed, and starts the replica.
 extension Node {
     /// Loads the partition off the core executor and starts its replica. Rows without which it cannot start are asked
     /// of other replicas first; damaged tables are cleared, and the log is replayed. Nothing is loaded that is about to be
@@ -51,12 +51,12 @@ extension Node {
     }
 
     private func loaded(_ id: PartitionID, _ restored: RestoredPartition) {
-        // What was removed with a row that was mended is not waited for.
+        // A repair may have truncated the log. Stop waiting for rows beyond its end.
         for index in repairs.indices(of: id) where index > restored.lastIndex { repairs.remove(id, index) }
         for damage in restored.holes { damaged(damage) }
         guard restored.missing.isEmpty else {
             for damage in restored.missing { damaged(damage, isBlocking: true) }
-            // More than can be remembered is no damage any more but another database.
+            // Too many damaged rows to track: the database is beyond repair.
             guard restored.missing.allSatisfy({ repairs.contains(id, $0.index) }) else {
                 return condemn("partition \(id): \(restored.missing.count) rows of its log are damaged")
             }
@@ -100,8 +100,8 @@ extension Node {
 
     // MARK: Tables from the log
 
-    /// A row that is derived from the log is damaged: the replica ends, its tables are cleared, and it starts again with
-    /// an empty state, to which the log is applied anew. The other replicas go on meanwhile.
+    /// A state row is damaged. Stops the replica, clears its tables and replays the log. The other replicas keep
+    /// serving.
     func rebuildState(of id: PartitionID?, because damage: String) {
         guard let id else {
             for partition in sortedPartitions { rebuildState(of: partition.id, because: damage) }
@@ -112,7 +112,7 @@ extension Node {
         clearState(of: id, because: damage)
     }
 
-    /// In order behind all that the replica has written.
+    /// The write is queued after all of the replica's earlier writes.
     private func clearState(of id: PartitionID, because damage: String) {
         replicas.rebuilding[id] = .max
         replicas.clearing.insert(id)

@@ -5,10 +5,9 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// Damaged rows of the log come from other replicas: asked for, checked, written again. Until then they are neither
-/// served nor sent.
+/// Fetches damaged log rows from other replicas, verifies and rewrites them. Until then they are never served.
 extension Node {
-    /// Noted, counted and said once for each row.
+    /// Records, counts and logs each damaged row once.
     func damaged(_ damage: LogDamage, isBlocking: Bool = false) {
         guard repairs.note(damage, isBlocking: isBlocking, now: context.clock.now()) else { return }
         context.counters.damagedRows.increment()
@@ -25,7 +24,7 @@ extension Node {
         tellFitness()
     }
 
-    /// Rows that Raft has removed since need no mending.
+    /// Rows that Raft has truncated need no repair.
     private func dropTruncated(_ id: PartitionID) {
         guard let partition = partitions[id] else { return }
         let last = partition.onCore { $0.raft.lastIndex }
@@ -61,8 +60,8 @@ extension Node {
         }
     }
 
-    /// Only what is known to be committed: then there is one entry of each index. Where nothing of what is asked for is, the
-    /// last entry that is: what does not stand beside it was given up.
+    /// Sends only committed entries, which are unique per index. If none of the requested ones is committed, sends the
+    /// last committed entry, so that the asker can detect an abandoned branch.
     private func answerRepair(_ id: PartitionID, _ indices: [UInt64], to node: NodeID) {
         let known = partitions[id]?.onCore { min($0.raft.commitIndex, $0.raft.persistedIndex) }
         let wanted = indices.prefix(RepairTable.batch)
@@ -96,8 +95,7 @@ extension Node {
         }
     }
 
-    /// Where the group runs, one of another term than it knows is of another history, and Raft will replace what stands
-    /// there.
+    /// A running group accepts only entries with the term it expects. Raft itself replaces the others.
     private func mend(_ id: PartitionID, with rows: [RepairRow], from node: NodeID) {
         let whole = rows.filter { row in
             let isWhole = row.entry.index > 0 && row.checksum == EntryChecksum.of(row.entry, partition: id)
@@ -115,7 +113,7 @@ extension Node {
         writeAgain(id, known)
     }
 
-    /// Where it does not run, what cannot stand beside a committed entry is removed with it (`LogRepair`).
+    /// For a group that is not running. Rows that conflict with a committed entry are removed (see `LogRepair`).
     private func compare(_ id: PartitionID, _ entries: [RaftEntry], from node: NodeID) {
         let asked = Set(repairs.indices(of: id))
         guard !asked.isEmpty, !entries.isEmpty else { return }
@@ -127,7 +125,7 @@ extension Node {
                     return nil
                 }
             }
-            // Where that is damaged as well, more is compared.
+            // If the applied index is damaged too, compare more rows.
             let applied = try? store.appliedIndex(id)
             let wanted = entries.filter { asked.contains($0.index) || $0.index > applied ?? 0 }
             var rows: [RepairPlan.Row] = []
@@ -150,7 +148,7 @@ extension Node {
         }
     }
 
-    /// Who brought it on is asked for more at once, else the next one in its turn.
+    /// After progress, asks the same node for more at once. Otherwise the next node gets its turn.
     private func carryOut(_ plan: RepairPlan, of id: PartitionID, from node: NodeID) {
         var isFurther = !plan.write.isEmpty
         for index in plan.agreed where repairs.remove(id, index) { isFurther = true }

@@ -9,22 +9,22 @@ import RoostStorage
 struct DiskState {
     /// It is full or read-only.
     var isFull = false
-    /// Of the database, as of the last step of the scrub.
+    /// The size of the database at the last scrub step.
     var bytes: UInt64 = 0
     var scrubber: Scrubber
     /// Messages are being indexed for searches.
     var isIndexing = false
     /// Partitions whose search index is due for an update.
     var unindexed = UniqueQueue<PartitionID>()
-    /// As the other nodes were told last.
+    /// What was last announced to the other nodes.
     var unfitness = Unfitness()
-    /// Internal errors that the log has; at most 100.
+    /// Internal errors already logged, at most 100.
     var saidErrors: Set<String> = []
 }
 
-/// The slow reader that meets damage before it is needed: in rows that nobody asks for, a second copy may be lost too.
+/// Scrubbing: slowly reads every row, to find damage in rarely read data before a second copy is lost too.
 extension Node {
-    /// Once a second; not while storage has other things to do.
+    /// Runs once a second, unless storage is busy.
     func scrubOn() {
         let load = context.storage.metrics()
         guard !disk.isFull, load.queuedReads == 0, load.queuedWrites < 64, record != nil else { return }
@@ -57,7 +57,7 @@ extension Node {
             if let last, damage.index <= last { damaged(damage) }
         }
         for (partition, text) in found.states { rebuildState(of: partition, because: text) }
-        // These stand in memory as they should be.
+        // The correct values are still in memory.
         for id in found.hardStates {
             guard let partition = partitions[id] else { continue }
             context.logger.error("partition \(id): its term and vote on disk are damaged; they are written again")

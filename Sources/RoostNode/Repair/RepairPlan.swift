@@ -1,27 +1,26 @@
 import RoostProtocol
 
-/// What to do with committed entries of others for a replica that does not run, since rows of its log are damaged.
+/// Decides how to repair a stopped replica's log with committed entries from another replica.
 ///
-/// An entry of a term stands only behind the entry that it stands behind everywhere (log matching, Ongaro 2014, 3.5). The
-/// rows before a damaged one that are not known to be committed may be of a history that was given up; one with a lower
-/// term than the entry that is to be written may be so without a sign. Then it is compared with the others' first, and the
-/// one before it, down to where both histories agree.
+/// An entry must have the same predecessor on every replica (log matching, Ongaro 2014, 3.5). Uncommitted rows before a
+/// damaged one may belong to an abandoned branch, and if their term is lower, nothing shows it. Such rows are compared
+/// with the other replica first, going back until both logs agree.
 struct RepairPlan: Sendable, Equatable {
     struct Row: Sendable {
         /// Committed, by another replica.
         var entry: RaftEntry
-        /// Terms of the own rows at its index and before it; nil where there is none that is whole.
+        /// The local terms at this index and the one before. Nil for a damaged or missing row.
         var own: UInt64?
         var before: UInt64?
     }
 
     /// To be written, ascending.
     private(set) var write: [RaftEntry] = []
-    /// Own rows that are the others' as well.
+    /// Local rows that match the other replica.
     private(set) var agreed: [UInt64] = []
-    /// To be compared first, and what waits for that.
+    /// Rows to compare first, and the rows that depend on them.
     private(set) var ask: Set<UInt64> = []
-    /// Rows looked at together on the way down.
+    /// How many rows to go back at a time.
     private static let block: UInt64 = 64
 
     /// `rows` ascending by index; what is at or below `applied` is known to be committed.
@@ -36,7 +35,7 @@ struct RepairPlan: Sendable, Equatable {
                 continue
             }
             let isCommittedBefore = index <= applied + 1 || settled == index - 1
-            // A predecessor that is damaged itself is mended in its turn, and what it stands behind compared then.
+            // A damaged predecessor gets its own repair, which checks the rows before it.
             let standsByTerm = waiting != index - 1 && row.before.map { $0 >= row.entry.term } ?? true
             if isCommittedBefore || standsByTerm {
                 write.append(row.entry)
@@ -46,7 +45,7 @@ struct RepairPlan: Sendable, Equatable {
                 waiting = index
             }
         }
-        // Those are needed again, beside what was not in the answer.
+        // Rows that are requested again stay open.
         agreed.removeAll { ask.contains($0) }
     }
 }

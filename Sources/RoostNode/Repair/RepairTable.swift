@@ -1,9 +1,9 @@
 import RoostModel
 import RoostStorage
 
-/// The damaged rows of this node's logs that are not mended yet, and whom they were asked of.
+/// Tracks damaged log rows and which node was asked for them.
 struct RepairTable: Sendable {
-    /// Of all partitions; beyond it a row is not remembered until it is met again.
+    /// For all partitions together. Further rows are ignored until they are found again.
     static let maxHoles = 20_000
     /// Indices in one question.
     static let batch = 256
@@ -14,14 +14,14 @@ struct RepairTable: Sendable {
         var foundAt: UInt64
         /// The partition's group cannot start without it.
         var isBlocking: Bool
-        /// False where the row is whole, and to be compared with the others'.
+        /// False for an intact row that only needs comparing.
         var isDamaged = true
     }
 
     private struct Question: Sendable {
         var node: NodeID
         var at: UInt64
-        /// It had something: it is asked for the rest.
+        /// The node supplied some rows, so it is asked for the rest.
         var isAnswered = false
     }
 
@@ -32,7 +32,7 @@ struct RepairTable: Sendable {
     /// Ascending.
     var partitions: [PartitionID] { holes.keys.sorted() }
 
-    /// Whether the row was not known to be damaged.
+    /// Returns true if the damage is newly recorded.
     mutating func note(_ damage: LogDamage, isBlocking: Bool = false, now: UInt64) -> Bool {
         if let known = holes[damage.partition]?[damage.index] {
             if isBlocking && !known.isBlocking { holes[damage.partition]?[damage.index]?.isBlocking = true }
@@ -44,7 +44,7 @@ struct RepairTable: Sendable {
         return true
     }
 
-    /// A whole row that is perhaps of a history which was given up. Whether it was not known.
+    /// Records an intact row that may be on an abandoned branch. Returns true if it is new.
     mutating func noteDoubtful(_ partition: PartitionID, _ index: UInt64, now: UInt64) -> Bool {
         guard holes[partition]?[index] == nil, count < Self.maxHoles else { return false }
         holes[partition, default: [:]][index] = Hole(foundAt: now, isBlocking: true, isDamaged: false)
@@ -56,7 +56,7 @@ struct RepairTable: Sendable {
 
     func isDamaged(_ partition: PartitionID, _ index: UInt64) -> Bool { holes[partition]?[index]?.isDamaged ?? false }
 
-    /// Mended, or no longer in the log. Whether it was known.
+    /// Forgets a repaired or truncated row. Returns true if it was tracked.
     @discardableResult
     mutating func remove(_ partition: PartitionID, _ index: UInt64) -> Bool {
         guard holes[partition]?.removeValue(forKey: index) != nil else { return false }
@@ -67,10 +67,10 @@ struct RepairTable: Sendable {
 
     func indices(of partition: PartitionID) -> [UInt64] { holes[partition]?.keys.sorted() ?? [] }
 
-    /// Since when the oldest of the partition's is known; nil where there is none.
+    /// When the partition's oldest open damage was found, if there is any.
     func oldest(of partition: PartitionID) -> UInt64? { holes[partition]?.values.map(\.foundAt).min() }
 
-    /// What to ask of whom now: the nodes take turns. Nil where nothing is due.
+    /// The next repair request and the node to send it to, round robin. Nil if nothing is due.
     mutating func nextQuestion(
         _ partition: PartitionID, candidates: [NodeID], now: UInt64
     ) -> (node: NodeID, indices: [UInt64])? {
@@ -87,7 +87,7 @@ struct RepairTable: Sendable {
         return (next, ordered.prefix(Self.batch).map(\.key).sorted())
     }
 
-    /// The node had something: what is left is asked of it at once.
+    /// The node supplied some rows, so ask it for the rest at once.
     mutating func answered(_ partition: PartitionID, by node: NodeID) {
         if questions[partition]?.node == node { questions[partition]?.isAnswered = true }
     }

@@ -1,12 +1,12 @@
 import RoostModel
 import RoostStorage
 
-/// How fast the whole database is read and checked, and how far that is. Circular: a life begins anywhere, so that a
-/// node that is often started again does not check the same rows each time.
+/// The pace and progress of scrubbing. Each run starts at a random partition and wraps around, so that a node that
+/// restarts often does not keep checking the same rows.
 struct Scrubber: Sendable {
     /// Bodies read in a step at most.
     static let maxBytes = 4 << 20
-    /// About what a row takes on disk at least: to guess how many there are.
+    /// A low estimate of a row's size, used to guess the number of rows.
     private static let bytesPerRow: UInt64 = 64
 
     /// 0: never.
@@ -15,7 +15,7 @@ struct Scrubber: Sendable {
     private let begin: PartitionID
     private var place: ScrubPlace
     private var hasWrapped = false
-    /// A step is out.
+    /// A step is in progress.
     private(set) var isReading = false
     private(set) var passStartedAt: Int64?
     private(set) var passRows: UInt64 = 0
@@ -36,7 +36,7 @@ struct Scrubber: Sendable {
     /// How much of the pass is done, 0 to 1.
     var progress: Double { expectedRows == 0 ? 0 : min(1, Double(passRows) / Double(expectedRows)) }
 
-    /// Rows of one second; nil where nothing is to be done. `size`: bytes of the database.
+    /// One second's work, or nil if there is none. `size` is the size of the database in bytes.
     mutating func nextStep(wall: Int64, size: UInt64) -> (place: ScrubPlace, limit: Int)? {
         guard days > 0, !isReading else { return nil }
         isReading = true

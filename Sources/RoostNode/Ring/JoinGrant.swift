@@ -1,6 +1,6 @@
 package import RoostProtocol
 
-/// What a blank node is given that is taken in.
+/// What a blank node receives when it is admitted to the cluster.
 package struct JoinGrant: Sendable, Equatable {
     package var record: FoundingRecord
     package var ring: Ring
@@ -13,7 +13,7 @@ package struct JoinGrant: Sendable, Equatable {
 package struct RingRefusal: Error, Sendable, Equatable {
     /// One line for the operator.
     package var reason: String
-    /// It may be otherwise in a while.
+    /// A later attempt may succeed.
     package var retry: Bool
     package init(_ reason: String, retry: Bool) {
         self.reason = reason

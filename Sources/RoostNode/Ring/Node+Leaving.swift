@@ -5,16 +5,16 @@ package import RoostProtocol
 
 /// How far this node is with leaving the cluster.
 struct Leaving {
-    /// By the ring it gives its replicas away, or did so until it was removed.
+    /// The ring lists, or listed, this node as leaving.
     var hasBegun = false
     var isOver = false
-    /// How many replicas the log said last that it still has.
+    /// The last logged number of remaining replicas.
     var saidReplicas = -1
 }
 
-/// Joining, leaving and removing: what is asked of any node, and what the node does that goes.
+/// Joining, leaving and removing nodes.
 extension Node {
-    /// A blank node asks to be taken in, by way of this one.
+    /// Handles a blank node's request to join.
     package func join(_ member: RingMember) async -> Result<JoinGrant, RingRefusal> {
         await withCheckedContinuation { continuation in
             admit(member) { continuation.resume(returning: $0) }
@@ -63,10 +63,10 @@ extension Node {
         }
     }
 
-    /// The node gives away what it holds, and goes. That takes a while: the ring and its replicas tell how far it is.
+    /// Starts moving the node's replicas away. Returns before that is finished; the ring shows the progress.
     package func leave(_ node: NodeID) async -> Result<Void, RingRefusal> {
         var result = Result<Void, RingRefusal>.failure(Self.isSilent)
-        // Where others leave at the same time it is judged again by what is left.
+        // If the ring changed concurrently, check again with the new one.
         for _ in 0..<Ring.maxMembers {
             guard case .success(let ring?) = await read(RingRead()) else { return .failure(Self.isSilent) }
             let heirs = ring.active.filter { $0 != node }
@@ -85,8 +85,8 @@ extension Node {
         node == me || isUp(node) || swim.state(of: node)?.isActive == true
     }
 
-    /// The node is gone for good. One that lives is removed only with `force`: then it ends. While replicas of one that
-    /// was removed before are not replaced, none is: two of three replicas could be gone.
+    /// Removes a node that is gone for good. A live node needs `force`, and then exits. Refused until the replicas of
+    /// previously removed nodes are replaced, because a partition could lose two of three.
     package func remove(_ node: NodeID, force: Bool) async -> Result<Void, RingRefusal> {
         if isAlive(node) && !force {
             return .failure(
@@ -126,7 +126,7 @@ extension Node {
                 "\(count) replicas of \(other), which was removed before, are not replaced yet: wait until "
                     + "`roost status` reports no moving partitions", retry: true)
         }
-        // By force also where partitions have lost their majority: they are past help from here.
+        // `force` also ignores partitions without a majority, which waiting would not help.
         guard silent > 0, !force else { return nil }
         return RingRefusal(
             "\(silent) partitions have no leader, so it is unknown whether they still need this node: try again, "
@@ -180,10 +180,10 @@ extension Node {
         }
     }
 
-    /// By its own wish, or by an operator who holds it for dead. Also what a node hears that comes back.
+    /// A peer reports that this node is no longer in the ring.
     package nonisolated func refusedAsRemoved() { onCore { $0.wasRemoved() } }
 
-    /// It ended since it was removed.
+    /// The node stopped because it was removed.
     package var isRemoved: Bool { leaving.isOver && failure != nil }
 
     func wasRemoved() {
@@ -197,7 +197,7 @@ extension Node {
         }
         context.logger.notice("left the cluster")
         tellSwim(.leave)
-        // One more beat for the goodbye.
+        // Allow a moment for the goodbye to be sent.
         schedule(afterMilliseconds: 300) { if !$0.isStopped { $0.onLeft() } }
     }
 }

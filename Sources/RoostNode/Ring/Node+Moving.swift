@@ -2,8 +2,7 @@ import Logging
 import RoostModel
 import RoostProtocol
 
-/// Nodes that come back under another address. Where they were is in the ring, as each said it of itself when it was
-/// founded or joined; a node that listens elsewhere now says so to those that would dial it, and has the ring changed.
+/// Nodes that restart at a new address. Such a node tells the peers that would dial it, then updates the ring.
 extension Node {
     /// Where a node may be, the likeliest first.
     func addresses(of node: NodeID) -> [String] {
@@ -22,14 +21,14 @@ extension Node {
         return listed.state != .removed && listed.peerAddress != own.peerAddress
     }
 
-    /// It says so itself: it is dialled there from now on, until the ring says where it is.
+    /// The node has announced a new address. Dial it there from now on.
     func hasFound(_ node: NodeID, at address: String) {
         guard peers[node] != nil, node != me, addresses(of: node).first != address else { return }
         neighbours[node, default: Neighbour()].address = address
         context.logger.notice("\(node): has moved", metadata: ["address": "\(address)"])
     }
 
-    /// So that it is known everywhere, and after a restart, where it is and what it speaks.
+    /// Records this node's address and protocol version in the ring if they have changed.
     func announceOwn() {
         guard phase == .serving, !proposingRing, let listed = ring?[me], let own = configuration.node(me),
             hasMoved || listed.state != .removed && (listed.speaks, listed.zone) != (configuration.speaks, own.zone)
@@ -43,8 +42,7 @@ extension Node {
 }
 
 extension RingMember {
-    /// Where it may be. The file of a node may know another way to it than it knows itself, and an operator may have
-    /// changed the file; but what the node has said since then is newer.
+    /// The addresses to try. `cluster.json` overrides the ring, unless the node has announced a move.
     func addresses(inFile file: String?) -> [String] {
         guard let file, file != peerAddress else { return [peerAddress] }
         return moved > 0 ? [peerAddress, file] : [file]

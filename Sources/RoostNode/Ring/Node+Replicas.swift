@@ -5,8 +5,8 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// Replicas come and go as the groups' leaders say: only the founding or a leader makes one, and it goes when a
-/// committed entry has removed it.
+/// Creates and deletes local replicas. Only the founding or a leader creates one, and only a committed entry removes
+/// it.
 extension Node {
     /// As founded: the configuration before any entry of the log.
     func foundingConfiguration(of id: PartitionID) -> RaftConfiguration {
@@ -20,8 +20,8 @@ extension Node {
 
     // MARK: Coming
 
-    /// As which peer the replica here takes part, by what its log and the leader say. Nil where there is none: nothing
-    /// is on the disk, the founding gave it to others, and no leader has asked for it.
+    /// The local replica's identity, from its log and the leader. Nil if this node should have no replica: there is no
+    /// data, the founding placed it elsewhere, and no leader has asked for it.
     func identity(of id: PartitionID, _ restored: RestoredPartition) -> StoreID? {
         let given = facts.givenBack.first { $0.partition == id }?.number ?? 0
         let founder = RaftPeer(node: me, store: facts.store)
@@ -34,7 +34,7 @@ extension Node {
         return facts.store.replica(max(given, mentioned ?? 0, asked ?? 0))
     }
 
-    /// A message to a replica that is not here, or runs under an older identity: a leader has just made it.
+    /// Handles a message for a replica that does not exist here under that identity: a leader has just added it.
     func considerReplica(for envelope: RaftEnvelope) {
         let id = envelope.partition
         guard envelope.message.isOfLeader, record != nil, Int(id.value) < partitionCount,
@@ -55,7 +55,7 @@ extension Node {
 
     // MARK: Going
 
-    /// Replicas that should be elsewhere, or hear from nobody that they are members, ask whether they still are.
+    /// Replicas that are unwanted or missing from their configuration ask whether they were removed.
     func askForRemovals() {
         for partition in sortedPartitions {
             let id = partition.id
@@ -79,8 +79,8 @@ extension Node {
         leaderChanged(partition.id, term: receivers[Int(partition.id.value)].term, leader: nil)
     }
 
-    /// Removed by a committed entry, and so for good: its rows go. That it is gone is synced first, so that a start in
-    /// the middle does not take what is left for a replica.
+    /// Deletes a replica that a committed entry has removed. Syncs that fact first, so that a restart does not mistake
+    /// the remains for a replica.
     func giveBack(_ id: PartitionID) {
         guard let partition = partitions[id] else { return }
         let number = facts.store.replicaNumber(of: partition.me.store) ?? 0
@@ -95,7 +95,7 @@ extension Node {
         tellFitness()
     }
 
-    /// At the start, where it was not done.
+    /// Resumes an interrupted deletion at startup.
     func continueDeleting(_ id: PartitionID) {
         readStorage({ (store: any NodeStore) throws(StoreError) -> UInt64 in
             try store.loadPartition(id).lastIndex
@@ -113,7 +113,7 @@ extension Node {
         }
     }
 
-    /// From its end, in steps that hold nobody up: what is left is a log at any time.
+    /// The log is deleted from its end in small steps, so that the rest is always a valid log.
     private static let rowsAStep: UInt64 = 1_000
 
     private func deleteLog(_ id: PartitionID, from last: UInt64) {
@@ -131,7 +131,7 @@ extension Node {
 }
 
 extension RaftMessage {
-    /// Only a leader says it.
+    /// Whether only a leader sends this message.
     var isOfLeader: Bool {
         switch self {
         case .append, .heartbeat: true

@@ -5,11 +5,9 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// Who belongs to the cluster: the newest ring that this node heard of, and what follows it while the node runs: links,
-/// SWIM, and which nodes should hold which partition.
+/// Tracks the newest ring, and keeps links, SWIM and replica placement in line with it.
 extension Node {
-    /// The nodes of the file until the cluster is founded, then those of its ring. Where a node of the ring stands in the
-    /// file, its address is that of the file: the operator may have moved it.
+    /// The nodes of `cluster.json` before the founding, and those of the ring after it, with the address to dial first.
     static func members(
         _ facts: NodeFacts, _ configuration: ClusterConfig
     ) -> [(node: NodeID, address: String)] {
@@ -18,7 +16,7 @@ extension Node {
         return ring.present.map { ($0.node, $0.addresses(inFile: configuration.node($0.node)?.peerAddress)[0]) }
     }
 
-    /// From the log, a link or the disk. Older ones are known.
+    /// Adopts a ring from the log, a peer or the disk, if it is newer.
     func learned(_ newer: Ring) {
         guard record != nil, newer.version > ring?.version ?? 0 else { return }
         let former = ring
@@ -47,7 +45,7 @@ extension Node {
         }
         layout = wantedReplicas(ring)
         for node in swim.unlisted(in: members.map(\.node)) {
-            // Nobody is connected there any more, as far as this node is concerned.
+            // Drop the removed node's presence entries.
             guard var state = swim.state(of: node) else { continue }
             state.status = .left
             var actions: [PresenceTable.Action] = []
@@ -57,7 +55,7 @@ extension Node {
         swim.setMembers(members, now: context.clock.now())
         rescheduleSwim()
         context.transport.peersChanged()
-        // Those that were removed are told so first.
+        // Give removed nodes time to receive the new ring.
         if peers.keys.contains(where: { $0 != me && ring[$0]?.state ?? .removed == .removed }) {
             schedule(afterMilliseconds: 300) { $0.dropRemovedPeers() }
         }
@@ -123,13 +121,13 @@ extension Node {
     /// When a link comes up.
     func tellRing(to link: LinkPeer) {
         guard let ring else { return }
-        // A blank node that is of the ring but not of the founding knows by it that it belongs here.
+        // A blank node that joined after the founding needs the ring to know that it is a member.
         let isBlank = link.clusterID == .zero
         send(control: .ring(isBlank ? .record(ring) : .version(ring.version)), to: link.node)
     }
 
-    /// The leader of partition 0 writes the ring as founded; from then on changes can be made to it. A log that lost its
-    /// end for good (`roost recover`) may have an older one than nodes heard of: then it takes theirs.
+    /// The leader of partition 0 writes the initial ring to the log, which allows changes to it. After `roost recover`
+    /// it also restores a newer ring that the log has lost.
     func ensureRing() {
         guard let record, !proposingRing else { return }
         let known = ring ?? Ring(founding: record, configuration)

@@ -10,23 +10,23 @@ package protocol NodeService: Sendable {
     /// Proposes to the partition of the command's key, retrying within `proposal_timeout`.
     /// `.unavailable` where the outcome is unknown.
     func propose(_ command: Command) async -> CommandResult
-    /// Reads from the leader of the partition, after it has proved its leadership; nil where it follows from the request.
-    /// Whoever asks does so by `read` and `readAll` below, which know the answer's type.
+    /// Reads from the partition's leader after it has proven its leadership. Pass nil if the request determines the
+    /// partition. Callers normally use the typed `read` and `readAll` below.
     func read(_ request: ReadRequest, of partition: PartitionID?) async -> ReadAnswer
-    /// The same of every partition, in partition order; `.unavailable` for those without a leader in time.
+    /// Reads from every partition, in partition order. `.unavailable` for those without a leader in time.
     func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer]
-    /// What a node's replica has of an entry; nil where it has none of the partition, or does not answer in time.
+    /// The state of an entry on a node's replica. Nil if the node has no replica or does not answer in time.
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus?
     /// Asks one node, whoever leads. `.unavailable` if it does not answer in time.
     func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer
     func filePlacement() async -> FilePlacement
-    /// What another node says of itself to operators: a JSON object; nil where it does not answer in time.
+    /// Another node's status report, as a JSON object. Nil if it does not answer in time.
     func status(of node: NodeID) async -> ByteBuffer?
-    /// Known to this node now; asks partition 0 where there are none.
+    /// The cached keys. Asks partition 0 if there are none.
     func signingKeys() async -> [SigningKey]
-    /// Asks partition 0 anew, for a token whose key is unknown; nil where it does not answer.
+    /// Fetches the keys from partition 0 again, for a token whose key is unknown. Nil if it does not answer.
     func refreshSigningKeys() async -> [SigningKey]?
-    /// Adds a key, which signs once every node alive has it. One that is on the way already is answered instead.
+    /// Adds a key, which is used once every live node has it. If a rotation is in progress, returns its key.
     func rotateSigningKey() async -> Result<SigningKey, Rejection>
     /// Whether `guest` may write to `host` first.
     func knock(_ guest: UserID, at host: UserID) async -> Reception
@@ -40,17 +40,17 @@ package protocol NodeService: Sendable {
     func presence(of users: [UserID]) async -> [PresenceView]
     /// Users online above `user`, ascending, at most `limit`.
     func onlineUsers(after user: UserID?, limit: Int) async -> [UserID]
-    /// When a device that is not connected was so last, microseconds since 1970, where it is remembered.
+    /// When an offline device was last connected, in microseconds since 1970, if known.
     func lastOnline(user: UserID, device: DeviceID) async -> Int64?
-    /// Prometheus text of what the node itself counts.
+    /// The node's own metrics.
     func metrics() async -> MetricsView
     /// Stops taking sessions, hands its leaderships over, closes sessions with 1012, says `left`.
     func drain() async
-    /// Takes a blank node in.
+    /// Admits a blank node to the cluster.
     func join(_ member: RingMember) async -> Result<JoinGrant, RingRefusal>
-    /// A node is to give away what it holds, and to go. Answered when that is decided, long before it is done.
+    /// Starts moving a node's replicas away. Returns when that is decided, long before it is done.
     func leave(_ node: NodeID) async -> Result<Void, RingRefusal>
-    /// A node is gone for good.
+    /// Removes a node that is gone permanently.
     func remove(_ node: NodeID, force: Bool) async -> Result<Void, RingRefusal>
     /// Microseconds since 1970, by the other nodes' clocks where this one's is wrong.
     func wall() -> Int64
@@ -89,7 +89,7 @@ package struct SessionRequest: Sendable {
     package var clientAcks: Bool
     /// The client wants to be told what others are doing, such as typing.
     package var signals: Bool
-    /// The client wants to be told what becomes of messages.
+    /// The client wants edits, deletions and other changes.
     package var changes: Bool
     /// The token's expiry, UNIX seconds.
     package var tokenExpires: Double
@@ -97,9 +97,9 @@ package struct SessionRequest: Sendable {
     package var tokenIssued: Double?
     /// Nil for a session that no revocation ends, such as those of simulations.
     package var token: TokenStamp?
-    /// Says whether another token may take its place; answers on the core executor.
+    /// Verifies a replacement token. Calls back on the core executor.
     package var checkToken: TokenCheck?
-    /// Nil where nobody is told of conversations.
+    /// Nil if the session gets no `conversation` frames.
     package var describe: ConversationDescriber?
     package init(
         user: UserID, device: DeviceID, start: Start, speaksRoostV1: Bool, clientAcks: Bool, signals: Bool = false,
@@ -121,7 +121,7 @@ package struct SessionRequest: Sendable {
     }
 }
 
-/// Answers on the core executor with a conversation as its user gets it over HTTP; nil where that can't be had just now.
+/// Renders a conversation as the HTTP API does. Calls back on the core executor, with nil if it is unavailable.
 package typealias ConversationDescriber =
     @Sendable (ConversationID, @escaping @Sendable (ConversationDescription?) -> Void) -> Void
 
@@ -154,7 +154,7 @@ package enum TokenVerdict: Sendable {
     case unknown
 }
 
-/// A session that was admitted before its upgrade was answered. Exactly one of the two is called, on the core executor.
+/// An admitted session whose upgrade is not answered yet. Call exactly one method, on the core executor.
 package protocol PendingSession: Sendable {
     /// The upgrade is done: from here on the session lives.
     func attach(_ socket: any SessionSocket) -> any SessionEvents
@@ -171,7 +171,7 @@ package enum SessionRefusal: Error, Sendable, Equatable {
     case unavailable
     /// 503
     case draining
-    /// 503: too many are being opened at once; not before so many milliseconds.
+    /// 503: too many sessions are opening. Retry after this delay.
     case tooMany(afterMilliseconds: UInt64)
 }
 
@@ -216,7 +216,7 @@ package struct NodeView: Sendable {
         package var isFull = false
         package var damagedRows: UInt64 = 0
         package var repairedRows: UInt64 = 0
-        /// Damaged rows of the log that are not had from another replica yet.
+        /// Damaged log rows that are not repaired yet.
         package var waitingRows = 0
         package var statesRebuilt: UInt64 = 0
         package var scrubbedRows: UInt64 = 0
@@ -253,13 +253,13 @@ package struct NodeView: Sendable {
     package var storage = Storage()
     /// The members of the ring, those that were removed included.
     package var ring: [RingMember] = []
-    /// Replicas of all nodes that are heard of which have no vote: until there are none, no other disk may be lost.
+    /// Replicas without a vote on all known nodes. Until this is 0, losing another disk is unsafe.
     package var unfilledEverywhere = 0
     /// Of all partitions, also those without a replica here.
     package var leaderless: [PartitionID] = []
     /// Partitions led here whose replicas are not yet where they should be.
     package var unsettled = 0
-    /// Nodes that should hold some of these, and are not there.
+    /// Unreachable nodes that should hold some of these.
     package var awaited: [NodeID] = []
 }
 
@@ -270,6 +270,6 @@ package struct PresenceView: Sendable {
     package var node: NodeID
     package var session: SessionID
     package var online: Bool
-    /// Microseconds since 1970: of the session's begin while online, else of its end.
+    /// When the session began or, if offline, ended, in microseconds since 1970.
     package var since: Int64
 }

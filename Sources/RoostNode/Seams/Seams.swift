@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostModel
 package import RoostProtocol
 
-/// Time and later, injected. All of a node's callbacks run on its core executor.
+/// Injected time and timers. All of a node's callbacks run on its core executor.
 package protocol NodeClock: AnyObject, Sendable {
     /// Monotonic, nanoseconds; counts suspended time.
     func now() -> UInt64
@@ -20,16 +20,16 @@ package protocol ScheduledTimer: Sendable {
 /// The links to other nodes. Implementations do the dialling, the handshake and the framing; they call the node back
 /// (`LinkEvents`) on its core executor.
 package protocol Transport: AnyObject, Sendable {
-    /// Hands frames over in order, in one batch. False where there is no link, or its queue is full: then nothing of
+    /// Hands frames over in order, in one batch. False if there is no link, or its queue is full: then nothing of
     /// the batch is sent.
     @discardableResult
     func send(_ frames: [PeerFrame], to node: NodeID, lane: PeerLane) -> Bool
     /// Bytes handed over and not yet taken by the kernel.
     func queuedBytes(to node: NodeID) -> Int
-    /// Ends the link, which is then made anew. Nothing happens where there is none.
+    /// Closes the link, if any, so that it is re-established.
     func reset(_ node: NodeID, reason: String)
     func linkInfo() -> [LinkInfo]
-    /// The identity's `peers` are others now: links are made to those that are new, and ended to those that are gone.
+    /// The identity's `peers` have changed: connect to new ones and disconnect from removed ones.
     func peersChanged()
 }
 
@@ -65,7 +65,7 @@ package struct LinkInfo: Sendable {
     }
 }
 
-/// Whom a link reaches: from the handshake.
+/// The other end of a link, as its handshake identified it.
 package struct LinkPeer: Sendable, Equatable {
     package var node: NodeID
     package var store: StoreID
@@ -84,18 +84,18 @@ package struct LinkPeer: Sendable, Equatable {
 
 /// What a transport tells its node; called on the core executor only.
 package protocol LinkEvents: AnyObject, Sendable {
-    /// What this node says of itself in a handshake, and which nodes it knows.
+    /// This node's identity for handshakes, and the peers that it knows.
     func identity() -> LinkIdentity
     /// Both lanes are up.
     func linkUp(_ peer: LinkPeer)
     func linkDown(_ node: NodeID, reason: String)
     /// Frames of one read, in order.
     func received(_ frames: [PeerFrame], from node: NodeID)
-    /// A blank node that has proved the cluster's secret wants to be taken in.
+    /// A blank node that knows the cluster's secret asks to join.
     func join(_ member: RingMember, _ done: @escaping @Sendable (Result<JoinGrant, RingRefusal>) -> Void)
-    /// Another node, which has proved the secret where there is one, says that this one was taken out of the ring.
+    /// An authenticated peer reports that this node was removed from the ring.
     func refusedAsRemoved()
-    /// A node that this one dials says, proved likewise, that it listens elsewhere now.
+    /// An authenticated peer announces a new address.
     func found(_ node: NodeID, at address: String)
 }
 
@@ -112,7 +112,7 @@ package struct LinkIdentity: Sendable, Equatable {
     package var speaks = PeerFrameCodec.versions.upperBound
     /// Everybody who may connect, with the address to dial.
     package var peers: [NodeID: String]
-    /// Where else they may be, to be dialled in turns.
+    /// Other addresses to try in turn.
     package var alternatives: [NodeID: [String]] = [:]
     /// Those that were taken out of the ring.
     package var removed: [NodeID]
@@ -141,7 +141,7 @@ package protocol SessionSocket: AnyObject, Sendable {
     func close(code: UInt16, reason: String)
     /// False while the socket's buffer is above its high-water mark.
     var isWritable: Bool { get }
-    /// Stops (or goes on) reading from the socket.
+    /// Pauses or resumes reading from the socket.
     func setReading(_ reading: Bool)
 }
 

@@ -1,12 +1,13 @@
 import RoostCluster
 import RoostModel
 
-/// How fast all of a user's devices here send: messages, and bytes of their contents.
+/// Rate limits on messages and content bytes, shared by a user's devices at this node.
 struct MessageRate: Sendable {
     private var messages = TokenBucket()
     private var bytes = TokenBucket()
 
-    /// Nanoseconds until one more may come; nil: it is taken. Its size counts afterwards, so that none is too large for ever.
+    /// Returns nil if the message is allowed, otherwise the nanoseconds to wait. The size is charged afterwards, so
+    /// that even a message larger than the burst can pass.
     mutating func take(_ size: Int, _ limits: ClusterConfig.Limits, now: UInt64) -> UInt64? {
         let messageLimit = RateLimit(limits.messagesPerSecondUser, atOnce: 5)
         let byteLimit = RateLimit(limits.bytesPerSecondUser, atOnce: 2)
@@ -21,10 +22,10 @@ struct MessageRate: Sendable {
 }
 
 extension Session {
-    /// Refused in a row: a client that does not heed them is hung up on.
+    /// A client that ignores this many refusals in a row is disconnected.
     private static let patience = 10_000
 
-    /// Milliseconds until this device's user may send one more at this node; nil: at once, and it is taken.
+    /// Charges a message to the user. Returns the milliseconds to wait if it is over the limit.
     func takeMessage(of size: Int) -> UInt64? {
         let limits = context.configuration.limits
         let now = context.clock.now()
@@ -37,7 +38,7 @@ extension Session {
         return nil
     }
 
-    /// True where it was too much, and the session has ended.
+    /// Closes the session and returns true after too many refusals.
     func losesPatience() -> Bool {
         guard refusedInARow > Self.patience else { return false }
         close(code: 4429, reason: "too many messages after they were refused")

@@ -1,22 +1,21 @@
 import RoostModel
 import RoostProtocol
 
-/// What a session's sends to one conversation wait for after one of them was refused with an error that says "send it
-/// again". Frames that the client wrote before it read that error are still in the socket; if they were taken, the
-/// refused ones would land behind them when they are sent again. So all are refused, until
-/// - one of the refused ids is sent again: the client knows, and sends in the order it wants,
-/// - or nothing was sent to the conversation for `quiet`, or `longest` has passed: a client that never sends a refused id
-///   again is not shut out. Neither counts before the pong of a ping written behind the refusal (`SendBarriers`).
+/// Halts a session's sends to one conversation after a retryable refusal. Frames that the client wrote before it saw
+/// the error would otherwise overtake the retry. All sends are refused until
+/// - the client resends a refused id, which shows that it has seen the error, or
+/// - it sends nothing for `quiet`, or `longest` has passed, so that a client that never retries is not locked out. Both
+///   timeouts also wait for `SendBarriers`.
 ///
-/// Times are nanoseconds of the node's clock.
+/// Times are in nanoseconds on the node's clock.
 struct SendHalt: Sendable {
-    /// Half of what the client is told to wait, so that one which waits is never refused for it.
+    /// Half the advertised retry delay, so that a client that obeys it is never refused.
     static let quiet: UInt64 = 250_000_000
     static let longest: UInt64 = 10_000_000_000
-    /// Ids remembered; of a longer pipeline the first count, which are sent again first.
+    /// Only the first ids are kept, because they are resent first.
     static let maxIDs = 1_024
 
-    /// What was refused, and so is what follows it.
+    /// The original refusal, which later sends get too.
     enum Reason: Sendable {
         case unavailable, rateLimited
 
@@ -44,7 +43,7 @@ struct SendHalt: Sendable {
         if let id, refused.count < Self.maxIDs { refused.insert(id) }
     }
 
-    /// Whether a send that has come ends the halt; if not, it is refused like the others.
+    /// Whether this send ends the halt. If not, it is recorded as refused.
     mutating func ends(with id: MessageID?, now: UInt64, isBehind: Bool = false) -> Bool {
         if let id, refused.contains(id) { return true }
         if isOver(now: now, isBehind: isBehind) { return true }

@@ -2,7 +2,7 @@ import NIOCore
 import RoostModel
 import RoostProtocol
 
-/// A session's sends to one conversation, in order: the numbers that let a leader append them in that order only.
+/// Numbers a session's sends to one conversation, so that they are applied in order.
 struct SendPipeline: Sendable {
     private(set) var run: UInt32
     private var next: UInt64 = 1
@@ -10,7 +10,7 @@ struct SendPipeline: Sendable {
     private(set) var unanswered: [(counter: UInt64, call: UInt64)] = []
     private var halt: SendHalt?
 
-    /// Whether it may be forgotten, if what follows in the conversation is of a later run.
+    /// Whether it can be dropped, provided that its successor uses a later run.
     func isForgettable(now: UInt64, isBehind: Bool) -> Bool {
         unanswered.isEmpty && halt?.isOver(now: now, isBehind: isBehind) ?? true
     }
@@ -36,8 +36,8 @@ struct SendPipeline: Sendable {
         halt?.refuse(id)
     }
 
-    /// Nil where a send that has come may go; else why it is refused.
-    /// - Parameter isBehind: the client may have written it before it read of the refusal (see `SendBarriers`).
+    /// Why a send must be refused, or nil if it may proceed.
+    /// - Parameter isBehind: the client may have written it before it saw the refusal (see `SendBarriers`).
     mutating func refusal(of id: MessageID?, now: UInt64, isBehind: Bool = false) -> SendHalt.Reason? {
         guard let halted = halt else { return nil }
         if halt?.ends(with: id, now: now, isBehind: isBehind) ?? true {
@@ -47,10 +47,10 @@ struct SendPipeline: Sendable {
         return halted.reason
     }
 
-    /// One send's outcome is unknown: all others are given up with it, and a new run shuts out their stragglers. With one
-    /// that was put off only later ones are: the answers of those before it are still to come. Returns their calls.
+    /// Abandons sends and returns their calls: all of them if one's outcome is unknown, or this and later ones if it
+    /// was rate limited. A new run locks out stragglers.
     mutating func giveUp(_ counter: UInt64, for reason: SendHalt.Reason) -> [UInt64] {
-        // It was given up with another before.
+        // Already abandoned together with another send.
         guard unanswered.contains(where: { $0.counter == counter }) else { return [] }
         let first = reason == .rateLimited ? counter : 0
         let calls = unanswered.filter { $0.counter >= first }.map(\.call)
@@ -67,7 +67,7 @@ struct HeldSend: Sendable {
 
     init(frame: ClientSend, peer: UserID?) {
         self.frame = frame
-        // What the socket read does not wait with it.
+        // Copy the content, so that it does not keep the socket's whole buffer alive.
         self.frame.content = ByteBuffer(buffer: frame.content)
         self.peer = peer
     }

@@ -3,7 +3,7 @@ import RoostModel
 import RoostProtocol
 
 extension Session {
-    /// Changes of messages have no order among a session's sends: whoever changes one has its seq, so it is there.
+    /// Changes need no place in the send order: a client that knows the seq has seen the message committed.
     func handle(_ change: ClientChange) {
         var (type, content) = ("", ByteBuffer())
         let kind: MessageChange.Kind

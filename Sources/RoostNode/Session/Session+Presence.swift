@@ -2,8 +2,8 @@ import NIOCore
 import RoostModel
 import RoostProtocol
 
-/// What a session wants to know of others' presence, and whether it may: one look at a time, at most one a second. Of
-/// lists that come meanwhile the newest waits.
+/// A session's presence subscription and its permission check. Checks run one at a time, at most once a second. If
+/// several lists arrive in the meantime, only the newest is kept.
 struct PresenceCheck: Sendable {
     static let interval: UInt64 = 1_000_000_000
 
@@ -61,7 +61,7 @@ extension Session {
         }
         presenceCheck.users = contacts
         let known = Set(contacts + blocking)
-        // The same of strangers and of those who do not exist.
+        // Strangers and nonexistent users get the same answer.
         write(SubscribedFrame(id: wanted.id, refused: wanted.users.filter { !known.contains($0) }))
         // A refusal would give the block away. They look like somebody who is offline and hides since when.
         let untold = blocking.filter { !presenceCheck.blocking.contains($0) }
@@ -69,7 +69,7 @@ extension Session {
         tell(untold.map { PresenceFrame(user: $0, status: .offline(lastSeen: nil)) })
     }
 
-    /// What came meanwhile is next; else whether the session may still watch whom it watches, after a while.
+    /// Checks a waiting list, or schedules the periodic recheck.
     private func afterCheck() {
         guard presenceCheck.waiting == nil else { return checkPresence() }
         guard !presenceCheck.users.isEmpty else {
@@ -77,7 +77,7 @@ extension Session {
             return
         }
         let interval = UInt64(context.configuration.timing.presenceRecheckSeconds) * 1_000_000_000
-        // Sessions that came at once are not looked at at once.
+        // Jitter, so that sessions that connected together are not rechecked together.
         let spread = UInt64.random(in: interval / 2...interval, using: &messageIDs)
         schedulePresence(after: spread) { $0.recheckPresence() }
     }
@@ -96,7 +96,7 @@ extension Session {
     private func presenceRechecked(_ contacts: [UserID]?) {
         presenceCheck.isUnderWay = false
         guard socket != nil else { return }
-        // Where it can't be looked up, another time.
+        // If the lookup failed, keep the list until the next recheck.
         if let contacts {
             let known = Set(contacts)
             let lost = presenceCheck.users.filter { !known.contains($0) }

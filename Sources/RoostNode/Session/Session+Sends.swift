@@ -66,7 +66,7 @@ extension Session {
             noteRefused(send.id, .rateLimited, in: conversation)
             return refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
         }
-        // Twice the mark at which the socket is no longer read: only what one read brought can get that far.
+        // Reading pauses at half this limit, so only frames that were already read can reach it.
         guard pendingSends < context.configuration.limits.maxPendingSends * 2 else {
             noteRefused(send.id, .rateLimited, in: conversation)
             refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
@@ -93,12 +93,12 @@ extension Session {
         propose(send, to: conversation, peer: peer)
     }
 
-    /// Conversations of one session whose order of sends is known. Beyond that those with nothing under way are forgotten.
+    /// Pipelines per session. Above this, idle ones are dropped.
     private static let maxPipelines = 1_024
-    /// The same with those whose sends were refused: who goes on to others all the same is hung up on.
+    /// The limit including halted pipelines. A client that exceeds it is disconnected.
     private static let maxHalted = 16 * maxPipelines
 
-    /// False where sends to that many conversations are under way or halted.
+    /// Returns false if too many conversations have sends in flight or halted.
     private func makeRoom() -> Bool {
         guard pipelines.count >= Self.maxPipelines else { return true }
         let now = context.clock.now()
@@ -127,7 +127,7 @@ extension Session {
         resumeReading()
     }
 
-    /// What follows it in the conversation waits until it is sent again.
+    /// Halts the conversation until the send is retried.
     func noteRefused(_ id: MessageID?, _ reason: SendHalt.Reason, in conversation: ConversationID) {
         guard pipelines[conversation] != nil || pipelines.count < Self.maxHalted || makeRoom() else {
             return close(code: 4429, reason: "too many conversations with refused sends")
@@ -186,7 +186,7 @@ extension Session {
             UUID128.version7(milliseconds: UInt64(max(0, context.clock.wall() / 1_000)), using: &messageIDs))
     }
 
-    /// With the base of now: what was below it may have been answered without an entry in the log.
+    /// Updates the send's base: earlier sends may have been answered without a log entry.
     private func remade(_ command: Command, for conversation: ConversationID) -> Command? {
         guard case .send(var send) = command, let pipeline = pipelines[conversation], pipeline.run == send.order.run
         else { return nil }
@@ -210,7 +210,7 @@ extension Session {
             pipelines[conversation]?.answered(counter: counter)
         }
         if socket != nil { tell(result, id: id, given: given, answerWanted: answerWanted) }
-        // Their answers come through here as well, each as unavailable, in order, behind this one.
+        // Each abandoned send returns here as unavailable, in order.
         if !abandoned.isEmpty { node.onCore { $0.giveUp(abandoned) } }
         if let reason, let behind { turnBack(behind, reason) }
     }
@@ -271,7 +271,7 @@ extension Session {
 }
 
 extension ClientSend {
-    /// Of large ones fewer are under way at a time.
+    /// Large sends count more against `maxPendingSends`.
     fileprivate var weight: Int { 1 + content.readableBytes / 4_096 }
 }
 

@@ -4,7 +4,7 @@ import RoostCluster
 import RoostModel
 import RoostProtocol
 
-/// Conversations of which a client is to be told how they are now: one is looked up at a time.
+/// Changed conversations to send to a client. They are looked up one at a time.
 struct ConversationNewsQueue: Sendable {
     /// Beyond it the client finds out when it lists its conversations again.
     private static let limit = 1_000
@@ -25,10 +25,10 @@ struct ConversationNewsQueue: Sendable {
 }
 
 extension Session {
-    /// Signals of a session: people begin and stop typing this often.
+    /// Per session. Enough for a person who starts and stops typing.
     private static let signalRate = RateLimit(perSecond: 4, atOnce: 8)
 
-    /// Not answered, whatever becomes of it.
+    /// Never answered, even if it is dropped.
     func signalTyping(in conversation: ConversationID, isTyping: Bool) {
         guard signals.take(Self.signalRate, now: context.clock.now()) == nil else { return }
         let signal = TypingSignal(conversation: conversation, user: request.user, isTyping: isTyping)
@@ -51,7 +51,7 @@ extension Session {
     func tell(_ news: TypingNews) {
         guard request.signals, let socket, socket.isWritable else { return }
         let others = news.users.filter { $0 != request.user }
-        // That nobody is typing is news only where somebody was.
+        // Send an empty list only if the last one was not empty.
         guard !others.isEmpty || typists.contains(news.conversation) else { return }
         if others.isEmpty { typists.remove(news.conversation) } else { typists.insert(news.conversation) }
         write(TypingFrame(conversation: news.conversation, users: others))

@@ -3,15 +3,15 @@ import RoostCluster
 import RoostModel
 import RoostProtocol
 
-/// The token of a session: it is told before it expires, and may be replaced.
+/// A session's token. The client is warned before it expires, and may replace it.
 struct SessionTokenState {
     var expires: Double
     var stamp: TokenStamp?
-    /// One that is being registered: revoked meanwhile, it must not come to count.
+    /// A replacement that is being registered. A revocation in the meantime must apply to it too.
     var pending: TokenStamp?
     var isChecking = false
     var isTold = false
-    /// Seconds before the end at which it is told: a minute, or a tenth of a short life.
+    /// How many seconds before expiry to warn: a minute, or a tenth of a short lifetime.
     var notice: Double
 
     init(_ request: SessionRequest) {
@@ -32,7 +32,7 @@ extension Session {
         return token.isTold ? left : left - token.notice
     }
 
-    /// False where the session ended by it.
+    /// Returns false if the token has expired, which closes the session.
     func judgeToken() -> Bool {
         let left = token.expires - wallSeconds
         guard left > 0 else {
@@ -46,7 +46,7 @@ extension Session {
         return true
     }
 
-    /// Another token for this session: of the same user, and of this device where it is of one.
+    /// Replaces the token. The new one must be for the same user and, if it names one, the same device.
     func renew(_ frame: ClientToken) {
         guard let check = request.checkToken else {
             return refuse(.unknownOp, "this session accepts no tokens", id: frame.id)
@@ -103,12 +103,12 @@ extension Session {
         }
     }
 
-    /// Ends the session where its token is refused from now on.
+    /// Closes the session if its token is revoked.
     func judge(_ revocations: TokenRevocations) {
         let held = [token.stamp, token.pending].compactMap { $0 }
         guard held.contains(where: { !revocations.permits($0, on: request.device) }) else { return }
         if revocations.devices.contains(where: { $0.device == request.device }) {
-            // They must not come to count for another device of the same name.
+            // A new device with the same name must not inherit pending acknowledgements.
             node.onCore { $0.acks.drop(self.request.user, self.request.device) }
         }
         context.counters.sessionsRevoked.increment()

@@ -17,8 +17,7 @@ actor Session: CoreActor {
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
     var socket: (any SessionSocket)?
-    /// A socket that takes nothing is given no more messages, and one that was given so many bytes of answers since
-    /// then is not read.
+    /// A blocked socket gets no more messages. Once this many bytes of answers pile up, it is no longer read either.
     static let maxBufferedBytes = 262_144
     private var outbound: [ByteBuffer] = []
     private var outboundBytes = 0
@@ -30,7 +29,7 @@ actor Session: CoreActor {
 
     // Sends.
     var pipelines: [ConversationID: SendPipeline] = [:]
-    /// Where new pipelines begin: above all that were forgotten.
+    /// The run of new pipelines, above that of every dropped one.
     var firstRun: UInt32 = 1
     /// Sends that wait until it is known that the other user exists.
     var held: [ConversationID: [HeldSend]] = [:]
@@ -44,7 +43,7 @@ actor Session: CoreActor {
     private var pausedByAnswers = false
     private var isReading = true
     var messageIDs: SeededGenerator
-    /// Sends refused for it since the last that was taken.
+    /// Rate-limited sends since the last accepted one.
     var refusedInARow = 0
 
     var token: SessionTokenState
@@ -68,9 +67,9 @@ actor Session: CoreActor {
     private var tokenTimer: (any ScheduledTimer)?
     private var writeTimer: (any ScheduledTimer)?
     private var heardSinceHeartbeat = true
-    /// Of heartbeats, barriers and acknowledgements alike: a client may answer only the last of several.
+    /// One counter for heartbeats, barriers and acknowledgements, because a client may answer only the latest ping.
     private var lastPing: UInt64 = 0
-    /// The ping behind which a delivery is acknowledged, and its number.
+    /// The pong of this ping acknowledges deliveries up to `n`.
     private var acknowledging: (ping: UInt64, n: UInt64)?
     private var saidIncomplete = false
     /// Some partition has had no leader for too long to wait for it.
@@ -193,8 +192,8 @@ actor Session: CoreActor {
         outbound.removeAll()
         held.removeAll()
         screening.removeAll()
-        // The device sends again what was not answered, maybe elsewhere: what is left of this session must not go on
-        // beside it, and a later send of it not overtake an earlier one that ran out of time.
+        // Stop retrying: the device will resend, perhaps elsewhere, and a leftover send must not overtake an earlier
+        // one that timed out.
         let calls = pipelines.values.flatMap { $0.unanswered.map(\.call) }.sorted()
         pipelines.removeAll()
         node.onCore {
@@ -203,7 +202,7 @@ actor Session: CoreActor {
         }
     }
 
-    /// Whether the socket has room, and nothing of more weight wants it.
+    /// Whether the socket has room that no message needs.
     var hasRoomForPresence: Bool {
         guard let socket, socket.isWritable, outbound.isEmpty else { return false }
         return (window.isCaughtUp || isLateToOpen) && !(window.hasRoom && window.hasBacklog)
@@ -221,7 +220,8 @@ actor Session: CoreActor {
         performWindowActions()
     }
 
-    /// What comes from this device itself, and changes where the client knows none. Reactions come from several at once.
+    /// Skips the device's own events, and changes if it did not ask for them. Reactions are sent even to their author,
+    /// because one event merges several users'.
     private func isPassedOver(_ message: Message) -> Bool {
         if let change = message.change {
             guard request.changes else { return true }
@@ -256,7 +256,7 @@ actor Session: CoreActor {
         performWindowActions()
     }
 
-    /// Some partition has had no leader for too long: the client may go on with what it has.
+    /// A partition has had no leader for too long, so the session opens without it.
     func openIncomplete() {
         isLateToOpen = true
         guard request.speaksRoostV1, !window.isCaughtUp, !saidIncomplete else { return }
@@ -295,7 +295,7 @@ actor Session: CoreActor {
     private func backlogRead(_ conversation: ConversationID, after: UInt64, _ backlog: Backlog?) {
         guard socket != nil else { return }
         guard let backlog, backlog.through > after || !backlog.messages.isEmpty || backlog.lost != nil else {
-            // It could not be read just now (no leader, storage busy), or whoever was asked is behind: again, later.
+            // No leader, busy storage or a lagging replica. Try again later.
             schedule(afterMilliseconds: 200) { $0.endRead(conversation, through: nil, last: after) }
             return
         }
@@ -319,7 +319,7 @@ actor Session: CoreActor {
 
     // MARK: Acknowledgements
 
-    /// False where `n` was never sent.
+    /// False if `n` was never sent.
     func acknowledge(_ n: UInt64) -> Bool {
         let before = window.unacknowledged
         guard window.acknowledge(n, into: &windowActions) else { return false }
@@ -342,7 +342,7 @@ actor Session: CoreActor {
         scheduleTokenTimer()
     }
 
-    /// Where there is something to do about the token before the next heartbeat.
+    /// Sets a timer if the token needs attention before the next heartbeat.
     func scheduleTokenTimer() {
         tokenTimer?.cancel()
         tokenTimer = nil
@@ -385,7 +385,7 @@ actor Session: CoreActor {
         guard let known = acknowledging, known.ping <= ping else { return }
         acknowledging = nil
         _ = acknowledge(known.n)
-        // The next ping stands behind all that is gathered: `flush` writes it.
+        // If frames are queued, `flush` sends the next ping after them.
         if outbound.isEmpty { acknowledgeByPong() }
     }
 

@@ -5,10 +5,10 @@ import RoostProtocol
 struct UserSessions: Sendable {
     /// In the order they came.
     private(set) var sessions: [Session] = []
-    /// Of all of them together.
+    /// Shared by all of the sessions.
     var rate = MessageRate()
 
-    /// Takes a session in. Where its device has another, the older of the two is returned: it has to end.
+    /// Adds a session. If its device already has one, returns the older of the two, which must be closed.
     mutating func admit(_ session: Session) -> Session? {
         let other = sessions.first { $0.request.device == session.request.device }
         if let other, other.generation >= session.generation { return session }

@@ -48,10 +48,10 @@ public struct ClientSend: Sendable, Equatable {
     }
 }
 
-/// Why a client's frame is refused; the session goes on.
+/// Why a client's frame is refused; the session continues.
 public struct ClientFrameError: Error, Sendable, Equatable {
     public var code: ErrorCode
-    /// Names the member that is wrong.
+    /// Names the field that is wrong.
     public var detail: String
     /// The frame's own id, where it could be read.
     public var id: MessageID?
@@ -111,7 +111,7 @@ public enum ClientFrame: Sendable, Equatable {
     }
 
     /// Reads the readable bytes of `text`. Content longer than `contentLimit` bytes is `too_large`. A member of ours that
-    /// stands there twice is an `invalid_field`; members not known are ignored.
+    /// appears twice is an `invalid_field`; members not known are ignored.
     /// - Parameter userID: turns a username into an id, for fields that take both.
     public init(parsing text: ByteBuffer, contentLimit: Int, userID: (String) -> UserID? = { _ in nil })
         throws(ClientFrameError)

@@ -5,12 +5,12 @@ public import NIOCore
 public enum JSONBody {
     /// Why the text is not one JSON object.
     public struct Flaw: Error, Sendable, Equatable {
-        /// Bytes before the one that cannot stand there.
+        /// The offset of the first invalid byte.
         public var offset: Int
         public var reason: String
     }
 
-    /// The value of a field byte for byte; nil where there is none, or the text is no object.
+    /// The value of a field byte for byte; nil if there is none, or the text is no object.
     public static func raw(_ name: String, in text: ByteBuffer) -> ByteBuffer? {
         var found: Range<Int>?
         text.withUnsafeReadableBytes { bytes in
@@ -30,7 +30,7 @@ public enum JSONBody {
         }
     }
 
-    /// The first member of the object whose name stands there twice.
+    /// The first duplicate field name, if any.
     public static func duplicate(in text: ByteBuffer) throws(Flaw) -> String? {
         let result = text.withUnsafeReadableBytes { bytes in
             Result { () throws(Flaw) in

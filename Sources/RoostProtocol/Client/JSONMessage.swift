@@ -1,8 +1,7 @@
 public import NIOCore
 public import RoostModel
 
-/// A message as a JSON object, as it stands in answers over HTTP; the same fields are in a `message` frame. A change has
-/// those of a `changed` frame.
+/// Writes a message as JSON, with the same fields over HTTP as in a `message` or `changed` frame.
 public enum JSONMessage {
     public static func write(_ message: Message, into buffer: inout ByteBuffer) {
         buffer.writeInteger(UInt8(ascii: "{"))

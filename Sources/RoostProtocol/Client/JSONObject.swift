@@ -1,11 +1,11 @@
 internal import RoostModel
 
-/// The members of a JSON object that somebody asked for; others are skipped.
+/// The requested fields of a JSON object. Others are skipped.
 struct JSONObject {
     private let bytes: UnsafeRawBufferPointer
     private let keys: [StaticString]
     private var values: [JSONSpan?]
-    /// Index of the first asked-for member that stands there twice: no two readers would agree on it.
+    /// The index of the first requested field that appears twice. Parsers disagree on duplicates, so they are refused.
     private(set) var duplicate: Int?
 
     /// Throws where the whole text is not one JSON object.
@@ -61,7 +61,7 @@ struct JSONObject {
     /// An array of strings; nil for anything else.
     func strings(_ value: JSONSpan) -> [String]? { elements(value, string) }
 
-    /// What an array holds; nil where an element is of another kind.
+    /// What an array holds; nil if an element is of another kind.
     func elements<Element>(_ value: JSONSpan, _ read: (JSONSpan) -> Element?) -> [Element]? {
         guard value.kind == .array else { return nil }
         var scanner = JSONScanner(bytes)
@@ -110,7 +110,7 @@ struct JSONObject {
     }
 
     /// A number of seconds in whole microseconds, exact where it is written without an exponent; what is finer than a
-    /// microsecond is cut off. Nil where it does not fit.
+    /// microsecond is cut off. Nil if it does not fit.
     func microseconds(_ value: JSONSpan) -> Int64? {
         guard value.kind == .number else { return nil }
         var whole: Int64 = 0

@@ -1,11 +1,11 @@
 /// Why a text is not JSON.
 struct JSONError: Error, Equatable {
-    /// Bytes before the one that cannot stand there.
+    /// The offset of the first invalid byte.
     var offset: Int
     var reason: String
 }
 
-/// Where a JSON value stands in a text, without white space around it.
+/// The position of a JSON value in a text, without surrounding white space.
 struct JSONSpan: Equatable {
     enum Kind: Equatable { case object, array, string, number, bool, null }
     var kind: Kind
@@ -73,7 +73,7 @@ struct JSONScanner {
         guard at == bytes.count else { throw error("unexpected text after the value") }
     }
 
-    /// An object, whose first byte is next, with its members handed out in their order.
+    /// Scans an object and reports its fields in order.
     mutating func object(depth: Int, _ member: (_ key: JSONSpan, _ value: JSONSpan) -> Void) throws(JSONError) {
         guard depth < Self.maxDepth else { throw error("nested deeper than 64") }
         at += 1

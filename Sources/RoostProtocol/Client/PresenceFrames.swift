@@ -1,7 +1,7 @@
 public import NIOCore
 public import RoostModel
 
-/// Of whom a client wants to be told whether they are online. A new list replaces the former.
+/// The users whose presence a client wants. A new list replaces the old one.
 public struct ClientSubscription: Sendable, Equatable {
     /// Comes back in an error about it.
     public var id: MessageID?
@@ -23,12 +23,11 @@ public struct ClientSubscription: Sendable, Equatable {
     }
 }
 
-/// A session watches the list that it asked for: what was told of those on it before still holds, all others are told
-/// from here on.
+/// Confirms a subscription. Users who were already on the list are not reported again.
 public struct SubscribedFrame: TextFrame, Sendable, Equatable {
     /// That of the subscription.
     public var id: MessageID?
-    /// With whom one shares no conversation, or who do not exist: they are not watched.
+    /// Users who share no conversation with the subscriber, or do not exist.
     public var refused: [UserID]
     public init(id: MessageID? = nil, refused: [UserID] = []) {
         self.id = id

@@ -126,7 +126,7 @@ public struct AcceptedFrame: TextFrame, Sendable, Equatable {
 public struct ErrorFrame: TextFrame, Sendable, Equatable {
     public var code: ErrorCode
     public var detail: String
-    /// Not before so many milliseconds; chosen by the server so that a herd spreads.
+    /// Milliseconds to wait before retrying. The server varies it to spread out clients.
     public var retryAfterMilliseconds: UInt32?
     /// Nil: answers the oldest frame that had none.
     public var id: MessageID?

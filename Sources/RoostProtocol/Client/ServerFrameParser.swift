@@ -43,12 +43,12 @@ public enum ServerFrame: Sendable, Equatable {
     case tokenAccepted(TokenAcceptedFrame)
     case typing(TypingFrame)
     case receipts(ReceiptsFrame)
-    /// The JSON as over HTTP; nil where the user has left it.
+    /// The JSON as over HTTP; nil if the user has left it.
     case conversation(ConversationID, ByteBuffer?)
     /// A frame of a newer server: to be ignored.
     case unknown(op: String)
 
-    /// Reads the readable bytes of `text`; members not known are ignored.
+    /// Parses a frame. Unknown fields are ignored.
     public init(parsing text: ByteBuffer) throws(ServerFrameError) {
         let result = text.withUnsafeReadableBytes { bytes in
             Result { () throws(ServerFrameError) in try FieldReader(bytes, text: text).frame() }

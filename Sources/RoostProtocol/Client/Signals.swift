@@ -29,9 +29,9 @@ public struct TypingNews: Sendable, Equatable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.users, $0.slots) }, Self.init) }
 }
 
-/// The same for one session: without its own user.
+/// Who is typing, for one session. Its own user is omitted.
 public struct TypingFrame: TextFrame, Sendable, Equatable {
-    /// Ids in one frame; `count` tells of all.
+    /// The most ids in one frame. `count` has the total.
     public static let maxUsers = 10
 
     public var conversation: ConversationID
@@ -80,7 +80,7 @@ public struct ReceiptCount: Sendable, Equatable, WireRecord {
         self.read = read
     }
 
-    /// Of the newest message that anybody has read: at least its sender has.
+    /// Counts for the newest message that anybody has read.
     public init(of marks: [MemberMark]) {
         let newest = marks.lazy.map(\.read).max() ?? 0
         self.init(
@@ -146,7 +146,7 @@ public struct ReceiptsFrame: Sendable, Equatable, WireRecord {
     }
 }
 
-/// The same for some sessions of a node.
+/// Receipts for some sessions of a node.
 public struct ReceiptNews: Sendable, Equatable, WireRecord {
     public var frame: ReceiptsFrame
     public var slots: [UInt32]
@@ -171,7 +171,7 @@ public struct ConversationNews: Sendable, Equatable, WireRecord {
 }
 
 public enum ConversationFrame {
-    /// - Parameter json: the conversation as over HTTP; nil where the user has left it.
+    /// - Parameter json: the conversation as over HTTP; nil if the user has left it.
     public static func write(_ conversation: ConversationID, _ json: ByteBuffer?, into buffer: inout ByteBuffer) {
         buffer.writeStaticString("{\"op\":\"conversation\",\"conversation\":")
         guard let json else {

@@ -46,7 +46,7 @@ public struct TokenExpiringFrame: TextFrame, Sendable, Equatable {
     }
 }
 
-/// The session goes on with the new token.
+/// The session continues with the new token.
 public struct TokenAcceptedFrame: TextFrame, Sendable, Equatable {
     /// UNIX seconds.
     public var expiresAt: Int64

@@ -1,7 +1,7 @@
 internal import NIOCore
 public import RoostModel
 
-/// What a user says of themselves.
+/// The details that users choose for themselves.
 public struct UserProfile: Sendable, Equatable, WireRecord {
     /// Shown instead of the username.
     public var name: String?
@@ -18,7 +18,7 @@ public struct UserProfile: Sendable, Equatable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
 }
 
-/// What is not nil changes; an inner nil removes it.
+/// A nil field is kept. An inner nil removes the value.
 public struct ProfileChange: Sendable, Equatable, WireRecord {
     public var name: String??
     public var avatar: String??
@@ -52,17 +52,17 @@ extension AccountCleanup: WireTag {}
 
 /// What may be changed of an account. Decided when applied, like every command.
 public enum AccountChange: Sendable, Equatable {
-    /// That ends its sessions, and refuses its tokens for good.
+    /// Disabling closes the account's sessions and revokes its tokens permanently.
     case disabled(Bool)
     case hidesLastSeen(Bool)
     case hidesReceipts(Bool)
     case reachability(Reachability)
     case profile(ProfileChange)
-    /// That refuses all tokens issued so far.
+    /// Revokes all existing tokens.
     case passwordHash(String)
     case block(UserID)
     case unblock(UserID)
-    /// For good; its name is nobody else's later.
+    /// Permanent. The username cannot be registered again.
     case deleted(AccountCleanup)
     /// The cleanup of a deleted account is complete.
     case cleanedUp

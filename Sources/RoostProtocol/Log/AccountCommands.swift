@@ -9,10 +9,9 @@ public struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bin
     public var passwordHash: String
     public var role: AccountRole
     public var disabled: Bool
-    /// Others do not see when he was online last.
+    /// Others do not see when the user was last online.
     public var hidesLastSeen: Bool
-    /// Others do not see how far they have read, nor do they see it of others. For the user to look up: partitions go
-    /// by `HideReceiptsCommand`.
+    /// The user neither shares nor sees read receipts. For display only: partitions use `HideReceiptsCommand`.
     public var hidesReceipts: Bool
     /// Who may write to them first, or put them into a group.
     public var reachability: Reachability
@@ -73,7 +72,7 @@ extension AccountRecord {
         if Self.isExternal(username) { revocations.skip(to: UInt64(clamping: stamp)) }
     }
 
-    /// Whether somebody who looks for them by the beginning of a name finds them.
+    /// Whether the user appears in `viewer`'s searches by name.
     public func isFound(by viewer: UserID) -> Bool {
         !disabled && (viewer == user || reachability == .everyone && !blocked.contains(viewer))
     }
@@ -93,7 +92,7 @@ public struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecor
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocation) }, Self.init) }
 }
 
-/// In every partition, since each may have conversations of the user, or get some.
+/// Sent to every partition, because any may hold the user's conversations.
 public struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var partition: PartitionID
     public var user: UserID

@@ -1,13 +1,13 @@
 internal import NIOCore
 internal import RoostModel
 
-/// Which call of which node a command is, so that one that reaches the log twice is applied once.
+/// Identifies a node's call, so that a command that reaches the log twice is applied once.
 public struct CallIdentity: Sendable, Equatable {
     /// The node, and its store: within a store ids only grow, whatever the clocks say.
     public var caller: RaftPeer
-    /// Higher than of every earlier call, those of former lives included.
+    /// Increases with every call, also across restarts.
     public var id: UInt64
-    /// Below it the caller waits for no answer of this partition any more; at most `id`.
+    /// The caller's oldest pending call to this partition. At most `id`.
     public var oldest: UInt64
     public init(caller: RaftPeer, id: UInt64, oldest: UInt64) {
         self.caller = caller

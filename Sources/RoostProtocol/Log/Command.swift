@@ -1,9 +1,9 @@
 public import NIOCore
 public import RoostModel
 
-/// What a partition's log records. Decided when applied, in the log's order, by every replica alike.
+/// An operation in a partition's log. Every replica decides it the same way when it applies the log in order.
 ///
-/// Each command is one type: `StoredCommand` has what there is to know of it.
+/// Each command is one type that conforms to `StoredCommand`.
 public enum Command: Sendable, Equatable {
     case send(SendCommand)
     case createAccount(AccountRecord)
@@ -35,14 +35,14 @@ public enum Command: Sendable, Equatable {
     case activateSigningKey(ActivateSigningKeyCommand)
     case removeSigningKey(RemoveSigningKeyCommand)
     case changeAPIKeys(ChangeAPIKeysCommand)
-    /// The ring as founded, or a newer one than the log has left.
+    /// The initial ring, or a newer one that the log has lost.
     case foundRing(Ring)
     case changeRing(RingChange)
     case later(LaterCommand)
 }
 
-/// First byte of an encoded command. Stands in logs on disk: a number is never given twice, and a command that gets
-/// another field gets another number.
+/// The first byte of an encoded command. It is stored on disk: never reuse a number, and take a new one when a
+/// command's fields change.
 enum CommandTag: UInt8 {
     case send = 1
     case createAccount = 2
@@ -81,17 +81,17 @@ enum CommandTag: UInt8 {
     case later = 255
 }
 
-/// One kind of command: its fields with their form, and what others must know of it.
+/// One kind of command: its fields, its encoding and its traits.
 protocol StoredCommand: WireValue {
     static var tag: CommandTag { get }
-    /// The version that brought it: proposed only once every member of the ring speaks that.
+    /// The protocol version that introduced it. It is proposed only once every node speaks that version.
     static var since: UInt16 { get }
-    /// Whether applying it again, after others, would undo them. What needs no identity says itself what it is: a send
-    /// has an id, an account its salt, a cursor or a floor never goes back.
+    /// Whether applying a late duplicate could undo later commands. Idempotent commands need no identity: a send has an
+    /// id, an account has its salt, and cursors and floors only rise.
     static var needsIdentity: Bool { get }
-    /// Whose log takes it.
+    /// The partition whose log records it.
     var home: HomePartition { get }
-    /// Whether `CommandLimits` decide it.
+    /// Whether its outcome depends on `CommandLimits`.
     var isLimited: Bool { get }
 }
 
@@ -103,12 +103,12 @@ extension StoredCommand {
 
 /// Which partition something belongs to.
 enum HomePartition {
-    /// The one of an id.
+    /// The partition that this id hashes to.
     case of(UUID128)
-    /// Partition 0: what there is once in a cluster.
+    /// Partition 0, which holds cluster-wide state.
     case first
     case at(PartitionID)
-    /// It does not follow from what is asked.
+    /// The caller names the partition.
     case given
 
     static func of<Kind>(_ id: Identifier<Kind>) -> Self { .of(id.uuid) }
@@ -164,12 +164,12 @@ extension Command {
 
     public var sending: SendCommand? { if case .send(let send) = self { send } else { nil } }
 
-    // Sends are most of all commands: they are asked without a box around them.
+    // Most commands are sends, so these avoid boxing them in an existential.
 
     public var since: UInt16 { sending == nil ? type(of: stored).since : SendCommand.since }
     public var needsIdentity: Bool { sending == nil && type(of: stored).needsIdentity }
     public var isLimited: Bool { sending?.isLimited ?? stored.isLimited }
-    /// The partition whose log takes it, among `count`; nil where it does not follow from the command.
+    /// The partition whose log takes it, among `count`; nil if it does not follow from the command.
     public func partition(count: Int) -> PartitionID? { (sending?.home ?? stored.home).among(count) }
 }
 

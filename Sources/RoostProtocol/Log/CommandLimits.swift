@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// The knobs of `cluster.json` that decide entries, as the leader had them when it proposed one.
+/// The settings that affect an entry's outcome, as the leader had them when it proposed the entry.
 public struct CommandLimits: Sendable, Equatable, WireRecord {
     /// Current members of a group or channel.
     public var members: UInt32

@@ -8,7 +8,7 @@ public enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case notMember = 3
     /// A member, but the role does not suffice.
     case notAllowed = 4
-    /// The message id stands for other content.
+    /// The message id was already used with different content.
     case idReused = 5
     /// The name or the conversation id is taken with other parameters.
     case conflict = 6
@@ -23,7 +23,7 @@ public enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case unknownDevice = 13
     case tokenRevoked = 14
     case unknownKey = 15
-    /// Nothing was done; later it may be.
+    /// Nothing was done. Try again later.
     case rateLimited = 16
     /// A node whose build is older than what all others speak.
     case outdated = 17
@@ -33,8 +33,8 @@ public enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case rejectedByHook = 96
     case unknownFile = 112
 
-    /// Where there is no such conversation. Ids of direct ones can be worked out from their users': whether two others
-    /// talk with each other must not show, so it is said of all of those that one is no member.
+    /// The refusal for a conversation that does not exist. Anybody can compute the id of a direct conversation, so
+    /// those always get `notMember`, which does not reveal whether two people talk.
     public static func noConversation(_ id: ConversationID) -> Rejection {
         id.isDerived ? .notMember : .unknownConversation
     }

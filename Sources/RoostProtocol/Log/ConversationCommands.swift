@@ -46,13 +46,13 @@ public struct ChangeMembersCommand: Sendable, Equatable, StoredCommand, WireReco
     }
 }
 
-/// What is not nil changes, an inner nil removes it.
+/// A nil field is kept. An inner nil removes the value.
 public struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var conversation: ConversationID
     public var actor: UserID
     public var name: String??
     public var avatar: String??
-    /// Of messages sent from then on, in seconds; 0: they stay.
+    /// The lifetime of new messages, in seconds. 0 keeps them.
     public var ttl: UInt32?
     public init(
         _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
@@ -104,12 +104,12 @@ public struct SetMemberSettingsCommand: Sendable, Equatable, StoredCommand, Wire
     }
 }
 
-/// One of two users has the other blocked, or not any more: what the other writes meanwhile they never see.
+/// Blocks or unblocks the other member of a direct conversation. Messages sent during a block are never shown.
 public struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var user: UserID
     public var other: UserID
     public var isBlocked: Bool
-    /// Where there is no conversation of theirs, the other opens it: what they write is accepted, and not shown.
+    /// Creates the conversation if needed, so that the blocked user's first message is accepted but hidden.
     public var opens: Bool
     public init(_ other: UserID, by user: UserID, _ isBlocked: Bool, opens: Bool = false) {
         self.user = user

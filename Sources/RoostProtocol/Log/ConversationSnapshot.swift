@@ -6,7 +6,7 @@ public struct MemberSnapshot: Sendable, Equatable, WireRecord {
     public var role: MemberRole
     /// False for one who left or was removed.
     public var current: Bool
-    /// Seqs up to which one of their devices has acknowledged, and they have read.
+    /// The highest seq that any of their devices has acknowledged, and the highest that they have read.
     public var delivered: UInt64
     public var read: UInt64
     public init(user: UserID, role: MemberRole, current: Bool, delivered: UInt64 = 0, read: UInt64 = 0) {
@@ -28,7 +28,7 @@ public struct MemberSettings: Sendable, Hashable, WireRecord, BinaryCodable {
     public var mutedUntil: Int64
     public var isArchived: Bool
     public var isPinned: Bool
-    /// What they do not want to see any more: messages up to this seq.
+    /// The member has cleared the messages up to this seq from their view.
     public var clearedTo: UInt64
     /// They have the other of a direct conversation blocked: messages above this seq are not shown to them.
     public var hiddenAbove: UInt64?
@@ -57,7 +57,7 @@ public struct ConversationSnapshot: Sendable, Equatable, WireRecord {
     public var type: ConversationType
     public var name: String?
     public var avatar: String?
-    /// Of messages without one of their own, in seconds; 0: they stay.
+    /// The default lifetime of messages, in seconds. 0 keeps them.
     public var ttl: UInt32
     /// Microseconds since 1970.
     public var createdAt: Int64
@@ -66,7 +66,7 @@ public struct ConversationSnapshot: Sendable, Equatable, WireRecord {
     public var memberCount: UInt32
     /// Some of them, sorted by user.
     public var members: [MemberSnapshot]
-    /// Of the one for whom it is.
+    /// The viewer's own settings.
     public var settings: MemberSettings
     public var reading: ReadingState?
     public init(

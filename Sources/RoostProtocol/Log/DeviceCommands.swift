@@ -37,7 +37,7 @@ public struct DeviceRecord: Sendable, Equatable, WireRecord {
 public struct DeviceSighting: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var device: DeviceID
-    /// Microseconds since 1970, by the log. In `forgetDevices` one seen later stays; `Int64.max` means in any case.
+    /// In microseconds since 1970. `forgetDevices` keeps a device seen after this; `Int64.max` always removes it.
     public var seenAt: Int64
     public init(user: UserID, device: DeviceID, seenAt: Int64) {
         self.user = user
@@ -48,7 +48,7 @@ public struct DeviceSighting: Sendable, Equatable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.seenAt) }, Self.init) }
 }
 
-/// A device's first appearance, or that of a token at it.
+/// Records a new device, or a new token for a known one.
 public struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var user: UserID
     public var device: DeviceID
@@ -79,7 +79,7 @@ public struct SeeDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord 
     static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 }
 
-/// Gives devices up, unless they have been seen since.
+/// Removes devices, unless they have been seen since.
 public struct ForgetDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var devices: [DeviceSighting]
     public init(_ devices: [DeviceSighting]) { self.devices = devices }
@@ -89,7 +89,7 @@ public struct ForgetDevicesCommand: Sendable, Equatable, StoredCommand, WireReco
     static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 }
 
-/// In every partition with conversations: the cursors of devices that were given up.
+/// Drops the cursors of removed devices. Sent to every partition.
 public struct DropCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     public var devices: [DeviceSighting]
     public init(_ devices: [DeviceSighting]) { self.devices = devices }

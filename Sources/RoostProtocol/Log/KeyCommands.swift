@@ -7,7 +7,7 @@ public struct SigningKey: Sendable, Equatable {
     public var secret: ByteBuffer
     /// Microseconds since 1970.
     public var createdAt: Int64
-    /// Since when it may sign, by the log, microseconds; 0: not yet. The one that was the last to become so signs.
+    /// When it became active, in microseconds, or 0 if not yet. The most recently activated key signs.
     public var activeAt: Int64
     public init(id: String, secret: ByteBuffer, createdAt: Int64, activeAt: Int64 = 0) {
         self.id = id
@@ -29,7 +29,7 @@ extension SigningKey {
     }
 }
 
-/// Proposed, it is added: whether it signs is decided later.
+/// Proposing a key adds it. A later command activates it.
 extension SigningKey: StoredCommand, WireRecord {
     static var tag: CommandTag { .addSigningKey }
     static var needsIdentity: Bool { true }

@@ -1,4 +1,4 @@
-/// Stands for what later versions bring, so that simulations can show what becomes of it. No build speaks its version.
+/// A command from a future version, with which simulations test the version gate.
 public struct LaterCommand: Sendable, Equatable, StoredCommand, WireEmpty {
     public init() {}
 

@@ -32,7 +32,7 @@ extension Message: WireValue {
     }
 }
 
-/// What few messages have: one byte where there is none of it.
+/// The optional parts of a message. They take one byte if all are absent.
 struct MessageParts: WireValue {
     var details: MessageDetails?
     var change: MessageChange?
@@ -64,7 +64,7 @@ extension MessageDetails: WireRecord {
         FieldList({ ($0.replyTo, $0.mentions, $0.isSilent, $0.meta, $0.ttl, $0.attachments) }, Self.init)
     }
 
-    /// Stable, of all that it says.
+    /// A stable hash of all fields.
     public var hash: UInt64 {
         var buffer = ByteBuffer()
         encode(into: &buffer)
@@ -77,7 +77,7 @@ extension MessageChange: WireRecord, BinaryCodable {
 }
 
 extension MessageChange.Kind: WireValue {
-    /// Stands in logs on disk: a number is never given twice.
+    /// Stored on disk: never reuse a number.
     private enum Tag: UInt8 {
         case edit = 1
         case delete = 2

@@ -35,8 +35,8 @@ public struct RaftEntry: Sendable, Equatable {
         self.payload = payload
     }
 
-    /// About what it takes in memory: all of the storage that its payload keeps, not only the bytes in use, and what
-    /// the entry, the storage's object and the allocator add.
+    /// Approximate size in memory: the payload's whole capacity, plus the overhead of the entry, the buffer and the
+    /// allocator.
     public var heldBytes: Int { payload.storageCapacity + 144 }
 
     /// The decoded payload. Nil if the entry is of another kind or cannot be decoded.

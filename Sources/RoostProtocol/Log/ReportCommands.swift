@@ -1,7 +1,7 @@
 internal import NIOCore
 public import RoostModel
 
-/// Somebody finds that operators should look at a message.
+/// A user's report of a message to the operators.
 public struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
     public var conversation: ConversationID
     public var seq: UInt64

@@ -1,7 +1,7 @@
 internal import NIOCore
 public import RoostModel
 
-/// Up to which seq something of a conversation goes.
+/// A new retention floor for a conversation.
 public struct FloorRaise: Sendable, Equatable, WireRecord {
     public var conversation: ConversationID
     public var seq: UInt64

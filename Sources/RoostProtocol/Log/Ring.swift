@@ -1,12 +1,12 @@
 public import NIOCore
 public import RoostModel
 
-/// Who belongs to the cluster: entries of partition 0, so that there is one order of versions. It is intent: who holds
-/// a replica is what the partition's own Raft configuration says, which follows it.
+/// The cluster's member list. Changes are entries of partition 0, so its versions have one order. It states the goal:
+/// each partition's Raft configuration says where replicas really are, and follows the ring.
 public struct Ring: Sendable, Equatable {
     /// 1 as founded, then one more with each change.
     public var version: UInt64
-    /// Sorted by node; those that were removed stay listed, so that they are told so.
+    /// Sorted by node. Removed members stay listed, so that they can be told of their removal.
     public var members: [RingMember]
     public init(version: UInt64, members: [RingMember]) {
         self.version = version
@@ -41,7 +41,7 @@ public struct RingMember: Sendable, Equatable {
     /// A name or an address, without port.
     public var host: String
     public var peerPort: UInt16
-    /// 0 where they are not known.
+    /// 0 if they are not known.
     public var clientPort: UInt16
     public var adminPort: UInt16
     public var state: State
@@ -49,7 +49,7 @@ public struct RingMember: Sendable, Equatable {
     public var speaks: UInt16
     /// The version in which its state changed last.
     public var since: UInt64
-    /// The version in which it said last that it is found elsewhere now; 0: never. Then the files of others are old.
+    /// The version in which it last announced a new address, or 0. That address overrides `cluster.json`.
     public var moved: UInt64
     /// What fails together with it, such as a rack. Empty: its host.
     public var zone = ""
@@ -100,7 +100,7 @@ extension Ring {
 
     public enum Outcome: Sendable, Equatable {
         case changed(Ring)
-        /// It is so already.
+        /// The change is already in effect.
         case same
         case refused(Rejection)
     }
@@ -108,10 +108,10 @@ extension Ring {
     public subscript(node: NodeID) -> RingMember? { members.first { $0.node == node } }
     /// Those that should hold replicas.
     public var active: [NodeID] { members.filter { $0.state == .active }.map(\.node) }
-    /// Those that are linked with.
+    /// Members that are active or leaving.
     public var present: [RingMember] { members.filter { $0.state != .removed } }
-    /// The highest version of the peer protocol that all speak: what is newer is neither proposed nor sent. It never goes
-    /// back, since logs may have what is of it.
+    /// The highest protocol version that all members speak. Nothing newer is proposed or sent. It never decreases,
+    /// because logs may already contain entries of that version.
     public var speaks: UInt16 { present.map(\.speaks).min() ?? 1 }
     public var zones: [NodeID: String] {
         members.reduce(into: [:]) { $0[$1.node] = $1.zone.isEmpty ? $1.host : $1.zone }
@@ -152,7 +152,7 @@ extension Ring {
         guard wanted.isReachable else { return .refused(.invalid) }
         guard wanted.speaks >= speaks else { return .refused(.outdated) }
         let former = self[wanted.node]
-        // It must have gone before it comes again.
+        // It must finish leaving before it can rejoin.
         if former?.state == .leaving { return .refused(.conflict) }
         if let former, former.state == .active {
             var same = wanted

@@ -5,13 +5,13 @@ public import RoostModel
 public enum RingChange: Sendable, Equatable {
     /// A blank node wants to take part. Its state and version are given by the ring.
     case join(RingMember)
-    /// The node gives its replicas away; refused where the ring is no longer the one that this was judged by.
+    /// The node starts moving its replicas away. Refused if the ring is no longer at `version`.
     case leaveAt(version: UInt64, NodeID)
-    /// The node is out: it has given its replicas away, or it is gone for good.
+    /// The node is out: it has given its replicas away, or it is gone permanently.
     case remove(NodeID)
     /// As `remove`, with a version as `leaveAt`.
     case removeAt(version: UInt64, NodeID)
-    /// The node listens elsewhere now, or is of another build. State and versions are the ring's.
+    /// The node has a new address or protocol version. The ring keeps its state.
     case move(RingMember)
 }
 

@@ -1,7 +1,7 @@
 public import NIOCore
 public import RoostModel
 
-/// Where a send stands among its session's sends to one conversation.
+/// A send's position among its session's sends to one conversation.
 public struct SendOrder: Sendable, Equatable {
     public var session: SessionID
     /// Grows when a pipeline was given up: shuts out stragglers of the run before.
@@ -17,7 +17,7 @@ public struct SendOrder: Sendable, Equatable {
         self.base = base
     }
 
-    /// Of what has no place in any order.
+    /// For commands that need no order.
     public static let none = SendOrder(session: SessionID(0), run: 0, counter: 0, base: 0)
 }
 
@@ -33,9 +33,9 @@ public struct SendCommand: Sendable, Equatable {
     public var content: ByteBuffer
     public var order: SendOrder
     public var details: MessageDetails?
-    /// Set where it is no message but changes one. Then it has no place in its session's order.
+    /// Set if this changes another message. Changes are not part of the send order.
     public var change: MessageChange?
-    /// Set where type and content are removed: what `ContentHash` gave for them.
+    /// The `ContentHash` of type and content, once they are stripped.
     public var removedHash: UInt64?
     /// Set where `before_send` replaced the content, until that is removed: the `ContentHash` of what the client sent.
     public var originalHash: UInt64?
@@ -73,7 +73,7 @@ public struct SendCommand: Sendable, Equatable {
 extension SendCommand: StoredCommand {
     static var tag: CommandTag { .send }
     var home: HomePartition { .of(conversation) }
-    /// Where it makes its conversation.
+    /// Limits apply if the send may create its conversation.
     var isLimited: Bool { peer != nil }
 
     func encode(into buffer: inout ByteBuffer) {
@@ -113,7 +113,7 @@ extension SendCommand: StoredCommand {
         let parts = try MessageParts(reading: &buffer)
         guard parts.state == nil else { throw .invalid("state") }
         let hash: UInt64? = stripped ? try buffer.readFixed() : nil
-        // An entry or a proposal owns the bytes that it is decoded from, and they are hardly more than the content.
+        // Sharing storage is fine here: an entry or proposal owns its buffer, which is mostly content.
         self.init(
             conversation: conversation, peer: peer, sender: sender, device: device, id: id, type: type,
             content: stripped ? ByteBuffer() : try buffer.readSharedBlob(), order: order, details: parts.details,
@@ -122,8 +122,8 @@ extension SendCommand: StoredCommand {
 }
 
 extension Command {
-    /// The same without type and content, which `hash` stands for; what decides the entry is left, so that replaying it
-    /// comes to the same. Nil where there is nothing to remove.
+    /// The command with `hash` in place of type and content. It replays with the same result. Nil if there is nothing
+    /// to remove.
     public func stripped(hash: UInt64) -> Command? {
         if case .file(let command) = self { return command.stripped.map(Command.file) }
         guard case .send(var send) = self, send.removedHash == nil else { return nil }

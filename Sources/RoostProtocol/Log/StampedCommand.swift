@@ -15,8 +15,7 @@ public struct ProposedCommand: Sendable, Equatable {
 public struct StampedCommand: Sendable, Equatable {
     /// The leader's HLC, in microseconds.
     public var stamp: Int64
-    /// Set for commands that limits decide: those of the leader, so that all replicas decide alike whatever their own
-    /// files say.
+    /// The leader's limits, if the command depends on them, so that replicas with different settings still agree.
     public var limits: CommandLimits?
     public var call: CallIdentity?
     public var command: Command
@@ -46,7 +45,7 @@ extension StampedCommand: WireValue, BinaryCodable {
         ProposedCommand(call: call, command).encode(into: &buffer)
     }
 
-    /// The same from a proposal's own bytes, which stay as they are.
+    /// Encodes a stamped command around a proposal's bytes, without decoding them.
     public static func encode(
         stamp: Int64, limits: CommandLimits?, proposed: ByteBuffer, into buffer: inout ByteBuffer
     ) {
@@ -64,10 +63,10 @@ extension StampedCommand: WireValue, BinaryCodable {
     }
 }
 extension StampedCommand {
-    /// Whether an entry with this payload may wait for the next sync: acknowledgements only, which are repeated by
-    /// delivering again.
+    /// Whether the entry may wait for the next sync. True only for acknowledgements: losing one just causes a
+    /// redelivery.
     public static func mayWait(_ payload: ByteBuffer) -> Bool {
-        // The stamp, no limits, no call, the tag, the number of cursors; an entry without any is made to be synced.
+        // The layout is stamp, no limits, no call, tag, cursor count. An entry without cursors exists to force a sync.
         payload.readableBytes > 12 && payload.getInteger(at: payload.readerIndex + 8, as: UInt16.self) == 0
             && payload.getInteger(at: payload.readerIndex + 10, as: UInt8.self) == CommandTag.advanceCursors.rawValue
     }

@@ -18,19 +18,19 @@ public struct TokenStamp: Sendable, Equatable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.generation, $0.expires) }, Self.init) }
 }
 
-/// Which tokens of an account are refused. No clock decides that: each revocation is a generation, and a token carries the
-/// one that it was issued in.
+/// An account's revoked tokens. It does not rely on clocks: each revocation starts a generation, and a token carries
+/// the generation in which it was issued.
 public struct TokenRevocations: Sendable, Equatable {
     /// Tokens, and devices, that are remembered one by one; beyond it everything as old as the oldest is refused.
     public static let capacity = 64
 
     public struct Device: Sendable, Equatable {
         public var device: DeviceID
-        /// Tokens of earlier generations may not speak for it.
+        /// Tokens of earlier generations are not valid for this device.
         public var generation: UInt64
     }
 
-    /// Of tokens that are issued now.
+    /// The generation of newly issued tokens.
     public private(set) var generation: UInt64 = 0
     /// Tokens of earlier generations are refused.
     public private(set) var floor: UInt64 = 0
@@ -43,7 +43,7 @@ public struct TokenRevocations: Sendable, Equatable {
 
     public var isEmpty: Bool { generation == 0 }
 
-    /// - Parameter device: for which the token speaks, or would.
+    /// - Parameter device: the device that presents the token.
     public func permits(_ token: TokenStamp, on device: DeviceID?) -> Bool {
         guard token.generation >= floor, !tokens.contains(where: { $0.id == token.id }) else { return false }
         guard let device, let removed = devices.first(where: { $0.device == device }) else { return true }
@@ -68,13 +68,13 @@ public struct TokenRevocations: Sendable, Equatable {
         devices = []
     }
 
-    /// The device's own tokens, and that any other issued so far speaks for it.
+    /// Revokes the device's own tokens, and bars all other existing tokens from using its id.
     public mutating func remove(_ device: DeviceID, _ used: DeviceTokens, keeping kept: UUID128?, now: Int64) {
         begin(now)
         devices.removeAll { $0.device == device }
         devices.append(Device(device: device, generation: generation))
         for token in used.recent where token.id != kept { refuse(token, now) }
-        // It had more tokens than are known: which, nobody can say.
+        // Some of its tokens are no longer known, so revoke all.
         if used.forgottenUntil > now { raise(to: generation) }
         settle()
     }
@@ -106,13 +106,13 @@ public struct TokenRevocations: Sendable, Equatable {
     }
 }
 
-/// The tokens that a device has shown, so that they end with it.
+/// The tokens that a device has used, so that removing it can revoke them.
 public struct DeviceTokens: Sendable, Equatable {
     public static let capacity = 16
 
     /// Oldest first.
     public private(set) var recent: [TokenStamp] = []
-    /// There were more; the last of those expires then, UNIX seconds.
+    /// When the last token dropped from `recent` expires, in UNIX seconds.
     public private(set) var forgottenUntil: Int64 = 0
 
     public init() {}
@@ -121,7 +121,7 @@ public struct DeviceTokens: Sendable, Equatable {
 
     public func contains(_ id: UUID128) -> Bool { recent.contains { $0.id == id } }
 
-    /// False where it was known. `now` in UNIX seconds.
+    /// False if it was known. `now` in UNIX seconds.
     public mutating func note(_ token: TokenStamp, now: Int64) -> Bool {
         guard !contains(token.id) else { return false }
         recent.removeAll { $0.expires <= now }
@@ -132,10 +132,10 @@ public struct DeviceTokens: Sendable, Equatable {
     }
 }
 
-/// What ends.
+/// What to revoke.
 public enum TokenRevocation: Sendable, Equatable {
     case token(TokenStamp)
-    /// A device with its session, its tokens and its cursors. The token that asks for it is spared where others show it, too.
+    /// A device with its session, tokens and cursors. `keeping` spares the caller's token if the device shares it.
     case device(DeviceID, keeping: UUID128?)
     case all
 }

@@ -9,7 +9,7 @@ enum AnswerTag: UInt8, WireTag {
 
 /// A command on its way to the leader of its partition.
 public struct Proposal: Sendable, Equatable {
-    /// Unique at the node that proposes, over all its lives.
+    /// Unique at the proposing node, also across restarts.
     public var id: UInt64
     public var partition: PartitionID
     /// A `ProposedCommand`, encoded.

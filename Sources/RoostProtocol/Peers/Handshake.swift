@@ -45,14 +45,14 @@ public struct HandshakeRefusal: Error, Sendable, Equatable {
     public enum Code: UInt8, Sendable, Hashable, CaseIterable {
         /// `cluster` differs: a node of another cluster dialled a wrong port.
         case otherCluster = 1
-        /// Same name, but founded apart: the data must never meet.
+        /// Same name, but founded separately. Their data must never mix.
         case otherFounding = 2
         case noCommonVersion = 3
-        /// The node id does not stand in this node's `cluster.json`.
+        /// The node id is not a member of this cluster.
         case unknownNode = 4
         /// The other end claims this node's own id.
         case ownID = 5
-        /// A newer life of that node has been seen: a straggler of its former one.
+        /// The node has already been seen with a higher epoch.
         case staleEpoch = 6
         /// The hello breaks a rule of form, such as a minimum version above the maximum.
         case malformed = 7
@@ -65,11 +65,11 @@ public struct HandshakeRefusal: Error, Sendable, Equatable {
         /// The cluster has a secret, which the other end does not know or did not prove; or the other end has one, and
         /// this one has not.
         case secret = 11
-        /// The node is not taken in.
+        /// The request to join is refused.
         case notTakenIn = 12
-        /// The node is not taken in now; asking again may help.
+        /// The request to join is refused for now, and may be retried.
         case notTakenInNow = 13
-        /// The certificate shown is of another node than the one that the other end says it is.
+        /// The certificate does not match the node id in the hello.
         case certificate = 14
     }
     public var code: Code
@@ -81,14 +81,13 @@ public struct HandshakeRefusal: Error, Sendable, Equatable {
     }
 }
 
-/// What a blank node says that wants to be taken in, instead of a hello: it knows an address of the cluster and its
-/// secret, and nothing else.
+/// Sent instead of a hello by a blank node that wants to join.
 public struct JoinHello: Sendable, Equatable {
     public var minVersion: UInt16
     public var maxVersion: UInt16
-    /// `cluster` of its `cluster.json`; empty where it has none.
+    /// `cluster` of its `cluster.json`; empty if it has none.
     public var cluster: String
-    /// Itself, as it wants to stand in the ring.
+    /// Its proposed entry in the ring.
     public var member: RingMember
     public init(minVersion: UInt16, maxVersion: UInt16, cluster: String, member: RingMember) {
         self.minVersion = minVersion

@@ -5,26 +5,26 @@ internal import RoostModel
 public enum HandshakeFrame: Sendable, Equatable {
     /// From the end that dialled.
     case hello(HandshakeHello)
-    /// From the end that was dialled: the link stands, and this is who it is.
+    /// The accepting end's answer to a hello.
     case accept(HandshakeHello)
     /// From either end, which then closes.
     case refuse(HandshakeRefusal)
     /// Random bytes: what the other end proves is bound to them. `HandshakeCodec.secretBytes` of them.
     case challenge([UInt8])
-    /// That the sender knows the cluster's secret: a MAC of both ends' words and challenges.
+    /// Proves knowledge of the cluster's secret: a MAC of both hellos and both challenges.
     case proof([UInt8])
     /// Instead of a hello, from a blank node.
     case join(JoinHello)
-    /// The node is taken in.
+    /// The node is admitted to the cluster.
     case joined(FoundingRecord, Ring)
 }
 
 /// The handshake's frames have the same shape as all others, and begin with the word ROOST and the range of versions:
 /// so any two versions understand each other this far. The types 1, 2, 3 and what follows here never change.
 public enum HandshakeCodec {
-    /// Longest frame, in bytes after the length: whoever has not shaken hands yet claims no more memory than this.
+    /// The longest frame, in bytes after the length. It bounds the memory that a stranger can claim.
     public static let maxFrame = 1024
-    /// Longest `joined`, which the dialling end takes that has proved itself and had a proof.
+    /// The longest `joined` frame, which is accepted only after authentication.
     public static let maxJoined = 256 << 10
     /// Bytes of a challenge and of a proof.
     public static let secretBytes = 32
@@ -150,7 +150,7 @@ public enum HandshakeCodec {
 }
 
 extension String {
-    /// As many whole characters from the start as fit in so many bytes of UTF-8.
+    /// The longest prefix of whole characters that fits in `limit` bytes of UTF-8.
     func prefix(utf8Bytes limit: Int) -> String {
         var text = Substring(self)
         while text.utf8.count > limit { text.removeLast() }

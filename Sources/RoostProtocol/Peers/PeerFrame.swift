@@ -12,12 +12,12 @@ public enum PeerFrame: Sendable, Equatable {
     case linkPong(token: UInt64)
     /// What the sender's wall clock shows, microseconds since 1970.
     case clock(wall: Int64)
-    /// With whom the sender has a link, after each change: to these it can relay.
+    /// The nodes that the sender can relay to. Sent whenever its links change.
     case reaches([NodeID])
     /// The sender drains: it takes no leadership until this link ends.
     case draining
     case ring(RingMessage)
-    /// Its rows on lane `bulk`.
+    /// `.rows` travels on lane `bulk`.
     case repair(RepairMessage)
 
     // Raft: appends on lane `bulk`, all else on `control`.
@@ -44,10 +44,10 @@ public enum PeerFrame: Sendable, Equatable {
     /// Sessions whose tokens these refuse end with 4401.
     case tokensRevoked([UserRevocations])
     case relayed(RelayedFrame)
-    /// Stands for what later versions bring, as `LaterCommand` does.
+    /// A frame from a future version. See `LaterCommand`.
     case later
 
-    /// The version that brought it: sent only once every member of the ring speaks that.
+    /// The protocol version that introduced it. It is sent only once every node speaks that version.
     public var since: UInt16 { if case .later = self { PeerFrameCodec.later } else { 1 } }
 
     /// Whether a third node may forward it. Frames that depend on the state of a link stay on that link.

@@ -6,7 +6,7 @@ internal import RoostModel
 public enum PeerFrameCodec {
     /// The versions of the protocol that this build speaks. A link uses the highest that both ends speak.
     public static let versions: ClosedRange<UInt16> = 1...1
-    /// One that no build speaks, but nodes of simulations.
+    /// A future version that only simulated nodes speak.
     public static let later = UInt16.max
     /// Longest frame in bytes after the length; a longer one is refused before any of it is buffered.
     public static let maxFrame = 8 << 20
@@ -43,9 +43,8 @@ public enum PeerFrameCodec {
         case later = 0xff
     }
 
-    /// Writes the frame with its length. A list that would be longer than `maxFrame` is written as several frames, which
-    /// mean the same; an answer that alone is too long is refused, so that nobody waits for it. False, and nothing
-    /// written, where another value is.
+    /// Writes the frame with its length. A list longer than `maxFrame` is split into several frames, and a single
+    /// oversized read reply becomes a refusal. For any other oversized frame, writes nothing and returns false.
     @discardableResult
     public static func encode(_ frame: PeerFrame, into buffer: inout ByteBuffer) -> Bool {
         let start = buffer.writerIndex
@@ -84,8 +83,7 @@ public enum PeerFrameCodec {
         return buffer.readSlice(length: Int(length))
     }
 
-    /// Decodes type and body, which must take up the whole buffer. What comes out keeps nothing of its storage, but for a
-    /// relayed frame.
+    /// Decodes a type and body that fill the whole buffer. Only a relayed frame shares the buffer's storage.
     public static func decode(_ buffer: inout ByteBuffer) throws(PeerCodecError) -> PeerFrame {
         let type: UInt8 = try buffer.readFixed()
         guard let tag = Tag(rawValue: type) else { throw .unknownFrame(type) }

@@ -1,17 +1,16 @@
 internal import NIOCore
 public import RoostModel
 
-/// How replicas mend one another's stores, and what they say of their own.
+/// Repairs between replicas, and reports on a node's storage health.
 public enum RepairMessage: Sendable, Equatable {
     /// Entries of the log whose rows are damaged at the sender. Any replica that knows them to be committed answers.
     case ask(partition: PartitionID, indices: [UInt64])
-    /// Those that were asked for and are whole here; ascending.
+    /// The requested rows that are intact here, in order.
     case rows(partition: PartitionID, rows: [RepairRow])
-    /// What the sender should not lead: nothing at all while its disk is full, else partitions of which it has not all.
-    /// And how many replicas it lacks, so that nobody takes another disk away. Said when a link comes up and at each change.
+    /// The sender should not lead these partitions, or any while its disk is full. `unfilled` counts its missing
+    /// replicas, so that operators do not remove another disk. Sent on each new link and each change.
     case unfit(isFull: Bool, partitions: [PartitionID], unfilled: UInt32)
-    /// From the leader of `term`: that store confirmed entries up to `confirmed` in this term and has less. It must not
-    /// go on.
+    /// From the leader of `term`: the store has lost entries that it confirmed, up to `confirmed`, and must stop.
     case regressed(partition: PartitionID, term: UInt64, store: StoreID, confirmed: UInt64)
 }
 

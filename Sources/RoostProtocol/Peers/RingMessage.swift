@@ -5,11 +5,11 @@ public import RoostModel
 public enum RingMessage: Sendable, Equatable {
     /// The sender's ring has this version: when a link comes up.
     case version(UInt64)
-    /// To one whose ring is older.
+    /// Sent to a node with an older ring.
     case record(Ring)
-    /// Whether this peer of the partition's group was removed; its replica at the sender hears from no leader.
+    /// Asks whether the sender's replica was removed from its group.
     case isRemoved(partition: PartitionID, store: StoreID)
-    /// By a committed entry: then that is so for good.
+    /// A committed entry has removed the replica, permanently.
     case wasRemoved(partition: PartitionID, store: StoreID)
 }
 

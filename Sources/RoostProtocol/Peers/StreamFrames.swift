@@ -40,7 +40,7 @@ public struct OpenRequest: Sendable, Equatable, WireRecord {
     public var id: UInt64
     public var partitions: [PartitionID]
     public var sessions: [SubscribedSession]
-    /// The sessions are all that the node has: others are unsubscribed and the stream begins anew.
+    /// The list of sessions is complete: all others are unsubscribed, and the stream restarts.
     public var reset: Bool
     public init(id: UInt64, partitions: [PartitionID], sessions: [SubscribedSession], reset: Bool) {
         self.id = id

@@ -10,7 +10,7 @@ public enum MemberStatus: UInt8, Sendable, Hashable, CaseIterable, WireTag {
     public var name: String { "\(self)" }
 }
 
-/// What is said of a node. Newer is: higher epoch, then higher incarnation, then left > dead > suspect > alive.
+/// A claim about a node. Precedence: higher epoch, then higher incarnation, then left > dead > suspect > alive.
 public struct MemberRumour: Sendable, Equatable {
     public var node: NodeID
     public var epoch: Epoch
@@ -69,7 +69,7 @@ public struct SwimMessage: Sendable, Equatable, WireRecord {
         case nack(sequence: UInt32, target: NodeID)
         /// Everything the sender knows, in `rumours`; answered in kind where `reply`.
         case exchange(reply: Bool)
-        /// A hash of all members that the sender knows: whoever knows other ones begins an exchange.
+        /// A hash of all members that the sender knows. A receiver with a different hash starts an exchange.
         case summary(members: UInt64)
     }
     public var body: Body

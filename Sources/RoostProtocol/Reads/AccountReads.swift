@@ -28,7 +28,7 @@ public struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.limit) }, Self.init) }
 }
 
-/// Who may write to these users of the partition first, or add them: `guest`, or not. Without those who do not exist.
+/// Whether these users accept first messages and invitations from `guest`. Unknown users are omitted.
 public struct WelcomesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public var guest: UserID
@@ -47,7 +47,7 @@ public struct WelcomesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 public struct Welcome: Sendable, Equatable, WireRecord {
     public var user: UserID
     public var reachability: Reachability
-    /// They have the guest blocked, who is not to notice.
+    /// They have blocked the guest, who must not find out.
     public var isBlocked: Bool
     public init(user: UserID, reachability: Reachability, isBlocked: Bool = false) {
         self.user = user
@@ -62,7 +62,7 @@ public struct Welcome: Sendable, Equatable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.reachability, $0.isBlocked) }, Self.init) }
 }
 
-/// Of several users of the partition what everybody sees of them; without those who do not exist.
+/// The public profiles of users in this partition. Unknown users are omitted.
 public struct PeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(_ users: [UserID]) { self.users = users }
@@ -74,7 +74,7 @@ public struct PeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 }
 
-/// Users of the partition whose username, name or a word of it begins so, for one who looks for them.
+/// Finds the partition's users by a prefix of their username, their name or a word of it.
 public struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var beginning: String
     public var viewer: UserID
@@ -112,7 +112,7 @@ public struct Person: Sendable, Equatable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.username, $0.name, $0.avatar) }, Self.init) }
 }
 
-/// Nil where there is no such user.
+/// Nil if there is no such user.
 public struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public init(of user: UserID) { self.user = user }
@@ -136,7 +136,7 @@ public struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 }
 
-/// Of several users of the partition: what tells when they were online last.
+/// When some of the partition's users were last online.
 public struct LastSeenRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var users: [UserID]
     public init(of users: [UserID]) { self.users = users }
@@ -179,7 +179,7 @@ public struct ContactsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.among) }, Self.init) }
 }
 
-/// Gives a session its generation; nil where the device, or that token at it, is not known yet.
+/// Gives a session its generation; nil if the device, or that token at it, is not known yet.
 public struct SessionRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var device: DeviceID

@@ -19,7 +19,7 @@ public struct APIKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public var request: ReadRequest { .apiKeys(self) }
 }
 
-/// Of a node: whether it has exactly these signing keys. One that has not asks for them.
+/// Asks a node whether it has exactly these signing keys. If not, it fetches them.
 public struct KeysHeldRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var digest: UInt64
     public init(digest: UInt64) { self.digest = digest }
@@ -31,7 +31,7 @@ public struct KeysHeldRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ WireWord($0.digest) }) { Self(digest: $0.value) } }
 }
 
-/// Of a node: what it says of itself to operators, as their dashboard gets it.
+/// Asks a node for its status report.
 public struct NodeStatusRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
@@ -60,7 +60,7 @@ public struct VotersRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public var request: ReadRequest { .voters(self) }
 }
 
-/// What the replica that is asked, leader or not, has of an entry: no proof of anything but itself.
+/// Asks any replica, leader or not, about its own copy of an entry.
 public struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var index: UInt64
     public init(index: UInt64) { self.index = index }
@@ -76,7 +76,7 @@ public struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
 public struct ReplicaStatus: Sendable, Equatable, WireRecord {
     /// Of the entry at the index asked for, if one is synced there.
     public var term: UInt64?
-    /// When it was synced, by the replica's wall clock: microseconds since 1970, or up to a second later. Nil where no
+    /// When it was synced, by the replica's wall clock: microseconds since 1970, or up to a second later. Nil if no
     /// entry is, or its time was not recorded.
     public var syncedAt: Int64?
     public var lastIndex: UInt64

@@ -17,7 +17,7 @@ public struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init) }
 }
 
-/// Several of the partition, as this user may see them; without those of which they are no member.
+/// Several conversations as this user sees them. Omits those that the user is not in.
 public struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversations: [ConversationID]
     public var viewer: UserID
@@ -33,7 +33,7 @@ public struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.conversations, $0.viewer) }, Self.init) }
 }
 
-/// The user's own of the partition, in the order of lists, behind `after`; where they stand, and no more.
+/// The list positions of the user's conversations in this partition, starting after `after`.
 public struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var after: ConversationPlace?
@@ -51,7 +51,7 @@ public struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireRecor
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.after, $0.limit) }, Self.init) }
 }
 
-/// Where a conversation stands in its members' lists: the latest activity first.
+/// A conversation's position in its members' lists, which are sorted by latest activity.
 public struct ConversationPlace: Sendable, Hashable, Comparable, WireRecord {
     /// When something was sent last, or it was made; microseconds since 1970.
     public var activeAt: Int64
@@ -67,7 +67,7 @@ public struct ConversationPlace: Sendable, Hashable, Comparable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.activeAt, $0.conversation) }, Self.init) }
 }
 
-/// In how many of the partition the user is a member.
+/// How many of the partition's conversations the user is in.
 public struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public init(of user: UserID) { self.user = user }
@@ -79,7 +79,7 @@ public struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireReco
     static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
 }
 
-/// Members above `after`, for one of them.
+/// A page of members. The viewer must be a member.
 public struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var viewer: UserID
@@ -101,7 +101,7 @@ public struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// For an operator: those above `after` who are or were members, and where their devices stand.
+/// For operators: a page of current and former members, with their devices' cursors.
 public struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var after: UserID?

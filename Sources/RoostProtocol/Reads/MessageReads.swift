@@ -21,7 +21,7 @@ public struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    /// Of contents in one answer, and of one message at least: a small step, well within a frame.
+    /// The limit on contents per answer, well within a frame. An answer always fits one message.
     public static let answerBytes = 1 << 20
     public typealias Answer = [Message]
     static var tag: ReadTag { .history }
@@ -32,8 +32,7 @@ public struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// What a device of `user` reads next in a conversation: readable messages with seq above `after`, ascending, but for
-/// those at its beginning that were sent before `since`.
+/// The next messages for a device of `user`: those above `after`, in order, skipping any sent before `since`.
 public struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var conversation: ConversationID
     public var user: UserID
@@ -104,7 +103,7 @@ public struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// For an operator. Of its readers those in `among`, where there are any.
+/// Locates a message for an operator. If `among` is not empty, reports only those readers.
 public struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var message: MessageID
     public var among: [UserID]
@@ -204,7 +203,7 @@ public struct DevicePending: Sendable, Equatable, WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.count) }, Self.init) }
 }
 
-/// For an operator: of conversations of the partition how much the device of `user` lacks that is furthest behind.
+/// For operators: the largest backlog of any of the user's devices, per conversation.
 public struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var user: UserID
     public var devices: [DeviceRecord]
@@ -261,7 +260,7 @@ public struct MessageOutline: Sendable, Equatable, WireRecord {
     public var sender: UserID
     public var sentAt: Int64
     public var type: String
-    /// Of its content.
+    /// The size of its content.
     public var bytes: UInt64
     public var isDeleted: Bool
 

@@ -1,8 +1,8 @@
 public import NIOCore
 public import RoostModel
 
-/// What a partition is asked, and of which type the answer is. Its leader answers, after it has proved that it leads
-/// (ReadIndex), where nothing else is said.
+/// A query to a partition, with its answer type. Unless noted, the leader answers after proving its leadership
+/// (ReadIndex).
 public protocol PartitionRead: Sendable, Equatable {
     associatedtype Answer: Sendable
     var request: ReadRequest { get }
@@ -10,19 +10,19 @@ public protocol PartitionRead: Sendable, Equatable {
     static func decode(_ answer: ByteBuffer) throws(PeerCodecError) -> Answer
 }
 
-/// As it travels: the answer's bytes, or why there is none.
+/// An answer on the wire: its bytes, or a refusal.
 public typealias ReadAnswer = Result<ByteBuffer, Rejection>
 
 extension PartitionRead {
     public func answer(_ answer: Answer) -> ReadAnswer { .success(Self.encode(answer)) }
 }
 
-/// One kind of read: its fields with their form, and what others must know of it.
+/// One kind of read: its fields, its encoding and its traits.
 protocol DeclaredRead: PartitionRead, WireValue where Answer: WireValue {
     static var tag: ReadTag { get }
-    /// The version that brought it: asked only once every member of the ring speaks that.
+    /// The protocol version that introduced it. It is sent only once every node speaks that version.
     static var since: UInt16 { get }
-    /// Who is asked.
+    /// The partition to ask.
     var home: HomePartition { get }
 }
 
@@ -90,7 +90,7 @@ public enum ReadRequest: Sendable, Equatable {
     case sync(SyncRequest)
 }
 
-/// First byte of an encoded read. A number is never given twice.
+/// The first byte of an encoded read. Never reuse a number.
 enum ReadTag: UInt8 {
     case account = 1
     case accounts = 2
@@ -246,7 +246,7 @@ extension ReadRequest {
     }
 
     public var since: UInt16 { type(of: read).since }
-    /// Nil where it does not follow from the read.
+    /// Nil if it does not follow from the read.
     public func partition(count: Int) -> PartitionID? { read.home.among(count) }
 }
 

@@ -1,11 +1,11 @@
 internal import NIOCore
 public import RoostModel
 
-/// Messages that `user` may read in which words begin as those of `text` do, every one of these.
+/// Finds messages that `user` may read. Every word of `text` must be a prefix of a word in the message.
 public struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public var text: String
     public var user: UserID
-    /// Nil: in all where they are a member.
+    /// Nil searches all of the user's conversations.
     public var conversation: ConversationID?
     /// Only what was sent earlier; microseconds since 1970.
     public var before: Int64
@@ -30,7 +30,7 @@ public struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
 public struct SearchPage: Sendable, Equatable, WireRecord {
     /// Newest first.
     public var messages: [Message]
-    /// Messages sent earlier were not all looked at; nil where there are no more.
+    /// The search is complete back to this time. Nil if there are no older results.
     public var reached: Int64?
     public init(messages: [Message] = [], reached: Int64? = nil) {
         self.messages = messages

@@ -6,7 +6,7 @@ public import RoostModel
 public struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
     public struct Place: Sendable, Hashable {
         public var conversation: ConversationID
-        /// Up to which all of it is read.
+        /// The last seq already read.
         public var seq: UInt64
         public init(conversation: ConversationID, seq: UInt64) {
             self.conversation = conversation
@@ -14,13 +14,13 @@ public struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
     public var user: UserID
-    /// What was sent later, microseconds since 1970.
+    /// Only messages sent after this, in microseconds since 1970.
     public var after: Int64
-    /// And not later than this; nil: than now.
+    /// Only messages sent up to this time. Nil means now.
     public var through: Int64?
     /// Where the step begins; nil: with the first conversation.
     public var place: Place?
-    /// Only these, where there are any.
+    /// Only these conversations. Empty means all.
     public var conversations: [ConversationID]
     /// Messages; 0 asks only whether there may be some.
     public var limit: UInt32
@@ -47,7 +47,7 @@ public struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
 
 public struct SyncReply: Sendable, Equatable, WireRecord {
     public var messages: [Message]
-    /// That of the request, or the newest message's time: what comes later is sent later.
+    /// The request's `through`, or the newest message's time. Future messages have a later time.
     public var through: Int64
     /// Where the next step begins; nil: nothing is left up to `through`.
     public var next: SyncRequest.Place?

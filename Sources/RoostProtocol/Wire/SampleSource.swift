@@ -1,13 +1,13 @@
 internal import NIOCore
 internal import RoostModel
 
-/// Makes values up from a seed, of every type that can be read: for test vectors, round trips and the fuzzer's corpus.
-/// Numbers are of every width; lists, texts and blobs are short.
+/// Generates values of any decodable type from a seed, for test vectors, round trips and the fuzzer's corpus. Numbers
+/// have every width; lists, texts and blobs are short.
 struct SampleSource: WireSource {
     var generator: SeededGenerator
     /// Values in a list; nil for up to three.
     var listLength: Int?
-    /// Kinds that were drawn, from the outermost on: what the value is, in short.
+    /// The tags that were drawn, outermost first. They name the sample.
     private(set) var kinds: [String] = []
 
     init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
@@ -16,7 +16,7 @@ struct SampleSource: WireSource {
         sample { source throws(PeerCodecError) in try Value(reading: &source) }
     }
 
-    /// What breaks a rule between its fields is drawn anew.
+    /// Retries until the fields satisfy the type's rules.
     mutating func sample<Value>(_ read: (inout Self) throws(PeerCodecError) -> Value) -> Value {
         while true {
             kinds = []
@@ -28,7 +28,7 @@ struct SampleSource: WireSource {
 
     mutating func readFixed<Value: FixedWidthInteger>() -> Value { Value(truncatingIfNeeded: generator.next()) }
 
-    /// As often one bit long as 64.
+    /// Every bit length is equally likely.
     mutating func readVarint() -> UInt64 { generator.next() >> UInt64(below(64)) }
 
     mutating func readVarint<Value: UnsignedInteger & FixedWidthInteger>(as type: Value.Type, _ field: String) -> Value

@@ -1,8 +1,8 @@
 internal import NIOCore
 internal import RoostModel
 
-// Integers are LEB128 where they are usually small; what is random (UUIDs, stores, sessions, digests) or large
-// (times) has a fixed width and stands big endian.
+// Integers that are usually small use LEB128. Random values (UUIDs, stores, sessions, digests) and times are
+// fixed-width and big-endian.
 extension ByteBuffer {
     /// Writes the values in order. Code that runs for every message uses the faster typed methods below.
     mutating func write<each Value: WireValue>(_ values: repeat each Value) {

@@ -1,9 +1,9 @@
 internal import NIOCore
 internal import RoostModel
 
-/// A record that says once which fields it has: in this order they are written and read.
+/// A record that lists its fields once, in wire order, and gets its codec from that list.
 ///
-/// What is written or read for every message has its codec by hand: that is a few hundred nanoseconds faster.
+/// Types that are encoded for every message have hand-written codecs, which saves a few hundred nanoseconds.
 protocol WireRecord: WireValue {
     associatedtype Fields: WireFields where Fields.Record == Self
     static var fields: Fields { get }
@@ -39,7 +39,7 @@ struct FieldList<Record, each Field: WireValue>: WireFields {
     }
 }
 
-/// What has no fields.
+/// A record without fields.
 protocol WireEmpty: WireValue { init() }
 
 extension WireEmpty {

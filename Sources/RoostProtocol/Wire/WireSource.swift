@@ -13,12 +13,11 @@ enum WireBounds {
     static let name = 255
     /// A message's type.
     static let messageType = 64
-    /// Everything else that is a text: usernames, password hashes, titles, reasons.
+    /// Any other text: usernames, password hashes, titles, reasons.
     static let text = 4096
 }
 
-/// What values are read from: the bytes of a frame or an entry, or a `SampleSource`, which makes them up. So whatever can
-/// be read has samples.
+/// A source of values: real bytes, or a `SampleSource` that invents them. Every decodable type thus has samples.
 protocol WireSource {
     mutating func readFixed<Value: FixedWidthInteger>() throws(PeerCodecError) -> Value
     mutating func readVarint() throws(PeerCodecError) -> UInt64
@@ -33,10 +32,9 @@ protocol WireSource {
     mutating func readBits(_ field: String, below bound: UInt8) throws(PeerCodecError) -> UInt8
     /// In UTF-8 at most `max` bytes long.
     mutating func readText(_ field: String, max: Int) throws(PeerCodecError) -> String
-    /// Bytes with a storage of their own. What is decoded may be kept for long, and a slice would keep all that the
-    /// socket read with it.
+    /// A copy of the bytes. Decoded values may live long, and a slice would keep the socket's whole buffer alive.
     mutating func readBlob() throws(PeerCodecError) -> ByteBuffer
-    /// A slice, only for what lives no longer than the buffer's storage should.
+    /// A slice of the buffer. Only for values that may keep its storage alive.
     mutating func readSharedBlob() throws(PeerCodecError) -> ByteBuffer
     mutating func readDevice() throws(PeerCodecError) -> DeviceID
     mutating func readNode() throws(PeerCodecError) -> NodeID

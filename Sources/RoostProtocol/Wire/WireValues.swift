@@ -73,7 +73,7 @@ extension UInt64: WireValue {
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readVarint() }
 }
 
-/// What is random: always eight bytes.
+/// A random number, always encoded in eight bytes.
 struct WireWord: WireValue {
     var value: UInt64
     init(_ value: UInt64) { self.value = value }
@@ -87,7 +87,7 @@ extension Int64: WireValue {
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readFixed() }
 }
 
-/// With the general bound.
+/// Limited to `WireBounds.text`.
 extension String: WireValue {
     func encode(into buffer: inout ByteBuffer) { buffer.writeText(self) }
     init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readText("text") }

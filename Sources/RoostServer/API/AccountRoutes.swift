@@ -12,12 +12,12 @@ struct AccountRoutes {
     let limits: CallLimits
     let accounts: AccountGate
 
-    /// Username, password and role, of both calls.
+    /// The body of both calls.
     struct Credentials: Decodable {
         var username: String
         var password: String
         var role: String?
-        /// Of a login: the token is for this device alone.
+        /// For a login: restricts the token to this device.
         var deviceID: String?
 
         enum CodingKeys: String, CodingKey {
@@ -43,7 +43,7 @@ struct AccountRoutes {
         table.post("/api/register") { request, context in try await register(request, context) }
         table.post("/api/login") { request, context in try await login(request, context) }
         table.get("/api/auth") { _, _ in ways() }
-        // Whoever reaches the port may send these: no more than a long name and password take.
+        // Anybody can call these, so the body is limited to what a long name and password need.
         table.seal(behind: [MemoryMiddleware(node: node, maxBytes: min(8_192, node.configuration.limits.maxHTTPBody))])
     }
 
@@ -107,7 +107,7 @@ struct AccountRoutes {
         return .json { $0.token(issued, of: account.user) }
     }
 
-    /// Which token of the account the caller has had, if any.
+    /// The id of an earlier token for this account, if the caller presents one.
     private func formerToken(in request: Request, of user: UserID?) async -> UUID128? {
         guard let token = request.bearerToken, let caller = try? await tokens.verify(token, evenExpired: true) else {
             return nil

@@ -18,8 +18,7 @@ struct BlockRoutes {
         return .json { $0.array(account.blocked.compactMap { people[$0] }) { $0.person($1) } }
     }
 
-    /// The account first: from then on they cannot write first nor add the user to groups. Whoever hears of a failure does it
-    /// again, and it comes to the same.
+    /// Changes the account first, which stops first messages and group invitations. Safe to retry after a failure.
     private func set(_ other: UserID, _ isBlocked: Bool, _ caller: Caller) async throws -> Response {
         guard other != caller.user else { throw Problem.invalid("nobody can block themselves") }
         if isBlocked, try await node.people([other]).isEmpty { throw Problem(.unknownUser) }

@@ -3,14 +3,14 @@ package import NIOCore
 package import NIOHTTP1
 package import RoostNode
 
-/// The client port: the HTTP API, under one path the WebSocket, and beside them the web client.
+/// The client port: the HTTP API, the WebSocket and the web client.
 package struct ClientAPI: HTTPService {
     private let node: any NodeService
     private let routes: RoutedService
     private let admission: WebSocketAdmission
     private let chat: WebPages
 
-    /// Bodies and answers of all users' calls may take as much memory as so many of the largest bodies.
+    /// The memory budget for all bodies and responses, as a multiple of the largest body.
     private static let largestAtOnce = 256
 
     package init(

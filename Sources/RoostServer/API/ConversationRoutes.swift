@@ -80,7 +80,7 @@ struct ConversationRoutes {
         return try await node.answer(made)
     }
 
-    /// That of the body, or a new one; of direct and self ones it follows from the users.
+    /// The id from the body, or a new one. Direct and self conversations derive it from their users.
     private func conversationID(
         _ given: String?, _ type: ConversationType, _ creator: UserID, _ others: [UserID]
     ) async throws -> ConversationID {
@@ -104,8 +104,7 @@ struct ConversationRoutes {
         }
     }
 
-    /// A page, the latest activity first. Each partition tells only where its first ones stand; what they are is read of
-    /// those that the page shows.
+    /// One page, most recently active first. Partitions return only positions; details are read just for this page.
     private func list(_ request: Request, _ caller: Caller) async throws -> Response {
         let page = try await node.conversationPage(request, of: caller.user)
         let conversations = try await node.conversations(page.places.map(\.conversation), for: caller.user)
@@ -156,7 +155,7 @@ struct ConversationRoutes {
     }
 }
 
-/// Where a user's conversations stand, the latest activity first, and where the next page begins.
+/// A page of a user's conversation list, and the cursor of the next one.
 struct ConversationPage: Sendable {
     static let maxLimit: UInt32 = 100
     var places: [ConversationPlace]
@@ -178,7 +177,7 @@ extension NodeService {
         return ConversationPage(places: page, next: page.count == Int(limit) ? page.last?.cursor : nil)
     }
 
-    /// For a session; nil where it can't be had just now.
+    /// Renders a conversation for a session. Nil if it is unavailable right now.
     func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationDescription? {
         switch await read(ConversationRead(conversation, for: user)) {
         case .success(let found?):

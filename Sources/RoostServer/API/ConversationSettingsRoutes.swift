@@ -2,7 +2,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// What a conversation is called, how long its messages stay, and how each member has arranged it for themselves.
+/// A conversation's name, avatar and message lifetime, and each member's own settings.
 struct ConversationSettingsRoutes {
     let node: any NodeService
 
@@ -17,7 +17,7 @@ struct ConversationSettingsRoutes {
 
     private struct Change: Decodable {
         var shown: NameAndAvatar
-        /// Seconds; null for messages that stay. Any number, so that one out of range is told as that.
+        /// Seconds, or null to keep messages. A `Double`, so that a value out of range gets a helpful error.
         var ttl: Double??
 
         private enum Keys: String, CodingKey { case ttl }
@@ -46,7 +46,7 @@ struct ConversationSettingsRoutes {
     }
 
     private struct Arrangement: Decodable {
-        /// UNIX seconds; null or 0 to hear of it again.
+        /// UNIX seconds. Null or 0 unmutes.
         var mutedUntil: Double??
         var archived: Bool?
         var pinned: Bool?
@@ -84,7 +84,7 @@ struct ConversationSettingsRoutes {
     }
 }
 
-/// Of a user or a conversation: what is left out stays, null removes it.
+/// An update to a user or conversation. An omitted field is kept, and null removes it.
 struct NameAndAvatar: Decodable {
     var name: String??
     var avatar: String??
@@ -104,7 +104,7 @@ struct NameAndAvatar: Decodable {
 }
 
 extension KeyedDecodingContainer {
-    /// Nil where the field is missing, an inner nil where it is null.
+    /// Nil if the field is missing, an inner nil if it is null.
     func changed<Value: Decodable>(_ key: Key) throws -> Value?? {
         contains(key) ? .some(try decodeIfPresent(Value.self, forKey: key)) : nil
     }

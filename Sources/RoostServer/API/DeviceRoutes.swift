@@ -2,7 +2,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/devices` and `/logout`: which of one's devices there are, and how they and their tokens end.
+/// `/devices` and `/logout`: list devices, remove them and revoke tokens.
 struct DeviceRoutes {
     let node: any NodeService
     let accounts: AccountGate
@@ -13,7 +13,7 @@ struct DeviceRoutes {
             guard let text = context.parameters["id"].map(String.init), let device = DeviceID(text) else {
                 throw Problem.wrongDevice
             }
-            // Its cursors go in every partition.
+            // This drops its cursors in every partition.
             return try await remove(device, context.caller(calls: node.callsOfAll))
         }
         table.post("/api/logout") { request, context in try await logout(request, context.caller()) }
@@ -34,7 +34,7 @@ struct DeviceRoutes {
     }
 
     private func remove(_ device: DeviceID, _ caller: Caller) async throws -> Response {
-        // A device that removes itself goes with its token.
+        // A device that removes itself loses its token too.
         let kept = caller.device == device ? nil : caller.token.id
         try await revoke(.device(device, keeping: kept), caller.user)
         return .object { $0.field("status", "removed") }

@@ -1,4 +1,4 @@
-/// A name that is shown and need not be the only one of its kind, such as a group's.
+/// A name for display that need not be unique, such as a group's.
 enum DisplayName {
     /// Characters, and bytes of UTF-8.
     static let maxLength = 256
@@ -7,8 +7,8 @@ enum DisplayName {
         "1 to \(maxLength) characters, at most \(maxBytes) bytes, not all of them invisible, and no control characters, "
         + "line breaks or direction marks"
 
-    /// It is shown in one line beside other text, which it must neither break nor turn around. Joiners and selectors
-    /// stay: emoji, Persian and Indian scripts need them.
+    /// The name appears inline, so it must not break the line or reverse other text. Joiners and variation selectors
+    /// are allowed, because emoji, Persian and Indic scripts need them.
     static func isAllowed(_ name: String) -> Bool {
         guard name.utf8.count <= maxBytes, name.count <= maxLength else { return false }
         var isVisible = false

@@ -44,7 +44,7 @@ struct HistoryRoutes {
         }
     }
 
-    /// Those that are named, without those that are not there.
+    /// The messages with these seqs. Missing ones are omitted.
     private func some(_ text: String, _ id: ConversationID, _ context: APIContext) async throws -> Response {
         let seqs = text.split(separator: ",").map { UInt64($0) ?? 0 }
         guard (1...Self.maxSeqs).contains(seqs.count), seqs.allSatisfy({ (1..<UInt64(Int64.max)).contains($0) }) else {
@@ -71,7 +71,7 @@ struct HistoryRoutes {
         }
     }
 
-    /// Members with what they have received and read of it, its sender among them.
+    /// The members who have received the message, including its sender, and whether they have read it.
     private func receipts(
         _ request: Request, _ seq: UInt64, _ id: ConversationID, _ caller: Caller
     ) async throws -> Response {
@@ -108,7 +108,7 @@ struct HistoryRoutes {
         var messages = try await read(
             id, caller, before: isAscending ? nil : before ?? UInt64(Int64.max), after: after, skip: (page - 1) * size,
             limit: size)
-        // An answer holds so many bytes at most: a page of large messages is several.
+        // Each read is limited in bytes, so a page of large messages takes several.
         var part = messages
         while messages.count < size, let last = part.last?.seq, isFull(part) {
             try Task.checkCancellation()

@@ -3,14 +3,14 @@ internal import RoostNode
 internal import RoostProtocol
 
 extension NodeService {
-    /// - Throws: what the partition refuses; 503 where it has no leader.
+    /// - Throws: the partition's refusal, or 503 if it has no leader.
     func ask<Read: PartitionRead>(
         _ question: Read, of partition: PartitionID? = nil
     ) async throws(Problem) -> Read.Answer {
         try Problem.unwrap(await read(question, of: partition))
     }
 
-    /// Every partition, in their order.
+    /// Asks every partition, and returns the answers in partition order.
     func askAll<Read: PartitionRead>(
         _ question: @Sendable (PartitionID) -> Read
     ) async throws(Problem) -> [Read.Answer] {
@@ -21,8 +21,7 @@ extension NodeService {
         return answers
     }
 
-    /// Has a command applied.
-    /// - Throws: the same.
+    /// Proposes a command and waits for its result. Throws as `ask` does.
     @discardableResult
     func apply(_ command: Command) async throws(Problem) -> CommandResult {
         let result = await propose(command)

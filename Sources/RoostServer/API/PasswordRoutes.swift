@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/token`, which keeps a user logged in, and what takes the password once more: to change it, and to end the account.
+/// Token renewal, password changes and account deletion.
 struct PasswordRoutes {
     let node: any NodeService
     let tokens: TokenAuthority
@@ -17,7 +17,7 @@ struct PasswordRoutes {
         table.delete("/api/me") { request, context in try await delete(request, context) }
     }
 
-    /// As the caller's token, with a lifetime that begins now.
+    /// Issues a token like the caller's, with a fresh lifetime.
     private func renew(_ caller: Caller) async throws -> Response {
         // Otherwise a token of minutes would buy access that the provider can never end.
         if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
@@ -35,7 +35,7 @@ struct PasswordRoutes {
         var new: String
     }
 
-    /// All tokens end, whoever has them; the answer brings a new one for the caller.
+    /// Revokes all of the account's tokens, and returns a new one.
     private func change(_ request: Request, _ context: APIContext) async throws -> Response {
         let caller = try context.caller()
         let body = try request.json(Body.self)

@@ -3,7 +3,7 @@ internal import RoostNode
 internal import RoostProtocol
 
 extension NodeService {
-    /// What everybody sees of these users; without those who do not exist.
+    /// The users' public profiles. Unknown users are omitted.
     func people(_ users: some Sequence<UserID>) async throws -> [UserID: Person] {
         let once = Array(Set(users))
         let found = try await byPartition(once, of: \.uuid) { try await ask(PeopleRead($0), of: $1) }
@@ -55,7 +55,7 @@ extension JSONText {
             $0.field("muted_until", microseconds: settings.mutedUntil > 0 ? settings.mutedUntil : nil)
             $0.field("archived", settings.isArchived)
             $0.field("pinned", settings.isPinned)
-            // Absent while the disk is too full to say.
+            // Omitted while a full disk keeps the tables out of date.
             guard let reading = conversation.reading else { return }
             $0.field("read_seq", reading.readSeq)
             $0.field("unread", reading.unread)

@@ -16,7 +16,7 @@ struct PresenceRoutes {
     }
 
     private func ofUser(_ user: UserID, _ caller: Caller) async throws -> Response {
-        // Which devices, and where, is for oneself and for those who operate the cluster.
+        // Only the user and admins see devices and nodes.
         let seesAll = caller.user == user || caller.role == .admin
         if !seesAll, try await !node.isContact(user, of: caller.user) {
             throw Problem.forbidden(

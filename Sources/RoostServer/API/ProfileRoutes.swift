@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/me`: what a user says of themselves.
+/// `/me`: the caller's profile.
 struct ProfileRoutes {
     let node: any NodeService
 
@@ -17,8 +17,7 @@ struct ProfileRoutes {
         return .object { $0.profile(of: account) }
     }
 
-    /// Every partition is told, since each has conversations of the user or may get some, and then the account, which says
-    /// what holds everywhere. Whoever hears of a failure does it again.
+    /// Tells every partition, since any may hold the user's conversations, and then the account. Safe to retry.
     private func hideReceipts(_ hides: Bool, of user: UserID) async throws {
         let partitions = (0..<node.configuration.partitions).map { PartitionID(UInt16($0)) }
         _ = try await concurrently(partitions) { [node] in

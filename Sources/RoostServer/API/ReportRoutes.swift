@@ -2,7 +2,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/reports`: what operators should look at.
+/// `/reports`: users report messages to operators.
 struct ReportRoutes {
     let node: any NodeService
 

@@ -3,10 +3,10 @@ internal import Foundation
 internal import NIOCore
 internal import RoostProtocol
 
-/// What a client keeps for the server and must not read, such as how far the cluster's logs have come: that would tell
-/// when others write. AES-GCM with keys made of the cluster's signing keys, in base64url.
+/// Encrypts state that clients hold for the server, such as sync cursors, which would reveal when others write. Uses
+/// AES-GCM with keys derived from the signing keys, and base64url.
 enum SealedText {
-    /// Nil where the cluster has no key yet.
+    /// Nil if the cluster has no key yet.
     static func seal(_ bytes: [UInt8], by keys: [SigningKey]) -> String? {
         guard let key = SigningKey.signing(among: keys) ?? keys.first,
             let box = try? AES.GCM.seal(bytes, using: symmetric(key)).combined
@@ -14,7 +14,7 @@ enum SealedText {
         return Base64URL.encode(Array(box))
     }
 
-    /// Nil where none of the keys has sealed it.
+    /// Nil if none of the keys has sealed it.
     static func open(_ text: String, by keys: [SigningKey]) -> [UInt8]? {
         guard let bytes = Base64URL.decode(text.utf8), let box = try? AES.GCM.SealedBox(combined: bytes) else {
             return nil

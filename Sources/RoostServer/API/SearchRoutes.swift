@@ -38,7 +38,7 @@ struct SearchRoutes {
         }
     }
 
-    /// No further back than every partition has looked: between older ones some would be missing.
+    /// Goes back only as far as every partition has searched, or the results would have gaps.
     private static func merge(_ pages: [SearchPage], limit: Int) -> SearchPage {
         var reached = pages.compactMap(\.reached).max()
         let found = pages.flatMap(\.messages).sorted { $0.sentAt > $1.sentAt }

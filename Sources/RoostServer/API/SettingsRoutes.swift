@@ -2,7 +2,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/settings`: what a user has set for the own account.
+/// `/settings`: the caller's privacy settings.
 struct SettingsRoutes {
     let node: any NodeService
 

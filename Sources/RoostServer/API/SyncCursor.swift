@@ -1,8 +1,8 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// Where a sync goes on: of every partition the time up to which the client has everything, and the place in the one that
-/// is being read: a version byte, then LEB128 numbers. Clients get it sealed, since it tells when others have written.
+/// Where a sync resumes: for each partition, the time up to which the client has everything, plus the position in the
+/// partition being read. Encoded as a version byte and LEB128 numbers, and encrypted with `SealedText`.
 struct SyncCursor: Sendable, Equatable {
     private static let version: UInt8 = 2
 
@@ -23,14 +23,14 @@ struct SyncCursor: Sendable, Equatable {
         covered.indices.contains(Int(partition.value)) ? covered[Int(partition.value)] : 0
     }
 
-    /// What a partition answered, to a step or to the question whether there is anything.
+    /// Advances the cursor by a partition's reply.
     mutating func take(_ reply: SyncReply, of partition: PartitionID) {
         guard covered.indices.contains(Int(partition.value)) else { return }
         step = reply.next.map { Step(partition: partition, through: reply.through, place: $0) }
         if step == nil { covered[Int(partition.value)] = max(covered[Int(partition.value)], reply.through) }
     }
 
-    /// Nil for anything that `bytes` of as many partitions did not write.
+    /// Nil unless `bytes` produced this for the same number of partitions.
     init?(_ bytes: [UInt8], partitions: Int) {
         guard bytes.first == Self.version, let numbers = Self.numbers(bytes.dropFirst()),
             numbers.count == partitions || numbers.count == partitions + 5

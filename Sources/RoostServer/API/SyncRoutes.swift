@@ -8,7 +8,7 @@ struct SyncRoutes {
     private static let defaultLimit: UInt32 = 500
     private static let maxLimit: UInt32 = 1_000
     private static let maxConversations = 1_000
-    /// Reads of one call, and bytes of contents after which it ends.
+    /// Limits for one call: reads, and bytes of content.
     private static let maxSteps = 64
     private static let maxBytes = 1 << 20
 
@@ -53,11 +53,11 @@ struct SyncRoutes {
     struct Page: Sendable {
         var cursor: SyncCursor
         var messages: [Message] = []
-        /// False where there was nothing more.
+        /// False if there was nothing more.
         var hasMore = true
     }
 
-    /// One small read after the other, until the page is full: a call costs what it answers, and ends with its client.
+    /// Fills the page with small reads, so that the cost follows the response size and stops if the client hangs up.
     private func fill(_ page: inout Page, with wanted: SyncRequest) async throws {
         var waiting: [PartitionID]?
         var bytes = 0
@@ -85,7 +85,7 @@ struct SyncRoutes {
         }
     }
 
-    /// Those that may have something; of the others the cursor says that they have not.
+    /// Returns the partitions that may have new messages, and advances the cursor past the others.
     private func changedPartitions(
         _ wanted: SyncRequest, _ cursor: inout SyncCursor
     ) async throws -> [PartitionID] {
@@ -110,7 +110,7 @@ struct SyncRoutes {
         request.conversations = wanted.conversations.filter {
             PartitionID(of: $0.uuid, count: node.configuration.partitions) == partition
         }
-        // None of them is there, and an empty list would mean all.
+        // None of them is in this partition, and an empty list would mean all.
         if request.conversations.isEmpty { request.after = .max }
         return request
     }

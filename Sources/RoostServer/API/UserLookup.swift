@@ -4,12 +4,12 @@ internal import RoostNode
 internal import RoostProtocol
 
 extension NodeService {
-    /// What a call counts that asks every partition: small questions, which go together.
+    /// The rate limit cost of a call that asks every partition. Those reads are small and batched.
     var callsOfAll: Int { max(1, configuration.partitions / 4) }
 
-    /// Whether `guest` may put these users into a group.
-    /// - Parameter written: the users as the guest named them.
-    /// - Throws: 404 that names the users who do not exist, 403 those who do not want it, 503.
+    /// Checks that `guest` may add these users to a group.
+    /// - Parameter written: the users as the request named them.
+    /// - Throws: 404 naming unknown users, 403 naming those who refuse, or 503.
     func requireWelcome(_ guest: UserID, by users: [UserID], as written: [String]) async throws {
         func list(_ users: Set<UserID>) -> String {
             let named = written.filter { UsernameRules.userID(named: $0).map(users.contains) ?? false }
@@ -69,7 +69,7 @@ extension NodeService {
         return false
     }
 
-    /// One question to each partition that some of `items` are of, and all answers together.
+    /// Groups `items` by partition, asks each one once, and joins the answers.
     func byPartition<Item: Sendable, Answer: Sendable>(
         _ items: [Item], of uuid: (Item) -> UUID128,
         _ ask: @escaping @Sendable ([Item], PartitionID) async throws -> [Answer]

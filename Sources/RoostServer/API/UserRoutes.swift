@@ -2,12 +2,12 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/users`: what everybody sees of others.
+/// `/users`: public profiles.
 struct UserRoutes {
-    /// Users of whom one call tells.
+    /// Users per call.
     private static let maxListed = 100
     private static let maxFound: UInt32 = 50
-    /// Characters to look for: by one everybody could be listed in a few calls.
+    /// The shortest query. With one character, a few calls would list everybody.
     private static let minBeginning = 2
 
     let node: any NodeService
@@ -21,7 +21,7 @@ struct UserRoutes {
         }
     }
 
-    /// By name one user, by ids those of them that there are.
+    /// Looks up one user by name, or several by id.
     private func list(_ request: Request) async throws -> Response {
         if request.query("ids") != nil {
             let users = try request.users("ids", atMost: Self.maxListed)

@@ -35,7 +35,7 @@ struct WebSocketAdmission: HTTPService {
         do {
             return .upgrade(try await admit(call, offer, headers))
         } catch {
-            // A page in a browser sees nothing of a refusal by HTTP, not even its status.
+            // Browsers do not show scripts an HTTP refusal of a WebSocket, not even its status.
             return .reply(offer.speaksRoostV1 ? WebSocketRefusal.reply(error, headers) : error.reply)
         }
     }
@@ -103,7 +103,7 @@ struct WebSocketAdmission: HTTPService {
         case "auto": clientAcks = false
         default: throw .invalid("ack must be auto or client")
         }
-        // Of features that are not known here nothing is said: an older node simply has fewer.
+        // Ignore unknown features, so that newer clients work with older nodes.
         let features = (query["features"] ?? "").split(separator: ",")
         return SessionRequest(
             user: caller.user, device: device, start: start, speaksRoostV1: offer.speaksRoostV1, clientAcks: clientAcks,

@@ -3,14 +3,13 @@ package import RoostModel
 package import RoostNode
 internal import RoostProtocol
 
-/// Whether accounts are disabled, and which of their tokens are revoked, remembered for less than a second: a token
-/// outlives its account, HTTP calls must not. Where it cannot be read, that is remembered too: a user whose partition has
-/// no leader must not wait at every call.
+/// Caches for under a second whether an account is disabled and which tokens are revoked, because a valid signature
+/// says neither. Failed lookups are cached too, so that calls do not each wait for a missing leader.
 package final class AccountGate: Sendable {
-    /// Microseconds, from the moment it was asked for: with the call's own time it stays within a second.
+    /// In microseconds from the start of the lookup, so that a revocation takes effect within a second.
     private static let lifetime: Int64 = 800_000
     private static let capacity = 4_096
-    /// For the answer; the rest of the call's time is for what it is about.
+    /// The lookup's timeout. It leaves time for the call itself.
     private static let patienceMilliseconds = 1_000
 
     /// What calls need to know of an account.
@@ -55,7 +54,7 @@ package final class AccountGate: Sendable {
         Standing(role: account.role, disabled: account.disabled, revocations: account.revocations)
     }
 
-    /// The next call asks anew: here the user has just changed something.
+    /// Drops the cached entry after the account was changed through this node.
     package func forget(_ user: UserID) { entries.withLockedValue { $0[user] = nil } }
 
     private func entry(of user: UserID) async -> Entry {
@@ -68,7 +67,7 @@ package final class AccountGate: Sendable {
         case .success(let account?): entry.standing = .success(Self.standing(of: account))
         // Not remembered: it may be created at any moment, even by a call that is running now.
         case .success(nil): return Entry(standing: .success(nil), readAt: now)
-        // From now, or every call would wait as long.
+        // Count from now, or the next call would wait again.
         case .failure: entry.readAt = node.wall()
         }
         let fresh = entry

@@ -7,7 +7,7 @@ internal import RoostProtocol
 struct Accounts: Sendable {
     /// Bytes of UTF-8.
     static let passwordLength = 1...1_024
-    /// Characters, where an operator makes the account or it is an admin's: more hangs on it than its owner's messages.
+    /// The minimum length for admins and for accounts that operators create, where more is at stake.
     static let minOperatorPassword = 8
 
     let node: any NodeService

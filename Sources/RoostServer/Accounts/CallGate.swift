@@ -2,8 +2,8 @@ internal import NIOConcurrencyHelpers
 internal import RoostCluster
 internal import RoostModel
 
-/// So many calls of one user run at once; the others wait for these. A call whose client has hung up keeps its place until
-/// its step is over, so that hanging up gives nobody more.
+/// Limits how many calls of one user run at once; the rest wait. An abandoned call keeps its slot until its current
+/// step ends, so hanging up does not bypass the limit.
 final class CallGate: Sendable {
     private struct State {
         var running: [UserID: Int] = [:]
@@ -42,7 +42,7 @@ final class CallGate: Sendable {
         }
     }
 
-    /// The place goes to the next of the user's who waits.
+    /// Passes the slot to the user's next waiting call.
     private func leave(_ user: UserID) {
         let next: CheckedContinuation<Bool, Never>? = state.withLockedValue { state in
             if let next = state.waiting.popFirst(of: user) { return next }

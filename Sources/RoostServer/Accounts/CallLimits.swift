@@ -4,12 +4,12 @@ internal import RoostCluster
 internal import RoostModel
 package import RoostNode
 
-/// Whose wrong passwords for an account count together: those from one address, or of one device that has been in before.
+/// The key for counting wrong passwords: an account, plus an address or a device that has logged in before.
 struct Guesser: Hashable {
-    /// Nil for a name that cannot be one.
+    /// Nil for an invalid username.
     var user: UserID?
     var address: ClientAddress
-    /// A token of the account, in force or not. Whoever guesses has none, so others' guesses never keep its owner out.
+    /// A token for the account, even an expired one. An attacker has none, so their guesses cannot lock the owner out.
     var token: UUID128?
 
     static func == (a: Guesser, b: Guesser) -> Bool {
@@ -22,8 +22,7 @@ struct Guesser: Hashable {
     }
 }
 
-/// How often one may log in, register and call: by address, by user, and by both where a password was wrong. Each node counts
-/// for itself.
+/// Rate limits for logins, registrations, wrong passwords and calls. Each node counts separately.
 package final class CallLimits: Sendable {
     private struct Tables {
         var logins: BucketTable<ClientAddress>
@@ -34,7 +33,7 @@ package final class CallLimits: Sendable {
 
     private let node: any NodeService
     private let includesLoopback: Bool
-    /// Nanoseconds for which a login may be held: with its work it stays within a call's time.
+    /// How long a login may be delayed, in nanoseconds. It must still finish within the HTTP timeout.
     private let patience: UInt64
     /// The same for any other call.
     private let hold: UInt64
@@ -54,10 +53,9 @@ package final class CallLimits: Sendable {
                 calls: BucketTable(RateLimit(limits.callsPerSecondUser, perSeconds: 1, atOnce: 10))))
     }
 
-    /// Who has guessed wrong too often gets one more look at a password in a while, not none: the next to ask may be the
-    /// account's owner at the same address.
-    /// - Returns: how long to wait before the password is looked at, nanoseconds; nil where a wrong one is to be counted.
-    /// - Throws: 429, before anything has been worked out.
+    /// After too many wrong passwords, attempts are slowed down but not blocked: the owner may share the address.
+    /// - Returns: nanoseconds to wait before checking the password, or nil if a failure still has to be counted.
+    /// - Throws: 429, before any hashing.
     func admitLogin(of guesser: Guesser) throws(Problem) -> UInt64? {
         let now = node.now()
         let refusal = tables.withLockedValue { tables -> Result<UInt64?, Problem> in
@@ -85,8 +83,7 @@ package final class CallLimits: Sendable {
         }
     }
 
-    /// Returns when it is the call's turn. One whose turn is too far off is refused, but not at once: whoever is told no in no
-    /// time asks again in no time.
+    /// Waits for the call's turn. Even a refusal is delayed, so that a client cannot retry in a tight loop.
     func admitCall(of user: UserID) async throws {
         let now = node.now()
         let (isTaken, wait) = tables.withLockedValue { $0.calls.reserve(user, within: hold, now: now) }
@@ -94,7 +91,7 @@ package final class CallLimits: Sendable {
         if !isTaken { throw Problem.rateLimited("too many calls", wait) }
     }
 
-    /// A call was more work than most: as much as so many more.
+    /// Charges an expensive call as several.
     func charge(_ user: UserID, calls: Int) {
         let now = node.now()
         tables.withLockedValue { $0.calls.charge(user, calls, now: now) }

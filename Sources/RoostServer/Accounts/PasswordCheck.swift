@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// Looks at passwords, as often as somebody may guess at an account.
+/// Verifies passwords under the limits on guessing.
 struct PasswordCheck: Sendable {
     let node: any NodeService
     let passwords: PasswordHasher
@@ -22,7 +22,7 @@ struct PasswordCheck: Sendable {
         if let wait { try await Task.sleep(for: .nanoseconds(wait)) }
         let matches: Bool
         do {
-            // Names that nobody has wait for each other, and not each for itself.
+            // Unknown names share one queue, so inventing names gains no extra turns.
             matches = try await passwords.verify(
                 password, against: account?.passwordHash, for: .init(guesser.address, account?.user))
         } catch is PasswordHasher.Busy {

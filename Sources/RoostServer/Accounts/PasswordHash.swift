@@ -45,7 +45,7 @@ extension PasswordHash: LosslessStringConvertible {
         "scrypt$\(logN)$\(r)$\(p)$\(Data(salt).base64EncodedString())$\(Data(hash).base64EncodedString())"
     }
 
-    /// Nil for anything else, and for parameters that would take the machine away (over 1 GiB).
+    /// Nil for malformed text, and for parameters that need more than 1 GiB.
     init?(_ text: String) {
         let parts = text.split(separator: "$", omittingEmptySubsequences: false)
         guard parts.count == 6, parts[0] == "scrypt",

@@ -4,8 +4,8 @@ internal import NIOPosix
 internal import RoostCluster
 internal import RoostModel
 
-/// Makes and checks password hashes on threads of its own, with a bounded queue: a login costs tens of milliseconds of
-/// processor, which must not stand in the way of messages. Those who ask take turns, so that a flood waits for itself.
+/// Hashes and verifies passwords on its own threads, because each takes tens of milliseconds and must not delay
+/// messages. The queue is bounded and fair, so a flood only slows down its sender.
 package final class PasswordHasher: Sendable {
     /// An address; on loopback, where all clients of a proxy have the same one, an account.
     enum Asker: Hashable {
@@ -22,7 +22,7 @@ package final class PasswordHasher: Sendable {
 
     private let pool: NIOThreadPool
     private let logN: Int
-    /// Each is told whether it is done at all, or the process ends.
+    /// The argument is false if the pool is shutting down.
     private let waiting: NIOLockedValueBox<FairQueue<Asker, @Sendable (Bool) -> Void>>
     private let hasStoodBack = ThreadSpecificVariable<Mark>()
     private final class Mark: Sendable {}
@@ -77,7 +77,7 @@ package final class PasswordHasher: Sendable {
             guard waiting.withLockedValue({ $0.append(check, of: asker) }) != nil else {
                 return continuation.resume(throwing: Busy())
             }
-            // Does the next one, whosever that is.
+            // Runs whichever check is next in the fair queue, not necessarily this one.
             pool.submit { [self] state in
                 standBack()
                 waiting.withLockedValue { $0.popFirst() }?.element(state == .active)
@@ -85,12 +85,12 @@ package final class PasswordHasher: Sendable {
         }
     }
 
-    /// Messages go first: a thread that checks passwords gets what is left of the processor.
+    /// Lowers this thread's priority, so that messages go first.
     private func standBack() {
         guard hasStoodBack.currentValue == nil else { return }
         hasStoodBack.currentValue = Mark()
         #if os(Linux)
-        // There it is of this thread alone.
+        // On Linux this affects only the calling thread.
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
         #endif
     }

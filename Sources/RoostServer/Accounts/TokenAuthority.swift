@@ -5,14 +5,14 @@ package import RoostModel
 package import RoostNode
 package import RoostProtocol
 
-/// Signs and checks access tokens: JWT as RFC 8725 would have it, HS256 and nothing else, by the cluster's signing keys.
+/// Signs and verifies access tokens: JWTs following RFC 8725, HS256 only, with the cluster's signing keys.
 package actor TokenAuthority {
     package static let issuer = "roost"
     /// Bytes.
     package static let maxTokenLength = ClientToken.maxLength
     /// Partition 0 is asked for an unknown key at most once in this time, microseconds.
     private static let refreshInterval: Int64 = 1_000_000
-    /// What this node has come to know of the keys is taken over at least so often, microseconds.
+    /// How often keys are copied from the node, in microseconds.
     private static let syncInterval: Int64 = 250_000
     /// Seconds by which the clock of the node that issued a token may be ahead.
     private static let maxAhead: Int64 = 300
@@ -37,8 +37,8 @@ package actor TokenAuthority {
     }
 
     /// - Parameters:
-    ///   - account: as its partition's leader has it: what was revoked before is revoked.
-    ///   - device: which the token is for alone, where it is for one.
+    ///   - account: read from the leader, so that its generation is current.
+    ///   - device: restricts the token to one device.
     package func issue(
         to account: AccountRecord, role: AccountRole, device: DeviceID? = nil
     ) async throws -> Issued {
@@ -57,14 +57,14 @@ package actor TokenAuthority {
             expiresIn: lifetimeSeconds)
     }
 
-    /// Whether the account still takes it is for `AccountGate` and the user's partition to say.
-    /// - Parameter evenExpired: one that has expired is as good: it is only to show who has had it.
-    /// - Throws: 401, or 503 where the keys cannot be had.
+    /// Checks signature and claims. `AccountGate` and the user's partition check for revocation.
+    /// - Parameter evenExpired: accepts an expired token, as proof of an earlier login.
+    /// - Throws: 401, or 503 if the keys are unavailable.
     package func verify(_ token: String, evenExpired: Bool = false) async throws(Problem) -> Caller {
         let bytes = Array(token.utf8)
         guard bytes.count <= Self.maxTokenLength else { throw .unauthorized("the token is too long") }
         let parts = bytes.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        // Strictly, the signature too: otherwise one token has many texts.
+        // Decode the signature strictly too, or one token would have several spellings.
         guard parts.count == 3, let header = Self.header(parts[0]), Base64URL.decode(parts[2]) != nil else {
             throw .unauthorized("this is not a token")
         }
@@ -109,7 +109,7 @@ package actor TokenAuthority {
         SigningKey.signing(among: known) ?? known.min { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
     }
 
-    /// What is not known here is looked up where keys are made, before a token is refused.
+    /// Asks partition 0 for an unknown key before refusing the token.
     private func require(_ kid: String) async throws(Problem) {
         await sync(always: false)
         if isKnown(kid) { return }
@@ -121,7 +121,7 @@ package actor TokenAuthority {
 
     private func isKnown(_ kid: String) -> Bool { known.contains { $0.id == kid } }
 
-    /// Takes over what this node knows, which is told of new keys before they sign, and of those that are removed.
+    /// Copies the node's keys. The node learns of a new key before it is used.
     private func sync(always: Bool) async {
         let now = node.wall()
         if !always, let lastSync, abs(now - lastSync) < Self.syncInterval { return }
@@ -129,7 +129,7 @@ package actor TokenAuthority {
         await take(await node.signingKeys())
     }
 
-    /// False where nobody could be asked.
+    /// False if nobody could be asked.
     private func refresh() async -> Bool {
         let now = node.wall()
         if let lastRefresh, !known.isEmpty, abs(now - lastRefresh) < Self.refreshInterval { return true }
@@ -140,7 +140,7 @@ package actor TokenAuthority {
     }
 
     private func take(_ found: [SigningKey]) async {
-        // An answer without keys is no news: what was signed stays signed.
+        // Ignore an empty answer: existing tokens must stay valid.
         guard !found.isEmpty, found != known else { return }
         let fresh = JWTKeyCollection()
         for key in found {

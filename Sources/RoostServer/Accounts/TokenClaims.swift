@@ -13,10 +13,10 @@ struct TokenClaims: JWTPayload, Equatable {
     var exp: Int
     /// A UUID.
     var jti: String
-    /// The account's generation: what is revoked later has a higher one.
+    /// The account's revocation generation when the token was issued.
     var gen: UInt64
     var role: String
-    /// The device that logged in, where it said so: the token speaks for no other.
+    /// If set, the token is valid only for this device.
     var device: String?
 
     enum CodingKeys: String, CodingKey {

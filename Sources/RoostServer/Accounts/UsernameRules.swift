@@ -2,18 +2,17 @@ internal import Foundation
 package import RoostModel
 internal import RoostProtocol
 
-/// What a username may be, and when two are the same. User ids are derived from the result, so every node and every
-/// lookup must come to the same: this is the only place that maps names.
+/// Validates and normalises usernames. User ids derive from the result, so this must be the only place that does it.
 ///
-/// A name is mapped by NFKC (UAX #15) and case folding, which makes the same of all that PRECIS' UsernameCaseMapped does
-/// (RFC 8265, 3.3), and of more. Only what Unicode has assigned is taken, since only that is mapped alike for ever.
+/// Names are mapped by NFKC (UAX #15) and case folding, which unifies at least as much as PRECIS UsernameCaseMapped
+/// (RFC 8265, 3.3). Only assigned code points are allowed, because only their mapping is stable.
 package enum UsernameRules {
     /// Characters.
     package static let maxLength = 64
-    /// Of UTF-8, as it was written and as it is mapped: whoever sends to names must not keep a node busy with mapping them.
+    /// Bytes of UTF-8, before and after mapping. It bounds the work that one name can cause.
     package static let maxBytes = 256
 
-    /// The name as a key; nil where it may not be a name.
+    /// The normalised name, or nil if it is not allowed.
     package static func fold(_ name: String) -> String? {
         guard !name.isEmpty, name.utf8.count <= maxBytes else { return nil }
         // Most names are ASCII, and the patterns take all of those.
@@ -21,7 +20,7 @@ package enum UsernameRules {
         guard let folded = isPlain ? name.lowercased() : map(name), folded.count <= maxLength,
             isPlain || isAllowed(folded), !AccountRecord.isExternal(folded)
         else { return nil }
-        // It would be taken for a user's id, here or by a client that takes those without hyphens.
+        // Refuse names that look like a user id, with or without hyphens.
         let isID = UUID128(folded) != nil || folded.utf8.count == 32 && folded.allSatisfy(\.isHexDigit)
         return isID ? nil : folded
     }
@@ -38,7 +37,7 @@ package enum UsernameRules {
     /// Whom an id or a username names.
     package static func userID(named text: String) -> UserID? { UserID(text) ?? userID(of: text) }
 
-    /// As it is shown: as it was written, but for what only looks different.
+    /// The name for display: as typed, in NFKC.
     package static func shown(_ name: String) -> String { name.precomposedStringWithCompatibilityMapping }
 
     private static func map(_ name: String) -> String? {
@@ -46,7 +45,7 @@ package enum UsernameRules {
         // One character may become eighteen.
         guard normal.utf8.count <= maxBytes else { return nil }
         let folded = normal.folding(options: .caseInsensitive, locale: nil)
-        // An i keeps its dot when a second one is put on it, as folding makes it of the Turkish capital: nobody sees it.
+        // Folding the Turkish capital İ gives an i with a second, invisible dot. Drop it.
         var seen = String.UnicodeScalarView()
         for scalar in folded.unicodeScalars {
             if scalar == "\u{307}", seen.last?.properties.isSoftDotted == true { continue }
@@ -63,7 +62,7 @@ package enum UsernameRules {
         return patterns.allSatisfy { $0.firstMatch(in: parts, range: whole) != nil }
     }
 
-    /// Of a name with letters and marks apart. ICU's expressions: it knows each character's script and direction.
+    /// Matched against the decomposed name. ICU knows each character's script and direction.
     private static let patterns = try? [characters, scripts, direction].map {
         try NSRegularExpression(pattern: #"\A(?:\#($0))\z"#)
     }

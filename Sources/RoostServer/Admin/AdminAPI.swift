@@ -9,8 +9,8 @@ package struct AdminAPI: HTTPService {
     private let dashboard: WebPages
 
     /// - Parameters:
-    ///   - tokens: what a bearer must know of everything but the health checks.
-    ///   - pages: what keeps web pages from the same.
+    ///   - tokens: required for everything but the health checks.
+    ///   - pages: keeps other sites' web pages out.
     package init(
         node: any NodeService, passwords: PasswordHasher, tokens: AdminTokens, pages: PageGuard, loop: LoopMonitor,
         certificates: NodeCertificates? = nil, web: WebSource = .program, log: RecentLog, logger: Logger

@@ -43,7 +43,7 @@ struct AdminKeyRoutes {
 }
 
 extension JSONText {
-    /// All but its secret.
+    /// Everything except the secret.
     fileprivate mutating func key(_ key: SigningKey, signing: String?) {
         object {
             $0.field("id", key.id)

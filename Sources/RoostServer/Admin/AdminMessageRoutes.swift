@@ -4,7 +4,7 @@ internal import RoostProtocol
 
 /// Where a message is, since when on which replica, and what each device has done with it: why did Bob not get it?
 struct AdminMessageRoutes {
-    /// For each replica's answer; one that does not come is told as such.
+    /// The timeout for each replica. One that misses it is reported as not answering.
     private static let replicaMilliseconds = 1_000
 
     let node: any NodeService
@@ -18,7 +18,7 @@ struct AdminMessageRoutes {
         var partition: PartitionID
         var replicas: [ReplicaFate] = []
         var devices: [MessageFate] = []
-        /// Users of whom it is not known which devices they have: their partition did not answer.
+        /// Users whose devices are unknown because their partition did not answer.
         var unknown: [UserID] = []
     }
 
@@ -38,7 +38,7 @@ struct AdminMessageRoutes {
         return .json { Self.write(id, complete, into: &$0) }
     }
 
-    /// The oldest of that id: whoever has seen a message may send others under its id, to hide it from here.
+    /// Finds the oldest message with this id. Otherwise anybody could hide a message by reusing its id.
     private func locate(_ id: MessageID, among users: [UserID]) async throws(Problem) -> Answer {
         var refusal: Rejection?
         var found: Answer?
@@ -89,7 +89,7 @@ struct AdminMessageRoutes {
 struct ReplicaFate: Sendable, Equatable {
     let node: NodeID
     let isVoter: Bool
-    /// Nil where the replica did not answer in time.
+    /// Nil if the replica did not answer in time.
     let holds: Bool?
     /// To the second, by the replica's clock; microseconds since 1970.
     let syncedAt: Int64?
@@ -104,7 +104,7 @@ struct ReplicaFate: Sendable, Equatable {
         self.holds = holds
         applied = status.map { holds == true && $0.appliedIndex >= location.index }
         lastIndex = status?.lastIndex
-        // The recorded time is up to a second early: not before the message was sent, where that second leaves room.
+        // The recorded time may be up to a second early. Within that second, do not show it before the send.
         syncedAt = holds == true ? status?.syncedAt.map { max($0, min(location.sentAt, $0 + 1_000_000)) } : nil
     }
 }

@@ -36,7 +36,7 @@ package struct AdminTokens: Sendable {
         self.isOpen = isOpen
     }
 
-    /// Nil for one who may do nothing. Takes as long whichever token it is, and however much of it is right.
+    /// The token owner's name, or nil if access is denied. Runs in constant time.
     func name(of given: String?) -> String? {
         let digest = ConstantTime.digest(given ?? "")
         var found: String?

@@ -6,7 +6,7 @@ internal import RoostProtocol
 /// Accounts as an operator sees and makes them.
 struct AdminUserRoutes {
     private static let maxPage: UInt32 = 1_000
-    /// Of each conversation, to tell one from another.
+    /// Enough members to tell conversations apart.
     private static let shownMembers = 3
 
     let node: any NodeService
@@ -99,7 +99,7 @@ struct AdminUserRoutes {
         }
     }
 
-    /// From a user to a message whose id nobody knows.
+    /// Lists a user's conversations, so that an operator can find a message without knowing its id.
     private func conversations(_ request: Request, of user: UserID) async throws -> Response {
         guard let devices = try await node.ask(DevicesRead(of: user)) else { throw Problem(.unknownUser) }
         let page = try await node.conversationPage(request, of: user)

@@ -1,15 +1,15 @@
 internal import NIOConcurrencyHelpers
 package import NIOCore
 
-/// How late the core event loop is: a task that should run every 100 ms tells.
+/// Measures the lag of the core event loop with a task that is due every 100 ms.
 package final class LoopMonitor: Sendable {
     private static let interval = TimeAmount.milliseconds(100)
 
     private struct Lag {
         var last: Int64 = 0
-        /// The worst since it was asked for last.
+        /// The worst since the last `take`.
         var worst: Int64 = 0
-        /// Those of the last 5 seconds; the oldest gives its place to the next.
+        /// A ring buffer of the last 5 seconds.
         var recent = [Int64](repeating: 0, count: 50)
         var next = 0
     }
@@ -40,7 +40,7 @@ package final class LoopMonitor: Sendable {
         task.withLockedValue { $0?.cancel() }
     }
 
-    /// Seconds; asking begins a new worst.
+    /// In seconds. Resets `worst`.
     func take() -> (last: Double, worst: Double) {
         lag.withLockedValue { lag in
             defer { lag.worst = lag.last }
@@ -48,7 +48,7 @@ package final class LoopMonitor: Sendable {
         }
     }
 
-    /// Likewise, with the worst of the last 5 seconds, whoever asks.
+    /// In seconds, with the worst of the last 5 seconds. Resets nothing.
     func recent() -> (last: Double, worst: Double) {
         lag.withLockedValue { (Double($0.last) / 1e9, Double($0.recent.max() ?? 0) / 1e9) }
     }

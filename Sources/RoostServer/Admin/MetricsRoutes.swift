@@ -19,7 +19,7 @@ struct MetricsRoutes {
         }
     }
 
-    /// For people, who look once a second.
+    /// For the dashboard, which polls once a second.
     func recent() async -> JSONText {
         let families = await families(lag: loop.recent())
         return JSONText { $0.metrics(families) }
@@ -114,7 +114,7 @@ enum PrometheusText {
 }
 
 extension JSONText {
-    /// What stands for the whole node: samples without labels, and histograms.
+    /// Writes the node-wide metrics: unlabelled samples and histograms.
     fileprivate mutating func metrics(_ families: [MetricsView.Family]) {
         object { json in
             for family in families {
@@ -142,7 +142,7 @@ extension JSONText {
         }
     }
 
-    /// Null where it is infinite, or none.
+    /// Writes null for infinity and NaN.
     private mutating func number(_ number: Double) {
         if number.isFinite { raw(PrometheusText.number(number)) } else { value(nil) }
     }

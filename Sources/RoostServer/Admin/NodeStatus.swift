@@ -3,9 +3,9 @@ internal import RoostModel
 package import RoostNode
 internal import RoostProtocol
 
-/// What a node says of itself to operators, in one JSON object.
+/// A node's status report for operators, as one JSON object.
 package struct NodeStatus: Sendable {
-    /// Of all nodes together: an equal part of it is well within a frame between nodes.
+    /// For all nodes together. Each node's share fits easily in a peer frame.
     private static let maxBytes = 8 << 20
 
     private let node: any NodeService
@@ -28,7 +28,7 @@ package struct NodeStatus: Sendable {
         }
     }
 
-    /// In a cluster where it would be too long, the longest parts are missing.
+    /// Omits the longest parts if the report exceeds this node's share.
     func text() async -> JSONText {
         let view = await node.view()
         let own = view.partitions.filter { $0.leader == nil || $0.leader == view.node }

@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/admin/overview`: what all nodes say of themselves. A page can ask only the node it is from, which asks the others.
+/// `/admin/overview`: the status of all nodes. The dashboard can only call its own node, which asks the others.
 struct OverviewRoutes {
     /// For each node's answer.
     private static let milliseconds = 500
@@ -52,7 +52,7 @@ struct OverviewRoutes {
     }
 }
 
-/// However many ask, one at a time gathers, and the others take what it got.
+/// Caches the overview. Concurrent callers share one round of requests.
 private actor LastOverview {
     private var text: JSONText?
     private var expires: UInt64 = 0

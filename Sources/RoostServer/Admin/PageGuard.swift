@@ -4,7 +4,7 @@ package import RoostNode
 /// Keeps web pages out of the admin port. Any page that an operator looks at can have their browser call this port: such a
 /// call must change nothing, and tell the page nothing.
 package struct PageGuard: Sendable {
-    /// What the port may be called, beside loopback's own names; nil where every call needs a token, which no page has.
+    /// Accepted host names besides loopback. Nil if every call needs a token, which a hostile page lacks.
     private let hosts: Set<HostName>?
 
     package init(_ config: ClusterConfig, isOpen: Bool) {
@@ -13,17 +13,17 @@ package struct PageGuard: Sendable {
 
     package init(hosts: [String]?) { self.hosts = hosts.map { Set($0.map { HostName($0) }) } }
 
-    /// - Throws: 421, 403 or 415 for what a page may have had sent.
+    /// - Throws: 421, 403 or 415 for a request that another site's page could have caused.
     func check(_ head: HTTPRequestHead) throws(Problem) {
         guard isKnownHost(head.headers.first(name: "host")) else { throw Self.unknownHost }
         let changes = head.method != .GET && head.method != .HEAD
-        // A link from elsewhere may be followed: its page does not see where it leads.
+        // Allow following a link: the linking page cannot read the result.
         let isLink = !changes && head.headers.whole("sec-fetch-dest") == "document"
         guard isLink || isOwnPage(head) else { throw .forbidden("web pages of other sites cannot use the admin port") }
         guard !changes || head.headers.isJSON else { throw .notJSON }
     }
 
-    /// The name of a page's site may come to mean this machine (DNS rebinding): then the browser takes both for one site.
+    /// Stops DNS rebinding, where a hostile name resolves to this machine and so passes the same-origin check.
     private func isKnownHost(_ header: String?) -> Bool {
         guard let hosts else { return true }
         guard let host = header.flatMap({ HostName(header: $0) }) else { return false }
@@ -45,14 +45,13 @@ package struct PageGuard: Sendable {
 }
 
 extension HTTPHeaders {
-    /// All that a header says, however many times it was sent (RFC 9110, section 5.2).
+    /// All values of a header, joined (RFC 9110, section 5.2).
     func whole(_ name: String) -> String? {
         let values = self[name]
         return values.isEmpty ? nil : values.joined(separator: ", ")
     }
 
-    /// Whether the body is said to be JSON, or there is none. No form can say so, and a page of another site must be allowed
-    /// to first.
+    /// Whether the body is empty or declared as JSON. Forms cannot declare that, and other sites need a preflight.
     var isJSON: Bool {
         guard let type = whole("content-type") else {
             return self["transfer-encoding"].isEmpty && whole("content-length") ?? "0" == "0"

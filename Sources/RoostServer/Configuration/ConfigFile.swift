@@ -2,8 +2,7 @@ internal import Foundation
 internal import RoostModel
 package import RoostNode
 
-/// Reads `cluster.json`. Strict: whatever is unknown, missing, twice or out of its range is an error that names the
-/// key.
+/// Reads `cluster.json` strictly: an unknown, missing, duplicate or out-of-range key is an error that names it.
 package enum ConfigFile {
     /// Larger files are refused unread.
     private static let maxBytes = 1_048_576
@@ -140,7 +139,7 @@ package enum ConfigFile {
         }
     }
 
-    /// Values that are right each, but not together.
+    /// Checks constraints between settings.
     private static func checkTogether(_ config: ClusterConfig) throws(ConfigError) {
         let timing = config.timing
         guard timing.raftHeartbeatMilliseconds * 2 <= timing.electionMilliseconds else {

@@ -1,5 +1,4 @@
-/// A JSON value as it stands in a configuration file. Members keep their order, and a key twice is an error, which
-/// is why this is not `JSONDecoder`.
+/// A JSON value from a configuration file. Unlike with `JSONDecoder`, keys keep their order and duplicates are errors.
 enum ConfigValue: Equatable, Sendable {
     case object([Member])
     case array([ConfigValue])

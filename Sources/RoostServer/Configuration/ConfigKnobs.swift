@@ -1,7 +1,6 @@
 package import RoostNode
 
-/// A whole number of `cluster.json` that has a default: its key, where it goes and what it may be. The reasons for the
-/// defaults stand in docs/configuration.md.
+/// An optional integer setting in `cluster.json`. `docs/configuration.md` explains the defaults.
 package struct ConfigKnob<Section> {
     package let key: String
     package let property: WritableKeyPath<Section, Int>

@@ -1,7 +1,7 @@
 internal import Foundation
 internal import RoostNode
 
-/// The keys of `security` that are no numbers.
+/// The settings under `security` that are not numbers.
 enum SecurityKeys {
     /// - Parameter directory: what relative paths are relative to; absolute.
     static func read(

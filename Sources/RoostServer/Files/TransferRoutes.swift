@@ -54,7 +54,7 @@ struct TransferRoutes {
         var body = body
         try await store.upload(record) { count in
             left -= count
-            // One byte more at the end shows whether a chunked body goes on.
+            // One byte more at the end shows whether a chunked body continues.
             let bytes = try await body.readPart(left == 0 ? count + 1 : count)
             guard bytes.readableBytes == count else { throw bytes.readableBytes > count ? tooLong : tooShort }
             return bytes

@@ -2,7 +2,7 @@ internal import Logging
 package import RoostModel
 package import RoostProtocol
 
-/// Whom a token speaks for.
+/// The identity that a token proves.
 package struct Caller: Sendable, Equatable {
     package enum Credential: Sendable, Equatable {
         /// A token that the cluster issued.
@@ -13,7 +13,7 @@ package struct Caller: Sendable, Equatable {
 
     package var user: UserID
     package var role: AccountRole
-    /// For which the token speaks alone, where it was made for one.
+    /// Set if the token is restricted to one device.
     package var device: DeviceID?
     package var token: TokenStamp
     /// UNIX seconds.
@@ -23,17 +23,17 @@ package struct Caller: Sendable, Equatable {
     package var expires: Double { Double(token.expires) }
 }
 
-/// What belongs to one call on its way to its route.
+/// Per-request state that middleware passes to the route.
 package struct APIContext: Sendable {
     let logger: Logger
     let address: ClientAddress
     /// `MemoryMiddleware` puts it into the request.
     let body: HTTPBody
-    /// The parts of the path that its route names.
+    /// Path parameters, such as `:id`.
     var parameters: [Substring: Substring] = [:]
     /// Set by `AuthMiddleware`.
     package var authenticated: Caller?
-    /// The same.
+    /// Set by `AuthMiddleware`.
     var limits: CallLimits?
     /// Set by `APIKeyMiddleware`.
     var key: APIKey?
@@ -52,7 +52,7 @@ package struct APIContext: Sendable {
         return authenticated
     }
 
-    /// This call is as much work as `calls` are, and counts as so many.
+    /// Returns the caller, and charges this call as `calls` against their rate limit.
     func caller(calls: Int) throws(Problem) -> Caller {
         let caller = try caller()
         limits?.charge(caller.user, calls: calls - 1)

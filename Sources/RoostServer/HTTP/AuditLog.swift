@@ -4,7 +4,7 @@ internal import NIOHTTP1
 internal import RoostCluster
 internal import RoostNode
 
-/// What a call has to say of itself in the audit log, beyond its path.
+/// Details that a route adds to its audit log line.
 package final class AuditNote: Sendable {
     private let text = NIOLockedValueBox<String?>(nil)
 

@@ -31,12 +31,12 @@ struct AuthMiddleware: Middleware {
     }
 }
 
-/// Runs the calls that `AuthMiddleware` let through once they are there with their bodies, so many of a user at once.
+/// Limits how many of a user's calls run at once. Comes after authentication and after the body is read.
 struct TurnMiddleware: Middleware {
     let accounts: AccountGate
     let limits: CallLimits
     let gate = CallGate()
-    /// An answer of so many bytes counts as one more call.
+    /// This many bytes of response count as one more call.
     private static let bytesOfACall = 16_384
 
     func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {

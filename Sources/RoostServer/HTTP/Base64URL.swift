@@ -19,7 +19,7 @@ enum Base64URL {
         let length = standard.count
         while standard.count % 4 != 0 { standard.append(UInt8(ascii: "=")) }
         guard let bytes = Data(base64Encoded: Data(standard)) else { return nil }
-        // One text for the same bytes: the bits that the last character has too many must be zero.
+        // Accept only the canonical encoding, in which the last character's spare bits are zero.
         return bytes.base64EncodedData().prefix(length) == Data(standard[..<length]) ? bytes : nil
     }
 }

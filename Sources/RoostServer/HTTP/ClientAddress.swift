@@ -1,7 +1,7 @@
 internal import Foundation
 package import NIOCore
 
-/// Whom limits by address mean: an IPv4 address, or the /64 of an IPv6 one, which is what one customer gets.
+/// The key for per-address limits: an IPv4 address, or an IPv6 /64, which is what one customer gets.
 package struct ClientAddress: Hashable, Sendable {
     /// The 128 bits of an IPv6 address; an IPv4 one is mapped into them, as a socket for both shows it.
     let high, low: UInt64

@@ -4,16 +4,16 @@ internal import NIOHTTP1
 internal import RoostCluster
 package import RoostNode
 
-/// What a port takes of connections.
+/// A port's connection limits.
 package struct ConnectionLimits: Sendable {
     package var total: Int
-    /// Of one address at the same time; 0: no limit.
+    /// Open connections per address. 0: no limit.
     package var perAddress = 0
-    /// Of one address, new ones a second; 0: no limit.
+    /// New connections per address and second. 0: no limit.
     package var newPerSecond = 0
     /// Whether the two hold on loopback, where a proxy makes all connections.
     package var includesLoopback = false
-    /// Of those beyond, where the port speaks TLS: so many at once, and so many a second, shake hands to be told so.
+    /// TLS handshakes allowed just to send a refusal, both at once and per second.
     package var refusals = 64
 
     package init(total: Int) { self.total = total }
@@ -27,19 +27,19 @@ package struct ConnectionLimits: Sendable {
     }
 }
 
-/// Counts connections, all of them and by address, up to limits. Where there are as many as there may be, the one that has
-/// waited longest for its client makes room: silence holds no place that somebody needs.
+/// Enforces connection limits, in total and per address. When the port is full, the longest idle connection is closed,
+/// so that silent clients cannot hold places.
 final class ConnectionGate: Sendable {
     typealias Place = WaitingLine<any Channel>.Place
 
     enum Decision: Equatable {
         /// `leave` must follow.
         case entered
-        /// Not before so many seconds.
+        /// The client may retry after this many seconds.
         case refused(retryAfter: Int)
     }
 
-    /// Seconds: those who were refused together do not come back together.
+    /// A random delay in seconds, so that refused clients do not all return together.
     private static let retryAfter = 3...12
 
     private struct State {
@@ -101,7 +101,7 @@ final class ConnectionGate: Sendable {
         }
     }
 
-    /// Whether one that was refused shakes hands to hear it, which costs more than a plain answer; `endRefusal` must follow.
+    /// Whether to spend a TLS handshake on telling a client that it is refused. If so, `endRefusal` must follow.
     func beginRefusal(now: UInt64) -> Bool {
         guard let rate = RateLimit(limits.refusals) else { return false }
         return state.withLockedValue { state in
@@ -119,7 +119,7 @@ final class ConnectionGate: Sendable {
     }
 }
 
-/// Tells one client too many so, before it has said anything, and closes.
+/// Answers 503 and closes, without waiting for a request.
 final class OverloadedHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -146,7 +146,7 @@ final class OverloadedHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {}
 }
 
-/// The same to one that has shaken hands over TLS: it is answered once it has asked.
+/// Answers 503 to the first request on a TLS connection that is over the limit.
 struct OverloadedService: HTTPService {
     let retryAfter: Int
 

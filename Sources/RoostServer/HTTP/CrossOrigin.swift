@@ -1,7 +1,6 @@
 internal import NIOHTTP1
 
-/// Which web pages of other origins may call a port, by the CORS protocol of the Fetch standard. Cookies are never allowed:
-/// a page can do what the token can that it was given.
+/// CORS: which origins may call a port. Cookies are never allowed, so a page can do only what its token permits.
 package struct CrossOrigin: Sendable {
     /// Nil: all.
     private let origins: Set<String>?
@@ -15,7 +14,7 @@ package struct CrossOrigin: Sendable {
         return !text[..<colon.lowerBound].isEmpty && HostName(header: String(text[colon.upperBound...])) != nil
     }
 
-    /// Lets the page of `call` see an answer with these headers; nil stands for a call that was not heard.
+    /// Adds the CORS headers to a response. `call` is nil if no request was read.
     func add(to headers: inout HTTPHeaders, for call: HTTPRequestHead?) {
         if let origins {
             headers.add(name: "vary", value: "origin")
@@ -29,7 +28,7 @@ package struct CrossOrigin: Sendable {
         }
     }
 
-    /// The answer to a browser that asks whether a page may make a call; nil for any other call.
+    /// The response to a preflight request. Nil for any other request.
     func preflight(_ head: HTTPRequestHead) -> Response? {
         guard head.method == .OPTIONS, head.headers.contains(name: "access-control-request-method") else { return nil }
         return Response(

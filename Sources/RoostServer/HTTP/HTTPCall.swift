@@ -6,7 +6,7 @@ internal import RoostProtocol
 package struct HTTPCall: Sendable {
     package var head: HTTPRequestHead
     package var body: HTTPBody
-    /// Who calls.
+    /// The caller's address.
     package var address: ClientAddress
 
     package init(
@@ -21,11 +21,11 @@ package struct HTTPCall: Sendable {
     package var path: Substring { head.uri.prefix { $0 != "?" } }
 }
 
-/// The body of a call: there with its head, as most are, or still at the client, where it costs nothing.
+/// A request body. Most arrive with the head; others stay unread, and cost nothing, until they are needed.
 package enum HTTPBody: Sendable {
     case whole(ByteBuffer)
     /// - Parameters:
-    ///   - length: as announced; nil where it comes in chunks.
+    ///   - length: as announced; nil if it comes in chunks.
     ///   - read: called once for the whole body, or once for each part.
     case awaited(length: Int?, read: @Sendable (Wanted) -> EventLoopFuture<ByteBuffer>)
 
@@ -35,7 +35,7 @@ package enum HTTPBody: Sendable {
         case part(Int)
     }
 
-    /// Bytes that it will take in memory, as far as that is known.
+    /// The body's size in bytes, if known.
     var length: Int? {
         switch self {
         case .whole(let bytes): bytes.readableBytes

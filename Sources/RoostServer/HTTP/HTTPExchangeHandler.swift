@@ -3,50 +3,50 @@ internal import NIOHTTP1
 
 /// The bounds of one HTTP connection.
 package struct HTTPLimits: Sendable {
-    /// From accepting the connection to the end of the first head, milliseconds.
+    /// From accepting the connection to the end of the first request head.
     package var headMilliseconds: Int
-    /// For a body from the moment it is wanted, milliseconds.
+    /// For receiving a body, from the moment it is needed.
     package var bodyMilliseconds = 30_000
-    /// For an answer, milliseconds, not counting the wait for the body: then 503.
+    /// For producing a response, not counting the wait for the body. After that the client gets 503.
     package var answerMilliseconds = 5_000
     /// The same for an upload, from each part of its body.
     package var uploadMilliseconds = 600_000
-    /// From an answer to the end of the next head, milliseconds.
+    /// From a response to the end of the next request head.
     package var idleMilliseconds = 60_000
-    /// From an answer to its last byte's being with the kernel, milliseconds, however slowly the client takes it.
+    /// For writing a response, however slowly the client reads.
     package var writeMilliseconds = 60_000
-    /// A connection that is being closed waits no longer for the other end, milliseconds.
+    /// How long a closing connection waits for the other end.
     package var lingerMilliseconds = 1_000
 
     package init(headMilliseconds: Int) { self.headMilliseconds = headMilliseconds }
 }
 
-/// One HTTP/1.1 connection: has each call answered from its head on, reads its body where that is asked for, writes the
-/// answer; one call at a time, and the socket is read only where something is expected. Every wait for the client has a
-/// deadline, which comes sooner where others need the connection's place.
+/// One HTTP/1.1 connection. It handles one request at a time: passes the head to the service, reads the body on demand,
+/// and writes the response. The socket is read only while data is expected. Every wait for the client has a deadline,
+/// and ends sooner if the port is full.
 final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
     private enum State {
         case waitingForHead
-        /// Until the read is over that brought the head: with it comes most often all of the call.
+        /// Waiting for the current socket read to end, which usually brings the whole request.
         case gathering(HTTPRequestHead)
         case answering(HTTPRequestHead)
-        /// The answer is being written: a client that takes none is asked for no more.
+        /// The response is being written. No further request is read until the client takes it.
         case writing
         /// The last answer is being written; what still comes is thrown away.
         case ending
-        /// The last answer is written, and our direction ended.
+        /// The last response is written, and our side is shut down.
         case lingering
         case upgraded
         case closed
     }
 
-    /// Parts of calls sent ahead; a client that sends more is not heard further.
+    /// Pipelined request parts. Input beyond this is ignored.
     private static let maxWaiting = 256
 
-    /// Bytes behind the last answer that are read, so that the client hears it before the connection ends.
+    /// Bytes read and discarded after the last response, so that a reset does not destroy it.
     private static let maxThrownAway = 65_536
 
     private let service: any HTTPService
@@ -66,14 +66,14 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     private var place: ConnectionGate.Place?
     /// The client sends no more, or too much.
     private var inputEnded = false
-    /// Answers of which something is not with the kernel yet.
+    /// Responses not yet fully handed to the kernel.
     private var unwritten = 0
     private var thrownAway = 0
 
     /// - Parameters:
-    ///   - gate: where the connection may lose its place while it waits for its client.
-    ///   - origins: of pages that may call; nil: only those of this port.
-    ///   - caller: whose a call with such headers is.
+    ///   - gate: may close the connection while it is idle.
+    ///   - origins: allowed by CORS; nil allows only the same origin.
+    ///   - caller: finds the client's address from the headers.
     init(
         service: any HTTPService, limits: HTTPLimits, gate: ConnectionGate?, origins: CrossOrigin?,
         caller: @escaping (HTTPHeaders) -> ClientAddress
@@ -120,7 +120,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if let event = event as? ChannelEvent, event == .inputClosed {
             inputEnded = true
-            // An answer under way is still written; but nothing more is begun for one who has most likely left.
+            // Finish the current response, but start no new work: the client has probably left.
             work?.cancel()
             switch state {
             case .answering where body.isWhole, .writing, .ending: break
@@ -140,7 +140,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             finish(with: problem, context)
         case .answering where !body.isWhole && error is HTTPParserError: body.fail(problem)
         case .writing: end(context)
-        // What comes behind the last call is no call.
+        // Ignore garbage after the last request.
         case .ending: break
         case .answering, .lingering, .upgraded, .closed: context.close(promise: nil)
         }
@@ -163,7 +163,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             waitForService(context)
         case (.ending, .body(let bytes)), (.lingering, .body(let bytes)):
             thrownAway += bytes.readableBytes
-            // The kernel holds a little more of it until the time is over: reading costs more than that.
+            // Stop reading. Leaving the rest in the kernel until the deadline is cheaper.
             if thrownAway > Self.maxThrownAway { _ = context.channel.setOption(.autoRead, value: false) }
         default: break
         }
@@ -374,8 +374,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         end(context)
     }
 
-    /// Ends our direction once all is written: closing throws away what is queued. Then closes when the client has or the
-    /// time is over: closing at once, with bytes unread, would reset the connection, and the client might lose the answer.
+    /// Shuts down our side once everything is written, then closes when the client does or the time is up. Closing with
+    /// unread bytes would reset the connection, and the client might lose the response.
     private func end(_ context: ChannelHandlerContext) {
         if unwritten > 0 {
             if case .ending = state { return }
@@ -392,7 +392,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         _ = context.channel.setOption(.autoRead, value: true)
     }
 
-    /// Begins to wait, for the service where it has all that it asked for, else for the client.
+    /// Starts a deadline. While it waits for the client rather than the service, the connection counts as idle.
     private func arm(_ milliseconds: Int, _ context: ChannelHandlerContext) {
         disarm()
         let isWithService = if case .answering = state { !body.isAwaited } else { false }

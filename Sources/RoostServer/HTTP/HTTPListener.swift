@@ -3,7 +3,7 @@ package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 
-/// Listens on one address and has calls answered by a service.
+/// Listens on one address and passes requests to a service.
 package final class HTTPListener: Sendable {
     private let channel: any Channel
     private let gate: ConnectionGate
@@ -33,7 +33,7 @@ package final class HTTPListener: Sendable {
             .childChannelOption(
                 .writeBufferWaterMark, value: ChannelOptions.Types.WriteBufferWaterMark(low: 32_768, high: 65_536)
             )
-            // What one connection has sent is worked off in steps, between which the others have theirs.
+            // One small read at a time, so that a busy connection cannot starve the others.
             .childChannelOption(.maxMessagesPerRead, value: 1)
             .childChannelOption(
                 .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 64, initial: 1_024, maximum: 16_384)
@@ -65,7 +65,7 @@ package final class HTTPListener: Sendable {
                     let pipeline = channel.pipeline.syncOperations
                     if let tls { try pipeline.addHandler(tls.handler()) }
                     try pipeline.addHandler(HTTPResponseEncoder())
-                    // It keeps only what follows a handshake for a WebSocket: while that is decided, or once it is refused.
+                    // It only buffers data sent after a WebSocket handshake that is pending or refused.
                     try pipeline.addHandler(ByteToMessageHandler(decoder, maximumBufferSize: 65_536))
                     try pipeline.addHandler(
                         HTTPExchangeHandler(service: service, limits: limits, gate: place, origins: origins) {
@@ -78,7 +78,7 @@ package final class HTTPListener: Sendable {
         return HTTPListener(channel: channel, gate: gate)
     }
 
-    /// Accepts no more; the connections there are stay.
+    /// Stops accepting. Open connections stay.
     package func stop() async {
         try? await channel.close().get()
     }

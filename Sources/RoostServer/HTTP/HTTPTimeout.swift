@@ -1,8 +1,7 @@
 internal import RoostNode
 
 extension NodeService {
-    /// All that an HTTP call asks of the node once its body is there, within nine tenths of its time: the rest is for saying
-    /// that it was not enough.
+    /// Gives `body` nine tenths of the HTTP timeout, which leaves time to report a failure.
     func withinHTTPTimeout<Answer>(_ body: () async throws -> Answer) async rethrows -> Answer {
         try await within(milliseconds: configuration.timing.httpTimeoutMilliseconds * 9 / 10, body)
     }

@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// A host, the same value however it was written: a name in any case, with or without its final dot, or an IP address.
+/// A normalised host name or IP address. Case and a trailing dot are ignored.
 struct HostName: Hashable, Sendable {
     let text: String
     let isLoopback: Bool
@@ -17,7 +17,7 @@ struct HostName: Hashable, Sendable {
         }
     }
 
-    /// Of a `Host` header; nil for what is no host with or without a port.
+    /// Parses a `Host` header, with or without a port.
     init?(header: String) {
         var host = header[...]
         if let colon = host.lastIndex(of: ":"), !host.hasSuffix("]") {

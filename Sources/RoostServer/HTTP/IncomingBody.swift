@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// The body of a call as it comes, and who waits for it.
+/// Collects a request body for a waiting reader.
 struct IncomingBody {
     private var bytes = ByteBuffer()
     private(set) var isWhole = false
@@ -23,7 +23,7 @@ struct IncomingBody {
         settle()
     }
 
-    /// Whoever reads it, now or later, is told so.
+    /// Fails the current read and any later one.
     mutating func fail(_ problem: Problem) {
         guard !isWhole else { return }
         failure = failure ?? problem

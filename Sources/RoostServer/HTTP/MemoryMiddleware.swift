@@ -5,13 +5,13 @@ internal import RoostCluster
 internal import RoostModel
 internal import RoostNode
 
-/// Reads a call's body behind whatever refuses a call by its head, and sees to it that the bodies and answers of one user's
-/// calls leave memory for others.
+/// Reads the body once earlier middleware has accepted the head, and limits the memory of each user's bodies and
+/// responses.
 struct MemoryMiddleware: Middleware {
     let node: any NodeService
-    /// Of a body.
+    /// The largest body.
     let maxBytes: Int
-    /// Nil where so few bytes, or so few connections, are allowed that nothing needs to be shared out.
+    /// Nil if the other limits already bound the memory.
     var memory: CallMemory?
 
     func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
@@ -22,12 +22,12 @@ struct MemoryMiddleware: Middleware {
             request.body = try await context.body.read(atMost: maxBytes)
         }
         let response = try await node.withinHTTPTimeout { [request] in try await next(request, context) }
-        // What was changed is told in any case.
+        // Never refuse the response to a change that has already been made.
         if isRead { try hold(response.body.readableBytes, context) }
         return response
     }
 
-    /// In place of what the call held before.
+    /// Replaces the call's previous reservation.
     private func hold(_ bytes: Int, _ context: APIContext) throws(Problem) {
         guard let memory, let user = context.authenticated?.user else { return }
         context.held.set(nil)
@@ -35,16 +35,16 @@ struct MemoryMiddleware: Middleware {
     }
 }
 
-/// What the bodies and answers of all users' calls at this node may take.
+/// The memory budget for all bodies and responses at this node.
 final class CallMemory: Sendable {
-    /// As good as nothing: so much is part of what a connection costs.
+    /// Up to this size is not counted: it is part of a connection's basic cost.
     private static let free = 8_192
 
     private let budget: NIOLockedValueBox<SharedBudget<UserID>>
 
     init(_ total: Int) { budget = NIOLockedValueBox(SharedBudget(total)) }
 
-    /// Given back when nobody holds it any more.
+    /// A reservation, released on deinit.
     final class Share: Sendable {
         private let memory: CallMemory
         private let bytes: Int

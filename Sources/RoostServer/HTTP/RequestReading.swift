@@ -5,8 +5,8 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension Request {
-    /// The body as a JSON object.
-    /// - Throws: 415 where a page sends what no page of another site had to be allowed to send; 400 that names the field at fault, one that stands there twice too: no two readers would agree on it.
+    /// Decodes the body as a JSON object.
+    /// - Throws: 415 if a web page sends another content type; 400 naming the wrong or duplicate field.
     func json<Body: Decodable>(_ type: Body.Type) throws -> Body {
         guard let value = try optionalJSON(type) else {
             throw Problem(.badRequest, "invalid_json", "the body must be a JSON object")
@@ -14,7 +14,7 @@ extension Request {
         return value
     }
 
-    /// The same; nil where there is no body.
+    /// Like `json`, but returns nil if there is no body.
     func optionalJSON<Body: Decodable>(_ type: Body.Type) throws -> Body? {
         guard head.headers["origin"].isEmpty || head.headers.isJSON else { throw Problem.notJSON }
         return try Self.decode(type, body)
@@ -76,7 +76,7 @@ private struct FieldName: CodingKey {
 }
 
 extension Decoder {
-    /// For bodies in which a misspelt field would make something else than was meant.
+    /// Refuses unknown fields, for bodies in which a typo would silently change the meaning.
     func refuseFields<Key: CodingKey>(notIn keys: Key.Type) throws {
         let names = try container(keyedBy: FieldName.self).allKeys.map(\.stringValue)
         if let unknown = names.sorted().first(where: { Key(stringValue: $0) == nil }) {

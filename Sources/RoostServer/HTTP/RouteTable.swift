@@ -3,7 +3,7 @@ internal import NIOHTTP1
 
 /// The routes of one port. Every path answers 405 to the methods it does not have.
 package final class RouteTable {
-    /// Some parts of a path are named by it, as `:id`.
+    /// A component such as `:id` is a parameter.
     private struct Path {
         var parts: [Substring]
         var methods: [(method: HTTPMethod, handler: Handler)] = []
@@ -42,7 +42,7 @@ package final class RouteTable {
         open.removeAll()
     }
 
-    /// A part that is named as it is goes before one that is any.
+    /// Literal path components take precedence over parameters.
     package func service(_ logger: Logger) -> RoutedService {
         RoutedService(
             routes: sealed.sorted { a, b in
@@ -54,7 +54,7 @@ package final class RouteTable {
 
 package typealias Handler = @Sendable (Request, APIContext) async throws -> Response
 
-/// What stands between a call and its route.
+/// Runs before and after a route's handler.
 package protocol Middleware: Sendable {
     func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response
 }
@@ -63,7 +63,7 @@ struct Route: Sendable {
     let parts: [Substring]
     let methods: [(method: HTTPMethod, handler: Handler)]
 
-    /// What stands in the path where it names its parts; nil where the path is another.
+    /// The values of the path parameters, or nil if the path does not match.
     func parameters(_ path: [Substring]) -> [Substring: Substring]? {
         guard path.count == parts.count else { return nil }
         var found: [Substring: Substring] = [:]
@@ -74,7 +74,7 @@ struct Route: Sendable {
     }
 }
 
-/// Answers calls by their routes; connections and bounds are `HTTPExchangeHandler`'s.
+/// Dispatches requests to routes. `HTTPExchangeHandler` handles connections and limits.
 package struct RoutedService: HTTPService {
     let routes: [Route]
     let logger: Logger

@@ -1,11 +1,11 @@
 internal import NIOCore
 internal import NIOHTTP1
 
-/// Proxies in front of the client port: they are believed whom they call for.
+/// Proxies in front of the client port whose `X-Forwarded-For` is trusted.
 package struct TrustedProxies: Sendable {
     private struct Network: Sendable {
         var high, low: UInt64
-        /// Of 128.
+        /// The prefix length, out of 128.
         var bits: Int
 
         func contains(_ address: ClientAddress) -> Bool {
@@ -19,7 +19,7 @@ package struct TrustedProxies: Sendable {
 
     package init() {}
 
-    /// Addresses, and networks such as 10.0.0.0/8; nil where one is neither.
+    /// Addresses, and networks such as 10.0.0.0/8; nil if one is neither.
     package init?(_ texts: [String]) {
         for text in texts {
             let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
@@ -32,8 +32,7 @@ package struct TrustedProxies: Sendable {
 
     func contains(_ address: ClientAddress) -> Bool { networks.contains { $0.contains(address) } }
 
-    /// Who calls: the last of those in `X-Forwarded-For` that is no proxy of ours. What stands before it anybody can have
-    /// written.
+    /// The client: the last address in `X-Forwarded-For` that is not a trusted proxy. Earlier ones may be forged.
     func caller(by connection: ClientAddress, _ headers: HTTPHeaders) -> ClientAddress {
         guard contains(connection) else { return connection }
         var caller = connection

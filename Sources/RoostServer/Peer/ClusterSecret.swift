@@ -3,14 +3,13 @@ internal import Foundation
 internal import RoostCluster
 internal import RoostProtocol
 
-/// What all nodes of a cluster know and nobody else: whoever dials a peer port proves it, and so does who answers. It
-/// never leaves the node.
+/// A secret shared by all nodes. Both ends of a peer connection prove that they know it, without sending it.
 package struct ClusterSecret: SecretProver {
     /// Fewer bytes could be guessed.
     package static let minimumBytes = 16
     private let key: SymmetricKey
 
-    /// - Parameter text: of the file; white space around it does not count. Nil where it is too short.
+    /// - Parameter text: of the file; white space around it does not count. Nil if it is too short.
     package init?(_ text: String) {
         let text = text.trimmingCharacters(in: .whitespacesAndNewlines)
         guard text.utf8.count >= Self.minimumBytes else { return nil }
@@ -27,7 +26,7 @@ package struct ClusterSecret: SecretProver {
         return Array(mac.finalize())
     }
 
-    /// With a challenge of its own.
+    /// Starts an exchange with a fresh random challenge.
     func exchange(dials: Bool) -> SecretExchange {
         var generator = SystemRandomNumberGenerator()
         let challenge = (0..<HandshakeCodec.secretBytes).map { _ in UInt8.random(in: .min ... .max, using: &generator) }

@@ -2,7 +2,7 @@ internal import Foundation
 internal import NIOCore
 internal import NIOPosix
 
-/// What went wrong with a connection, in the words of the system, without calls and numbers.
+/// Describes a connection error in plain words, without system call names or numbers.
 enum ConnectionTrouble {
     static func text(_ error: any Error) -> String {
         switch error {
@@ -19,7 +19,7 @@ enum ConnectionTrouble {
         }
     }
 
-    /// "connection refused", say: as a part of a sentence.
+    /// An errno as part of a sentence, such as "connection refused".
     static func words(_ code: CInt) -> String {
         let text = String(cString: strerror(code))
         return text.prefix(1).lowercased() + text.dropFirst()

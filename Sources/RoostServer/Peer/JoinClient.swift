@@ -6,9 +6,9 @@ internal import RoostModel
 package import RoostNode
 package import RoostProtocol
 
-/// A blank node asks a node of the cluster to be taken in: one connection to its peer port.
+/// Asks a cluster to admit this blank node, over one connection to a member's peer port.
 package enum JoinClient {
-    /// For the answer, which may have to wait for an election.
+    /// Long enough for an election.
     private static let patience = TimeAmount.seconds(20)
 
     /// - Returns: what the node is given, or why not.
@@ -50,7 +50,7 @@ package enum JoinClient {
     }
 }
 
-/// The dialling end: says who wants to join, has the other end prove the secret, proves it, and takes the answer.
+/// The joining side of the handshake. The other end proves the secret first.
 private final class JoinHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -58,7 +58,7 @@ private final class JoinHandler: ChannelInboundHandler {
     private let hello: JoinHello
     private let promise: EventLoopPromise<JoinGrant>
     private var exchange: SecretExchange?
-    /// With TLS, whose certificates prove it: nothing is said before.
+    /// The connection uses TLS, so nothing is sent before that handshake completes.
     private let isSecured: Bool
     private var isProven: Bool
     private var buffer = ByteBuffer()
@@ -111,7 +111,7 @@ private final class JoinHandler: ChannelInboundHandler {
         case .refuse(let refusal) where isProven || isSecured:
             end(RingRefusal(refusal.text, retry: refusal.code == .notTakenInNow), context)
         case .refuse(let refusal):
-            // Whoever answers there may say so: it is quoted, and not taken for the cluster's word.
+            // The other end is not authenticated, so quote its reason without trusting it.
             let reason = "the other end has not proved the cluster secret; it says: \(refusal.text)"
             end(RingRefusal(reason, retry: false), context)
         default: end(RingRefusal("handshake messages out of order", retry: false), context)

@@ -40,7 +40,7 @@ package final class NIOTransport: Transport {
         return channel.localAddress?.port ?? port
     }
 
-    /// Ends all links for good.
+    /// Ends all links permanently.
     package func stop() async {
         let links = links
         try? await loop.submit { links.value.stop() }.get()
@@ -60,22 +60,22 @@ package final class NIOTransport: Transport {
 package struct PeerLimits: Sendable {
     /// Bytes of one lane handed over and not yet taken by the kernel; beyond it nothing more is taken.
     package var maxQueueBytes: Int
-    /// Accepted connections that have not said that they know the cluster's CA; without TLS, that have not shaken hands.
+    /// Accepted connections that have not yet named the cluster's CA or, without TLS, finished the handshake.
     package var maxStrangers = 256
-    /// Those that have, and have not shaken hands.
+    /// Connections that have named the CA but not finished the handshake.
     package var maxHandshakes = 64
     /// From the connection to the end of its handshake, and again until the other lane is there.
     package var handshake = TimeAmount.seconds(5)
-    /// 1 s: where a cut swallows the first packet, the next attempt comes sooner than the kernel's.
+    /// Short, so that after a network cut we retry sooner than the kernel would.
     package var connect = TimeAmount.seconds(1)
     /// Between two pings on a lane.
     package var heartbeat = TimeAmount.seconds(1)
     /// A lane that hears nothing for so long is closed.
     package var silence = TimeAmount.seconds(5)
     package var minBackoff = TimeAmount.milliseconds(100)
-    /// With `connect` the longest that the link may stay down once a cut is over: 1.5 s.
+    /// Together with `connect`, a link returns at most 1.5 s after the network does.
     package var maxBackoff = TimeAmount.milliseconds(500)
-    /// A node that is not dialled for so long looks whether it is still known.
+    /// A node that has not been dialled for this long asks whether it is still a member.
     package var lookAfter = TimeAmount.seconds(10)
 
     package init(maxQueueBytes: Int) { self.maxQueueBytes = maxQueueBytes }

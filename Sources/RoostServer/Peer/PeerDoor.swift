@@ -1,9 +1,8 @@
 internal import NIOCore
 internal import NIOTLS
 
-/// What stands before the handshake at the peer port. TLS costs more than anybody may ask for: who dials says first, as
-/// the server name of its ClientHello, what only those know who have the cluster's CA. Nobody else gets to TLS, or takes a
-/// place there.
+/// Guards the peer port, because TLS handshakes are expensive. The ClientHello's server name must be a word derived
+/// from the cluster's CA. Other connections never reach TLS.
 enum PeerDoor {
     static func open(_ channel: any Channel, _ links: PeerLinks) throws {
         let pipeline = channel.pipeline.syncOperations
@@ -25,8 +24,7 @@ enum PeerDoor {
     }
 }
 
-/// Connections that have yet to prove something. Who comes when it is full takes the place of the one that is there for
-/// longest: an honest one is through long before it is that.
+/// Unauthenticated connections. When it is full the oldest is evicted; an honest one finishes long before that.
 struct WaitingRoom {
     let places: Int
     private var all: [PeerLaneHandler] = []
@@ -35,7 +33,7 @@ struct WaitingRoom {
 
     var isEmpty: Bool { all.isEmpty }
 
-    /// - Returns: who has to go.
+    /// - Returns: the connection to close, if any.
     mutating func enter(_ lane: PeerLaneHandler) -> PeerLaneHandler? {
         all.append(lane)
         return all.count > places ? all.removeFirst() : nil

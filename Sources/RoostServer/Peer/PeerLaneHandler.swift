@@ -88,7 +88,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
     /// The other end knows the cluster's CA: TLS comes next.
     func letIn() { links.letIn(self) }
 
-    /// It does not, and is told so as TLS would, at no cost.
+    /// The other end does not know the CA. Sends it a TLS alert, without doing any cryptography.
     func turnAway() {
         links.warn(
             source,
@@ -119,7 +119,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         let reason = ConnectionTrouble.text(error)
-        // Who dials a wrong port, or tries, is not told why; the operator is.
+        // Tell the operator the reason, but not the stranger.
         if case .shaking = phase, isAccepted, TLSDiagnosis.text(error) != nil {
             links.warn(source, "connection to the peer port closed: \(reason)")
         }
@@ -169,7 +169,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
         }
     }
 
-    /// What came begins like a handshake or an alert of TLS.
+    /// Whether the input starts like a TLS handshake or alert.
     private var isTLS: Bool {
         guard links.tls == nil, let first = buffer.getBytes(at: buffer.readerIndex, length: 2) else { return false }
         return first == [0x16, 3] || first == [0x15, 3]
@@ -241,7 +241,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
         case .ready(let hello):
             leaveHandshake()
             phase = .ready
-            // What follows waits in the kernel until the link is whole.
+            // Leave further data in the kernel until both lanes are up.
             setReading(false)
             links.adopt(self, hello)
         case .takeIn(let hello): takeIn(hello)
@@ -251,7 +251,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
         }
     }
 
-    /// The node decides, which takes as long as its leaders do.
+    /// Passes a join request to the node. It needs a commit, so the handshake deadline no longer applies.
     private func takeIn(_ hello: JoinHello) {
         deadline?.cancel()
         guard let context, let events = links.events else { return end("this node is shutting down") }

@@ -6,8 +6,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// The link to one node: two lanes that stand and fall together. It is up when both are, to the same life of the
-/// other node.
+/// The link to one node. It is up while both lanes are connected to the same process, and ends if either does.
 final class PeerLink {
     let node: NodeID
     private let links: PeerLinks
@@ -17,19 +16,19 @@ final class PeerLink {
     /// Whom the lanes reach.
     private var hello: HandshakeHello?
     private(set) var isUp = false
-    /// Of the disk that was here last.
+    /// The last store seen on this link, and its highest epoch.
     private var latest: (store: StoreID, epoch: Epoch)?
     private var isStopped = false
 
     // Dialling.
     private var attempts = 0
-    /// Once for each time without a link.
+    /// The warning is logged once per outage.
     private var saidUnreached = false
-    /// Failures in a row before that is said: a node that starts at the same time has had its time by then.
+    /// Failed attempts before the warning, which gives a node that is starting too enough time.
     private static let quietAttempts = 8
-    /// Counts dialling rounds: what belongs to a former one is void.
+    /// Counts dialling rounds, so that results of earlier ones are ignored.
     private var round = 0
-    /// Since when it waits to be dialled, or has looked last.
+    /// When this end began waiting to be dialled, or last asked about it.
     private var waitingSince: NIODeadline?
     private var looks = 0
     /// Connections of this round that have not shaken hands.
@@ -78,7 +77,7 @@ final class PeerLink {
         var buffer = ByteBuffer()
         for frame in frames {
             guard PeerFrameCodec.encode(frame, into: &buffer) else {
-                // Left out, as if it had got lost: sent again and again, it would end every link.
+                // Drop it. Failing the link would not help, because the frame would be resent on the next one.
                 links.warn(node.name, "a frame above \(PeerFrameCodec.maxFrame) bytes was not sent")
                 continue
             }
@@ -100,7 +99,7 @@ final class PeerLink {
         roundTripMicroseconds = UInt64(max(0, roundTrip.nanoseconds / 1_000))
     }
 
-    /// While only one lane is there nothing is heard on it: that has a deadline of its own.
+    /// Sends pings and checks for silence. A link with only one lane has its own deadline.
     func tick(_ now: NIODeadline, judges: Bool) {
         guard isUp else { return }
         for lane in PeerLane.allCases {
@@ -112,7 +111,7 @@ final class PeerLink {
         }
     }
 
-    /// A node that waits to be dialled, and is not, asks whether it is still known: one that was removed hears so.
+    /// A node that is never dialled asks whether it is still a member. This is how a removed node finds out.
     func lookForIt(_ now: NIODeadline) {
         guard !dials, !isUp, !isStopped else {
             waitingSince = nil
@@ -130,8 +129,8 @@ final class PeerLink {
         dial(.control, host, port, round: nil)
     }
 
-    /// The highest epoch that such a hello may not be behind. A node that lost its disk knows no former one: its clock may have
-    /// been ahead then. While a link is up the other disk is in use.
+    /// The lowest acceptable epoch for this hello. A new store is exempt, because it cannot know its predecessor's
+    /// epoch, unless the link to the old store is still up.
     func latestEpoch(for hello: HandshakeHello) -> Epoch? {
         guard let latest, isUp || latest.store == hello.store else { return nil }
         return latest.epoch
@@ -144,7 +143,7 @@ final class PeerLink {
         latest = (hello.store, max(latestEpoch(for: hello) ?? 0, hello.epoch))
         let sameLife = self.hello.map { $0.store == hello.store && $0.epoch == hello.epoch } ?? true
         if !sameLife || lanes[hello.lane] != nil {
-            // Another life, or the other end has lost this lane before we noticed.
+            // The peer has restarted, or lost this lane before we noticed.
             end("replaced by a newer connection", redialling: false)
         }
         self.hello = hello
@@ -170,12 +169,12 @@ final class PeerLink {
         end(reason)
     }
 
-    /// Ends the link where it stands; one that is being made goes on.
+    /// Ends an established link. One that is still connecting is left alone.
     func reset(_ reason: String) {
         if isUp { end(reason) }
     }
 
-    /// Ends what there is of the link, and dials anew if this end dials.
+    /// Closes all lanes, and redials if this end dials.
     func end(_ reason: String, redialling: Bool = true) {
         halfDeadline?.cancel()
         round += 1
@@ -224,7 +223,7 @@ final class PeerLink {
         for lane in PeerLane.allCases { dial(lane, host, port, round: round) }
     }
 
-    /// - Parameter round: nil where what becomes of it is of no interest.
+    /// - Parameter round: nil for a membership query, whose failure is ignored.
     private func dial(_ lane: PeerLane, _ host: String, _ port: Int, round: Int?) {
         let bound = NIOLoopBound((link: self, links: links), eventLoop: links.loop)
         let node = node
@@ -252,7 +251,7 @@ final class PeerLink {
             .whenFailure { error in bound.value.link.failed(ConnectionTrouble.text(error), round: round) }
     }
 
-    /// False where the round is over.
+    /// False if the round is over.
     private func register(_ handler: PeerLaneHandler, round: Int?) -> Bool {
         guard round == self.round, !isStopped else { return false }
         dialling.append(handler)

@@ -12,9 +12,9 @@ final class PeerLinks {
     let loop: any EventLoop
     let limits: PeerLimits
     let logger: Logger
-    /// Nil where the cluster has none: then any node of its ids is believed.
+    /// Nil if the cluster has no secret.
     let secret: ClusterSecret?
-    /// Nil where links are in plain text.
+    /// Nil if links are in plain text.
     let tls: PeerTLS?
     private(set) var events: (any LinkEvents)?
     private var links: [NodeID: PeerLink] = [:]
@@ -50,7 +50,7 @@ final class PeerLinks {
         }
     }
 
-    /// Links to those that are new, none to those that are gone.
+    /// Creates links to new peers and stops those to removed ones.
     func peersChanged() {
         guard let identity = events?.identity() else { return }
         for node in identity.peers.keys.sorted() where node != identity.node && links[node] == nil {
@@ -73,7 +73,7 @@ final class PeerLinks {
 
     private func tick() {
         let now = NIODeadline.now()
-        // Where this very loop stood still, the others' bytes may be waiting in the kernel.
+        // If this loop was stalled, the peers' bytes may be waiting in the kernel.
         let wasLate = now - lastTick > limits.heartbeat + limits.heartbeat
         lastTick = now
         for link in links.values { link.tick(now, judges: !wasLate) }
@@ -92,7 +92,7 @@ final class PeerLinks {
 
     // MARK: Handshakes
 
-    /// Accepted connections that have not shaken hands are there.
+    /// Whether any accepted connection is still in its handshake.
     var isAnybodyShaking: Bool { !strangers.isEmpty || !handshakes.isEmpty }
 
     func arrived(_ lane: PeerLaneHandler) { makeRoom(strangers.enter(lane)) }
@@ -136,7 +136,7 @@ final class PeerLinks {
 
     func address(of node: NodeID) -> String? { events?.identity().peers[node] }
 
-    /// In turns where there are several.
+    /// Cycles through the node's addresses.
     func address(of node: NodeID, attempt: Int) -> String? {
         guard let identity = events?.identity(), let first = identity.peers[node] else { return nil }
         let all = [first] + (identity.alternatives[node] ?? [])
@@ -166,7 +166,7 @@ final class PeerLinks {
     }
 }
 
-/// Lets one line of each source through in ten seconds, and remembers only so many sources.
+/// Allows one log line per source every ten seconds, for a bounded number of sources.
 struct LogGate {
     private static let interval = TimeAmount.seconds(10)
     private static let capacity = 256
@@ -176,7 +176,7 @@ struct LogGate {
         if let before = last[source], now - before < Self.interval { return false }
         if last.count >= Self.capacity {
             last = last.filter { now - $0.value < Self.interval }
-            // Full of fresh ones: a flood from everywhere is not worth a line each.
+            // Still full: a flood from many addresses does not get a line each.
             if last.count >= Self.capacity { return false }
         }
         last[source] = now

@@ -14,8 +14,8 @@ package struct JoinOptions: Sendable {
 }
 
 enum Joining {
-    /// Asks until it is taken in, and writes down what it is given. A node that belongs to a cluster already stays there.
-    /// - Returns: nil where it was stopped first.
+    /// Asks to join until admitted, and saves the result. Does nothing if the node already belongs to a cluster.
+    /// - Returns: nil if the node was stopped first.
     static func run(
         _ opened: OpenedStore, config: ClusterConfig, own: ClusterConfig.Node, seed: String, secret: ClusterSecret?,
         tls: PeerTLS?, logger: Logger, isStopping: @Sendable () -> Bool
@@ -58,7 +58,7 @@ enum Joining {
         return nil
     }
 
-    /// What a node that joined takes over from the cluster, whatever its own file says or does not say.
+    /// A node that joined takes these settings from the cluster, not from its own file.
     static func adapt(_ config: ClusterConfig, to record: FoundingRecord, node: NodeID) -> ClusterConfig {
         guard !record.members.contains(where: { $0.node == node }) else { return config }
         var config = config
@@ -70,7 +70,7 @@ enum Joining {
 }
 
 extension ClusterSecret {
-    /// Nil where the file's path is.
+    /// Nil if no path is configured.
     static func load(_ path: String?) throws(NodeRunError) -> ClusterSecret? {
         guard let path else { return nil }
         guard let data = FileManager.default.contents(atPath: path), data.count <= 65_536 else {

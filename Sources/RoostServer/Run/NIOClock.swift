@@ -10,7 +10,7 @@ package final class NIOClock: NodeClock {
 
     package init(loop: any EventLoop) { self.loop = loop }
 
-    /// Since this one was made, by the clock that counts suspended time, too (`CLOCK_BOOTTIME`).
+    /// Nanoseconds since this clock was created, including suspended time (`CLOCK_BOOTTIME`).
     package func now() -> UInt64 {
         let (seconds, attoseconds) = origin.duration(to: .now).components
         return UInt64(max(0, seconds)) * 1_000_000_000 + UInt64(max(0, attoseconds / 1_000_000_000)) + 1

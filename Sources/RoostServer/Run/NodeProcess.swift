@@ -26,9 +26,9 @@ struct NodeProcess: Sendable {
     /// Waits while the disk has no space to begin with.
     /// - Parameters:
     ///   - left: called once when the node has left its cluster.
-    ///   - failed: called with one line when the node cannot go on.
+    ///   - failed: called with one line when the node cannot continue.
     ///   - isStopping: asked while it waits.
-    /// - Returns: nil where it was stopped first.
+    /// - Returns: nil if it was stopped first.
     static func start(
         config: ClusterConfig, own: ClusterConfig.Node, join: JoinOptions?, web: WebSource, logger: Logger,
         left: @escaping @Sendable () -> Void, failed: @escaping @Sendable (String) -> Void,
@@ -67,8 +67,7 @@ struct NodeProcess: Sendable {
             left: left, failed: failed)
     }
 
-    /// What a node of another name, or with another number of partitions, would make of the directory is a cluster that
-    /// waits for itself.
+    /// Refuses another node's data directory, or a changed partition count. Either would hang the cluster.
     private static func check(
         _ opened: OpenedStore, of own: ClusterConfig.Node, _ record: FoundingRecord, _ config: ClusterConfig
     ) throws(NodeRunError) {
@@ -203,24 +202,22 @@ struct NodeProcess: Sendable {
 
     private static func scheme(_ tls: ListenerTLS?) -> String { tls == nil ? "http" : "https" }
 
-    /// The same for one that has left the cluster.
+    /// The line that tells such programs that the node has left the cluster.
     func announceLeft() { ProcessSetup.write("left \(own.id)\n") }
 
-    /// The end of a node that can't go on.
-    /// - Parameter isRemoved: of the node, as it says itself while its event loop runs.
+    /// The error and exit code for a node that cannot continue.
     func failure(_ line: String, isRemoved: Bool) -> NodeRunError {
         if isRemoved { return NodeRunError(.configuration, line) }
         let isDamage = DataDirectory.condemned(own.dataDirectory) != nil
         return NodeRunError(isDamage ? .damaged : .inputOutput, line)
     }
 
-    /// Of one that can't go on: the next start sets the database aside, or waits for the disk.
+    /// Whether a restart resolves the failure, by setting the database aside or waiting for the disk.
     var isHealedByStarting: Bool {
         DataDirectory.condemned(own.dataDirectory) != nil || DataDirectory.hasGivenUp(own.dataDirectory)
     }
 
-    /// Drains, then lets go of everything in the order in which it depends on each other. Returns whether the node was
-    /// removed meanwhile: nobody can ask it any more.
+    /// Drains, then shuts down in dependency order. Returns whether the node was removed in the meantime.
     func stop() async -> Bool {
         await node.finishPushes()
         pushes.cancel()

@@ -2,11 +2,11 @@ internal import Foundation
 internal import NIOCore
 internal import RoostStorage
 
-/// Why a node could not start or go on: one line for the operator, and the process's exit code (sysexits.h).
+/// Why a node could not start or continue: one line for the operator, and the process's exit code (sysexits.h).
 package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible {
     package var message: String
     package var exitCode: Int32
-    /// The next start is known to heal it, or waits until it is healed.
+    /// Restarting will fix the problem, or wait until it is fixed.
     package var startsAgain = false
     package var description: String { message }
 

@@ -4,12 +4,12 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostStorage
 
-/// The node's database, opened, with the facts of the life that begins now.
+/// The node's open database, and its facts with the new epoch.
 struct OpenedStore {
     let store: SQLiteStore
     var facts: NodeFacts
 
-    /// Tries once a second while the disk has no space or is read-only. Nil where the node was stopped first.
+    /// Tries once a second while the disk has no space or is read-only. Nil if the node was stopped first.
     static func openWhenThereIsSpace(
         config: ClusterConfig, own: ClusterConfig.Node, logger: Logger,
         failed: @escaping @Sendable (String) -> Void, isStopping: @Sendable () -> Bool
@@ -19,7 +19,7 @@ struct OpenedStore {
         var isToldFull = false
         var isToldGone = false
         while !isStopping() {
-            // Who mends a disk unmounts it first, and no blank node must begin in the directory beneath.
+            // A disk may be unmounted for repair. Do not start a blank node in the empty mount point.
             let isUsed = DataDirectory.isUsed(directory)
             if wasUsed && !isUsed {
                 if !isToldGone {
@@ -43,8 +43,8 @@ struct OpenedStore {
         return nil
     }
 
-    /// The epoch is raised above every former one and synced before the node says a word. A damaged database is set
-    /// aside, and the node begins blank. Nil where there is no space for that yet.
+    /// Opens the database and syncs a higher epoch before the node sends anything. A damaged database is set aside and
+    /// the node starts blank. Nil if the disk is full.
     private static func open(
         config: ClusterConfig, own: ClusterConfig.Node, logger: Logger,
         failed: @escaping @Sendable (String) -> Void, isFull: (String) -> Void
@@ -63,7 +63,7 @@ struct OpenedStore {
                     this node starts blank and is filled from the other replicas
                     """)
             }
-            // Nobody would remove from it what is deleted.
+            // An unmaintained index would keep the words of deleted messages.
             if !config.searches { store.dropSearchIndex() }
             do throws(StoreError) {
                 return OpenedStore(store: store, facts: try begin(store, directory))

@@ -40,7 +40,7 @@ enum ProcessSetup {
     }
 }
 
-/// SIGTERM and SIGINT as calls, until it goes.
+/// Calls a handler on SIGTERM and SIGINT for as long as it exists.
 final class SignalWatch {
     private var sources: [any DispatchSourceSignal] = []
 

@@ -11,18 +11,17 @@ package struct RecoveryRunner {
         var directory: String
         var survey: SurvivorSurvey
         var facts: NodeFacts
-        /// Of its former generation by its survey, and of the new one by its facts.
+        /// Already recovered: its survey shows the old cluster id, and its facts the new one.
         var isDone = false
     }
 
     private let survivors: [Survivor]
-    /// Of survivors elsewhere.
+    /// Surveys of survivors on other machines.
     private let elsewhere: [SurvivorSurvey]
     package let plan: UnsafeRecovery
-    /// What speaks against a survivor: what it lacks of what it had confirmed, by its own mark, and why it was to be set
-    /// aside.
+    /// Warnings about survivors that have lost confirmed commits or were about to be set aside.
     package let losses: [String]
-    /// Those here with whom nothing is left to do.
+    /// Local survivors that are already recovered.
     package var done: [NodeID] { survivors.filter(\.isDone).map(\.survey.node) }
 
     /// Opens the survivors' data and says what would be done; nothing is changed.
@@ -109,13 +108,12 @@ package struct RecoveryRunner {
         return paths
     }
 
-    /// Each survivor in one transaction. Interrupted between two of them, it goes on by the surveys that are kept until
-    /// all are done.
+    /// Applies the plan, with one transaction per survivor. Saved surveys let an interrupted run resume.
     package func apply() throws(NodeRunError) {
         try keepSurveys()
         for survivor in survivors {
             do throws(StoreError) {
-                // First: what is recovered must not be set aside.
+                // Do this first, or the next start would set the recovered database aside.
                 try DataDirectory.pardon(survivor.directory)
                 if !survivor.isDone {
                     try survivor.store.commit(

@@ -21,7 +21,7 @@ struct SurveyFile: Codable {
     private var node: String
     private var store: UInt64
     private var nonce: UInt64
-    /// For who looks into it.
+    /// For human readers only.
     private var cluster: String
     private var record: Data
     private var ring: Data?

@@ -3,14 +3,13 @@ package import Foundation
 internal import SwiftASN1
 internal import X509
 
-/// What makes the certificates by which the nodes of one cluster know each other: a key, and a certificate that it has
-/// signed itself.
+/// The cluster's CA: a key and a self-signed certificate, which issue the nodes' certificates.
 package struct CertificateAuthority: Sendable {
     /// Ten years: it is made once.
     package static let lifetimeDays = 3_650
-    /// Of a node's certificate: renewed once a year, or every 335 days where that goes by itself.
+    /// Automatic renewal happens 30 days before the end.
     package static let nodeLifetimeDays = 365
-    /// A certificate is valid from so long before it was made, for clocks that are behind, seconds.
+    /// Certificates are backdated by this many seconds, for clocks that are behind.
     private static let backdating: TimeInterval = 86_400
 
     private let certificate: Certificate
@@ -18,8 +17,7 @@ package struct CertificateAuthority: Sendable {
     package let certificatePEM: String
     package var keyPEM: String { key.pemRepresentation }
 
-    /// Makes one.
-    /// - Parameter name: of the cluster, for those who look at the certificate.
+    /// Creates a CA. `name` is the cluster's name, and appears in the subject.
     package init(name: String, now: Date = Date(), days: Int = lifetimeDays) throws(CertificateError) {
         let subject: DistinguishedName
         do {
@@ -54,7 +52,7 @@ package struct CertificateAuthority: Sendable {
         }
     }
 
-    /// Takes one that was made before.
+    /// Loads an existing CA.
     package init(certificatePEM: String, keyPEM: String) throws(CertificateError) {
         self.certificatePEM = certificatePEM
         do {
@@ -68,8 +66,7 @@ package struct CertificateAuthority: Sendable {
         }
     }
 
-    /// The same CA with new dates. Its key stays: what it has signed is still good, also where its former certificate is
-    /// known, until that ends.
+    /// The same CA with new dates. The key is unchanged, so issued certificates stay valid.
     package func renewed(now: Date = Date(), days: Int = lifetimeDays) throws(CertificateError) -> CertificateAuthority
     {
         guard certificate.issuer == certificate.subject else {

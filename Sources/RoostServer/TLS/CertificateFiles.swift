@@ -1,7 +1,6 @@
 internal import Foundation
 
-/// What a node shows the others and by what it knows them, as files of one directory: `ca.pem`, `{node}.pem` and
-/// `{node}.key`.
+/// A node's TLS files in one directory: `ca.pem`, `{node}.pem` and `{node}.key`.
 package struct CertificateFiles: Sendable, Equatable {
     package let directory: String
     package let name: String
@@ -11,14 +10,13 @@ package struct CertificateFiles: Sendable, Equatable {
         self.name = name
     }
 
-    /// Of the CA, or of several while one takes the place of another.
+    /// The CA's certificate, or several during a change of CA.
     package var authority: String { directory + "/ca.pem" }
     package var certificate: String { "\(directory)/\(name).pem" }
     package var key: String { "\(directory)/\(name).key" }
     package var isThere: Bool { FileManager.default.fileExists(atPath: certificate) }
 
-    /// Each file is there whole or as it was. Who reads the key and the certificate at the very moment when one is new
-    /// finds that they don't fit, and reads again.
+    /// Replaces each file atomically. A reader that catches a mismatched key and certificate tries again.
     package func write(authorityPEM: String, certificatePEM: String, keyPEM: String) throws(CertificateError) {
         try PrivateFile.makeDirectory(directory)
         try PrivateFile.write(keyPEM, to: key)
@@ -27,9 +25,9 @@ package struct CertificateFiles: Sendable, Equatable {
     }
 }
 
-/// Files that are for this user alone.
+/// Files that only their owner can read.
 enum PrivateFile {
-    /// Larger ones are no certificates.
+    /// No certificate is larger.
     static let maxBytes = 1_048_576
 
     static func makeDirectory(_ path: String) throws(CertificateError) {
@@ -52,7 +50,7 @@ enum PrivateFile {
         return Array(data)
     }
 
-    /// By way of a new file that takes the old one's place.
+    /// Replaces the file atomically.
     static func write(_ text: String, to path: String) throws(CertificateError) {
         let temporary = "\(path).\(getpid())"
         unlink(temporary)

@@ -2,7 +2,7 @@ package import Foundation
 internal import SwiftASN1
 internal import X509
 
-/// What is to be known of a certificate that is shown: whose it is, and until when.
+/// A certificate's names and validity period.
 package struct LeafCertificate: Sendable, Equatable {
     /// The DNS names among its alternative names.
     package var names: [String]
@@ -29,7 +29,7 @@ package struct LeafCertificate: Sendable, Equatable {
 
     func isValid(at now: Date) -> Bool { starts <= now && now < expires }
 
-    /// Nil where it is valid. A clock may be wrong as well as a certificate: both are told.
+    /// Nil if it is valid. Reports the local time too, because the clock may be what is wrong.
     func trouble(at now: Date) -> String? {
         guard !isValid(at: now) else { return nil }
         let (from, to) = (starts.formatted(.iso8601), expires.formatted(.iso8601))

@@ -3,8 +3,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOSSL
 
-/// TLS of a port that clients or operators connect to: 1.2 and 1.3, ciphers with forward secrecy and authentication
-/// alone; who connects shows no certificate.
+/// TLS for the client and admin ports: versions 1.2 and 1.3, forward-secret AEAD ciphers, no client certificates.
 package final class ListenerTLS: Sendable {
     private struct Loaded {
         var context: NIOSSLContext

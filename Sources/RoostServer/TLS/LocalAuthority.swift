@@ -3,7 +3,7 @@ package import RoostNode
 
 /// A CA in a directory of this machine: `ca.pem` and `ca.key`.
 package struct LocalAuthority: Sendable {
-    /// A certificate that has fewer days left is renewed, or warned of where nobody here can.
+    /// A certificate with fewer days left is renewed, or causes a warning if this node cannot renew it.
     package static let renewalDays = 30
 
     package let directory: String
@@ -13,8 +13,8 @@ package struct LocalAuthority: Sendable {
 
     package init(directory: String) { self.directory = directory }
 
-    /// Where the nodes of one machine have theirs: `ca` in the closest directory that all their data are below, so that
-    /// it outlives the loss of any of them.
+    /// The default for nodes on one machine: `ca` in the common parent of their data directories, so that it survives
+    /// the loss of any of them.
     package static func directory(of nodes: [ClusterConfig.Node]) -> String? {
         let parents = nodes.map { node in node.dataDirectory.split(separator: "/").dropLast() }
         guard let first = parents.first else { return nil }
@@ -50,8 +50,8 @@ package struct LocalAuthority: Sendable {
         try PrivateFile.write(authority.keyPEM, to: key)
     }
 
-    /// Gives the CA new dates, unless it is valid now and for so many days more. It was made with a wrong clock, say.
-    /// - Returns: whether it has new ones.
+    /// Renews the CA unless it is valid from now until `days` from now.
+    /// - Returns: whether it was renewed.
     package func renew(
         for days: Int = CertificateAuthority.nodeLifetimeDays, now: Date = Date()
     ) throws(CertificateError) -> Bool {
@@ -71,13 +71,12 @@ package struct LocalAuthority: Sendable {
             authorityPEM: authority.certificatePEM, certificatePEM: issued.certificatePEM, keyPEM: issued.keyPEM)
     }
 
-    /// For nodes that help themselves: sees to it that the node has a certificate that is valid now and for a while, and
-    /// so is its CA's, whatever the clock said when they were made. Several processes may do it at once.
+    /// Ensures that the node and its CA have certificates that are valid now and not about to expire. Several processes
+    /// may call this at once.
     /// - Parameters:
-    ///   - cluster: the name that a new CA gets.
-    ///   - others: files of the other nodes here; where one has a certificate and the CA is gone, a new one would part
-    ///     them.
-    /// - Returns: whether there is a new certificate.
+    ///   - cluster: the name for a new CA.
+    ///   - others: the other local nodes' files. If any exist, a lost CA is not replaced: that would split the cluster.
+    /// - Returns: whether a new certificate was issued.
     package func provide(
         _ files: CertificateFiles, cluster: String, others: [CertificateFiles], now: Date = Date()
     ) throws(CertificateError) -> Bool {

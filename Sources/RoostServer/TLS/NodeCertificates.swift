@@ -6,13 +6,13 @@ internal import NIOPosix
 internal import RoostModel
 package import RoostNode
 
-/// A node's certificates: loaded at its start, looked at again and again, renewed where it can do that by itself.
+/// A node's certificates: loaded at startup, reloaded when their files change, and renewed if the CA is local.
 package final class NodeCertificates: Sendable {
     private static let warningInterval: TimeInterval = 86_400
 
-    /// Nil where links are in plain text.
+    /// Nil if links are in plain text.
     package let peer: PeerTLS?
-    /// Nil where the port speaks plain HTTP; the same for the admin port.
+    /// Nil if the port speaks plain HTTP; the same for the admin port.
     package let client: ListenerTLS?
     package let admin: ListenerTLS?
     private let authority: LocalAuthority?
@@ -25,7 +25,7 @@ package final class NodeCertificates: Sendable {
 
     private struct State {
         var task: RepeatedTask?
-        /// When what was said of each last.
+        /// When each warning was last logged.
         var warned: [String: Date] = [:]
     }
 
@@ -98,7 +98,7 @@ package final class NodeCertificates: Sendable {
 
     // MARK: Looking
 
-    /// From now on, until `stop`.
+    /// Checks the files periodically until `stop`.
     package func start(on loop: any EventLoop) {
         guard !inUse.isEmpty else { return }
         look()
@@ -111,7 +111,7 @@ package final class NodeCertificates: Sendable {
 
     package func stop() { state.withLockedValue { $0.task }?.cancel() }
 
-    /// Blocks.
+    /// Renews, reloads and checks the certificates. Blocks on file I/O.
     package func look(now: Date = Date()) {
         if peer != nil, let authority {
             do {
@@ -149,7 +149,7 @@ package final class NodeCertificates: Sendable {
             metadata: ["kind": "\(kind)", "file": "\(file)", "expires": "\(leaf.expires.formatted(.iso8601))"])
     }
 
-    /// Of each subject once a day, by a clock that may be set.
+    /// Logs each subject at most once a day, even if the clock jumps.
     private func say(_ level: Logger.Level, _ subject: String, _ text: String, _ now: Date) {
         let isDue = state.withLockedValue { state in
             if let last = state.warned[subject], abs(now.timeIntervalSince(last)) < Self.warningInterval {

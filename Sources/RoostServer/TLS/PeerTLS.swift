@@ -12,7 +12,7 @@ package final class PeerTLS: Sendable {
         var client: NIOSSLContext
         var leaf: LeafCertificate
         var authority: LeafCertificate
-        /// By which this node is let in, and by which others are here.
+        /// The watchword that this node sends, and those that it accepts.
         var watchword: String
         var watchwords: Set<String>
     }
@@ -57,7 +57,7 @@ package final class PeerTLS: Sendable {
             client.certificateChain = identity.chain
             client.privateKey = identity.key
             client.trustRoots = roots
-            // By names in the certificate and the hello instead: nodes are known by id, whatever their addresses are.
+            // The certificate is matched against the node id in the hello instead, because addresses can change.
             client.certificateVerification = .noHostnameVerification
             restrict(&server)
             restrict(&client)
@@ -73,7 +73,7 @@ package final class PeerTLS: Sendable {
     private static func restrict(_ configuration: inout TLSConfiguration) {
         configuration.minimumTLSVersion = .tlsv13
         configuration.applicationProtocols = ["roost-peer"]
-        // A frame that says why comes before; nobody has to wait for the other end's goodbye.
+        // A refusal frame has already given the reason, so do not wait for close_notify.
         configuration.shutdownTimeout = .milliseconds(100)
     }
 
@@ -86,8 +86,8 @@ package final class PeerTLS: Sendable {
         return try NIOSSLClientHandler(context: own.client, serverHostname: own.watchword)
     }
 
-    /// What a node that dials asks for as the server's name: made of the CA's public key, which nobody hears before TLS.
-    /// Who can read it on its way could end the connection, too.
+    /// The server name that a dialling node sends: a hash of the CA's public key, which strangers never see. An
+    /// eavesdropper learns it, but could disrupt the connection anyway.
     static func watchword(of authority: Certificate) -> String {
         SHA256.hash(data: authority.publicKey.subjectPublicKeyInfoBytes).prefix(16)
             .map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
@@ -95,8 +95,7 @@ package final class PeerTLS: Sendable {
 
     func admits(_ word: String) -> Bool { files.value.watchwords.contains(word) }
 
-    /// Who is at the other end, once TLS has shaken hands there. TLS has checked the chain; but a session may be an old
-    /// one that goes on.
+    /// The names in the peer's certificate. Checks its dates again, because the TLS session may be a resumed one.
     static func names(of channel: any Channel, now: Date = Date()) throws(CertificateError) -> [String] {
         guard let handler = try? channel.pipeline.syncOperations.handler(type: NIOSSLHandler.self),
             let der = try? handler.peerCertificate?.toDERBytes()

@@ -2,7 +2,7 @@ internal import Foundation
 internal import Logging
 internal import NIOConcurrencyHelpers
 
-/// A value made of files, and made anew when one of them has changed. Where that fails the former value stays.
+/// A value loaded from files, and reloaded when they change. If that fails, the old value stays.
 final class ReloadedFiles<Value: Sendable>: Sendable {
     private struct Stamp: Equatable {
         var modified: Date?
@@ -19,7 +19,7 @@ final class ReloadedFiles<Value: Sendable>: Sendable {
 
     private struct State {
         var value: Value
-        /// Of the files that the value was made of, as they were before.
+        /// Taken just before the files were read.
         var stamps: [Stamp?]
         var complained = false
     }
@@ -47,7 +47,7 @@ final class ReloadedFiles<Value: Sendable>: Sendable {
             state.withLockedValue { $0 = State(value: value, stamps: now) }
             return true
         } catch {
-            // Two files are not replaced at the same moment: it is said once, and tried again at every look.
+            // Key and certificate may be halfway through being replaced. Warn once and keep trying.
             let isFirst = state.withLockedValue { state in
                 defer { state.complained = true }
                 return !state.complained

@@ -2,7 +2,7 @@ internal import NIOSSL
 
 /// What went wrong with TLS, in words that help an operator.
 enum TLSDiagnosis {
-    /// Nil for what is no error of TLS.
+    /// Nil if it is not a TLS error.
     static func text(_ error: any Error) -> String? {
         switch error {
         case NIOSSLError.uncleanShutdown, is NIOSSLCloseTimedOutError: "closed by the other end"

@@ -6,10 +6,10 @@ internal import WebFiles
 /// A file for browsers, ready to be sent.
 struct WebFile: Sendable {
     let type: String
-    /// Another one for another content (RFC 9110, section 8.8.3); weak, since it stands for both forms.
+    /// The ETag (RFC 9110, section 8.8.3). It is weak, because the plain and gzipped forms share it.
     let tag: String
     let bytes: ByteBuffer
-    /// Nil where that would be no shorter.
+    /// Nil if compression would not make the file smaller.
     let gzipped: ByteBuffer?
 
     private static let types = [
@@ -53,7 +53,7 @@ struct WebFile: Sendable {
 /// Where the files are: in the program, or in a directory while somebody works on them.
 package enum WebSource: Sendable {
     case program
-    /// The repository's root; read anew for each call.
+    /// The repository's root. Files are read again for each request.
     case directory(String)
 
     /// - Parameter path: from the repository's root.
@@ -61,7 +61,7 @@ package enum WebSource: Sendable {
         switch self {
         case .program: return Self.files[path]
         case .directory(let root):
-            // No way out of the folders, and nothing hidden.
+            // Refuse `..` and hidden files.
             guard !path.contains("/."), let data = FileManager.default.contents(atPath: "\(root)/\(path)") else {
                 return nil
             }

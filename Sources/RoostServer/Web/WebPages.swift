@@ -1,14 +1,13 @@
 internal import NIOHTTP1
 
-/// The pages at `/` of a port. Whoever reaches it gets them: they are the same for everybody, and hold no data.
+/// The static pages of a port. They contain no data, so they need no authentication.
 package struct WebPages: Sendable {
     private let source: WebSource
-    /// Folders of the repository by the paths that begin with them; the first that fits counts.
+    /// Maps path prefixes to folders of the repository. The first match wins.
     private let folders: [(path: String, folder: String)]
     private let headers: HTTPHeaders
 
-    /// The web client, and the library that it is built on. What it shows and whom it calls is also at other nodes, or where
-    /// their files are.
+    /// The web client and its SDK. The policy allows other hosts, because the client also uses other nodes.
     package static func chat(_ source: WebSource) -> WebPages {
         WebPages(
             source,
@@ -28,7 +27,7 @@ package struct WebPages: Sendable {
         self.source = source
         self.folders = folders
         headers = [
-            // Asked for again each time: after an update all of a page is of one version.
+            // Always revalidate, so that a page never mixes files from two versions.
             "cache-control": "no-cache",
             "content-security-policy":
                 "default-src 'self'; \(policy); object-src 'none'; base-uri 'none'; form-action 'none'; "
@@ -39,7 +38,7 @@ package struct WebPages: Sendable {
         ]
     }
 
-    /// Nil for what is no page.
+    /// Nil if the request is not for a static file.
     func answer(_ call: HTTPCall) -> Response? {
         guard call.head.method == .GET || call.head.method == .HEAD, let file = file(at: call.path) else { return nil }
         var reply = Response(status: .ok, headers: headers)

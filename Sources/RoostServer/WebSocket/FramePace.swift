@@ -3,12 +3,12 @@ internal import NIOCore
 internal import RoostCluster
 internal import RoostModel
 
-/// How fast all sessions of a user at this node are read, whatever they send: a frame that means nothing takes time, too. Who
-/// is too fast is not refused anything; their sockets rest.
+/// Limits how fast a user's sockets are read, because even useless frames cost time. Nothing is refused: reading just
+/// pauses.
 final class FramePace: Sendable {
-    /// A message of one's own, and the acknowledgements of those of others.
+    /// Allows for acknowledging other people's messages.
     private static let framesPerMessage = 40
-    /// So many bytes count as one frame more.
+    /// This many bytes count as one more frame.
     private static let bytesPerFrame = 1_024
 
     private let users: NIOLockedValueBox<BucketTable<UserID>>

@@ -2,7 +2,7 @@ package import NIOCore
 
 /// Writes a server's frames: unfragmented, unmasked (RFC 6455, section 5.1).
 package enum WebSocketFrames {
-    /// At most so many bytes stand before a payload.
+    /// The longest frame header, in bytes.
     package static let maxHeader = 10
 
     package static func write(_ opcode: WebSocketOpcode, _ payload: ByteBuffer, into buffer: inout ByteBuffer) {

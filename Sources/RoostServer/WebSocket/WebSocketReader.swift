@@ -29,7 +29,7 @@ package struct WebSocketReader: Sendable {
     /// The fragments so far; nil outside a fragmented message.
     private var fragments: ByteBuffer?
     private var isDone = false
-    /// Since it was asked last.
+    /// Frames since the last `takeCount`.
     private var frames = 0
 
     package init(maxFrame: Int) { self.maxFrame = maxFrame }
@@ -112,7 +112,7 @@ package struct WebSocketReader: Sendable {
         events.append(.failed(code: code, reason: reason))
     }
 
-    /// Section 7.4: the codes that may stand in a frame.
+    /// The close codes that a frame may contain (section 7.4).
     private static func mayBeSent(_ code: UInt16) -> Bool {
         switch code {
         case 1000...1003, 1007...1014, 3000...4999: true

@@ -7,9 +7,9 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    /// The other end has so long to answer a close frame, milliseconds.
+    /// How long the client has to answer a close frame.
     static let closeDeadline = TimeAmount.milliseconds(2_000)
-    /// The same for one that has broken the protocol: whatever it sends is not understood any more.
+    /// The same after a protocol error, when its frames can no longer be parsed.
     static let brokenDeadline = TimeAmount.milliseconds(500)
 
     private enum State {
@@ -31,10 +31,10 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
     private var isDelivering = false
     private var needsFlush = false
     private var deadline: Scheduled<Void>?
-    /// Says how long the socket must rest after so many frames and bytes.
+    /// Returns how long to stop reading after the given number of frames and bytes.
     private let rest: (Int, Int) -> TimeAmount?
     private var resting: Scheduled<Void>?
-    /// The session takes more.
+    /// Whether the session wants more input.
     private var isWanted = true
     private var bytesRead = 0
 
@@ -125,7 +125,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         deliver(context)
     }
 
-    /// Hands over what was read, the text frames that stand together as one batch.
+    /// Passes events to the session, with consecutive text frames as one batch.
     private func deliver(_ context: ChannelHandlerContext) {
         if case .attaching = state { return }
         guard !events.isEmpty else { return }
@@ -159,7 +159,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
     private func take(_ event: WebSocketReader.Event, _ context: ChannelHandlerContext) {
         switch (event, state) {
         case (.ping(let payload), .open):
-            // Who floods us with pings and does not read gets no pongs (one for the latest would do, section 5.5.3).
+            // A client that floods pings without reading gets no pongs (see section 5.5.3).
             if context.channel.isWritable { write(.pong, payload) }
         case (.pong(let payload), .open(let session)): core.run { session.pong(payload) }
         case (.close(let code), .open(let session)):
@@ -191,7 +191,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         send(buffer, context)
     }
 
-    /// A session may write while it takes the socket, too.
+    /// A session may already write while it is attaching.
     private var isOpen: Bool {
         switch state {
         case .attaching, .open: true
@@ -220,7 +220,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         switch state {
         case .closing, .closed: return
         case .attaching:
-            // The session refused itself while it took the socket: the rest follows in `attached`.
+            // The session closed while attaching. `attached` finishes the job.
             events.append(.failed(code: code, reason: reason))
             return
         case .open(let session): state = .closing(session)
@@ -249,7 +249,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         deadline?.cancel()
         let bound = NIOLoopBound(context, eventLoop: context.eventLoop)
         context.writeAndFlush(wrapOutboundOut(ByteBuffer())).whenComplete { _ in bound.value.close(promise: nil) }
-        // A socket that takes nothing is not waited for.
+        // Do not wait for ever for a blocked socket.
         deadline = context.eventLoop.scheduleTask(in: Self.closeDeadline) { bound.value.close(promise: nil) }
     }
 
@@ -266,7 +266,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
 }
 
 extension EventLoop {
-    /// At once where we are on the loop already, else later.
+    /// Runs `body` on the event loop: immediately if already on it.
     func run(_ body: @escaping @Sendable () -> Void) {
         if inEventLoop { body() } else { execute(body) }
     }

@@ -4,12 +4,12 @@ import RoostProtocol
 
 /// Devices that come and go.
 struct GossipDevices {
-    /// Of each node, by which number a device is known, and whether it is there.
+    /// Whether each device of each node is online.
     private var isThere: [[Bool]]
     private var next: [Int]
     private var sessions: UInt64 = 0
 
-    /// More than change within a batch, so that none changes twice in one.
+    /// Use more devices than change in one batch, so that none changes twice in it.
     init(nodes: Int, each: Int) {
         isThere = Array(repeating: Array(repeating: false, count: each), count: nodes)
         next = Array(repeating: 0, count: nodes)

@@ -30,7 +30,7 @@ extension GossipCluster {
             guard isLinked[pair(index, other)], isCut || !nodes[other].isUp || nodes[other].stall != nil else { return }
             isLinked[pair(index, other)] = false
             if !isCut, nodes[other].isUp, nodes[other].stall != nil {
-                // It stands still, and is dialled again once it goes on.
+                // The node is stalled. It is dialled again when it resumes.
                 let at = max(now, nodes[other].stalledUntil) + random(1_000_000...options.redial)
                 schedule(.link(Int32(index), Int32(other), isUp: true), at: at)
             }
@@ -49,7 +49,7 @@ extension GossipCluster {
         }
     }
 
-    /// All cuts are healed; broken links are made anew when the next attempt is due.
+    /// Heals all cuts. Broken links reconnect at their next attempt.
     mutating func heal() {
         for from in nodes.indices {
             for to in nodes.indices where from < to && (isCut[pair(from, to)] || isCut[pair(to, from)]) {
@@ -79,7 +79,7 @@ extension GossipCluster {
         }
     }
 
-    /// A new life of a node, empty, linked with all within the time of a redial.
+    /// Restarts a node with empty state. It links to all others within one redial.
     mutating func restart(_ index: Int) {
         let epoch = nodes[index].swim.own.epoch + 1
         let sent = nodes[index].sent
@@ -101,7 +101,7 @@ extension GossipCluster {
         }
     }
 
-    /// A node says that it has another epoch: news of which only it knows.
+    /// Raises a node's epoch, which creates a rumour with a single origin.
     mutating func raiseEpoch(_ index: Int) {
         let epoch = nodes[index].swim.own.epoch + 1
         nodes[index].presence.raise(to: epoch)
@@ -112,7 +112,7 @@ extension GossipCluster {
     /// Holds a node up for as long as `lengths` gives in turns, with pauses of the same lengths between.
     mutating func stallAgain(_ index: Int, at: UInt64) { schedule(.stall(Int32(index)), at: at) }
 
-    /// A process stands still for a time, once.
+    /// Stalls a process once.
     mutating func stallOnce(_ index: Int, for duration: UInt64) {
         hold(index, .process, for: duration)
     }
@@ -120,7 +120,7 @@ extension GossipCluster {
     private mutating func hold(_ index: Int, _ stall: GossipNode.Stall, for duration: UInt64) {
         nodes[index].stall = stall
         nodes[index].stalledUntil = now + duration
-        // Ahead of all that waited for its end.
+        // Runs before the events that waited for the stall to end.
         queue.push(GossipQueue.Item(at: now + duration, order: 0, event: .stall(Int32(index))))
     }
 
@@ -141,7 +141,7 @@ extension GossipCluster {
 
     func isUp(_ index: Int) -> Bool { nodes[index].isUp }
 
-    /// Whether all that are up hold all of these for alive in their present life.
+    /// Whether all running nodes see each other as alive in their current epochs.
     var agrees: Bool {
         nodes.indices.allSatisfy { index in
             !nodes[index].isUp
@@ -153,7 +153,7 @@ extension GossipCluster {
         }
     }
 
-    /// Whether all that are up have the others' whole presence.
+    /// Whether every running node has the complete presence of the others.
     var isComplete: Bool {
         nodes.indices.allSatisfy { index in
             !nodes[index].isUp || knowsAll(index)

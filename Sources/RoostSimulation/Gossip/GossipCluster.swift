@@ -3,8 +3,8 @@ import RoostCluster
 import RoostModel
 import RoostProtocol
 
-/// Many nodes' membership and presence, and nothing else of them: the machines that production runs, on one queue in
-/// virtual time. A node does with them what `Node+Membership` does. One seed, one run.
+/// Runs only the production membership and presence machines, for many nodes, in virtual time. It drives them as
+/// `Node+Membership` does. The seed determines the run.
 struct GossipCluster {
     let options: GossipOptions
     var now: UInt64 = 1_000_000_000
@@ -13,7 +13,7 @@ struct GossipCluster {
     var queue = GossipQueue()
     var messages = GossipMessages()
     var generator: SeededGenerator
-    /// By (from, to): whether the link stands, as the sender sees it; whether messages get through.
+    /// Indexed by (from, to): whether the sender sees the link as up, and whether messages get through.
     var isLinked: [Bool]
     var isCut: [Bool]
     /// When the last message of a pair arrives: none overtakes it.
@@ -178,7 +178,7 @@ struct GossipCluster {
         messages.dropIfUnsent(slot)
     }
 
-    /// By the codec of the links.
+    /// The frame's size in the real codec.
     private mutating func measure(_ frame: PeerFrame) -> Int {
         scratch.clear()
         PeerFrameCodec.encode(frame, into: &scratch)

@@ -27,7 +27,7 @@ struct GossipNode {
         return NodeID("n" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits)
     }
 
-    /// An address as long as they are.
+    /// An address of realistic length.
     static func address(_ index: Int) -> String { "10.0.\(index / 250).\(index % 250):7001" }
 
     static func index(of node: NodeID) -> Int {

@@ -4,8 +4,8 @@ package import RoostCluster
 package struct GossipOptions: Sendable {
     package var nodes: Int
     package var seed: UInt64
-    /// Of a million messages, how many are lost. Links are TCP and lose nothing while they stand; but what is published
-    /// of other protocols is measured with datagrams, and so is this.
+    /// Messages lost per million. TCP links lose nothing, but published figures for other protocols use datagrams, so
+    /// this allows a comparison.
     package var lossPerMillion: UInt64 = 0
     package var timing = SwimTiming()
     package var limits = PresenceLimits()
@@ -13,7 +13,7 @@ package struct GossipOptions: Sendable {
     package var delay: ClosedRange<UInt64> = 200_000...2_000_000
     /// Until a link of which nothing is heard is given up, at both ends (`PeerLimits.silence`); up to a second more.
     package var linkSilence: UInt64 = 5_000_000_000
-    /// Within this a link is made anew once that is possible (`PeerLimits.connect` and `maxBackoff`).
+    /// The longest time a link takes to reconnect once it can (`PeerLimits.connect` and `maxBackoff`).
     package var redial: UInt64 = 1_500_000_000
     /// Whether links are given up in silence. Without it a cut ends with no sign of it but messages that arrive.
     package var tearsLinks = true

@@ -1,13 +1,13 @@
 import RoostProtocol
 
-/// What is to happen, by time and, at one time, in the order in which it was asked for.
+/// Events ordered by time, then by insertion.
 struct GossipQueue {
     enum Event {
         /// A message arrives; `slot` is its place among the messages under way.
         case arrival(from: Int32, to: Int32, slot: Int32)
         case timer(Int32)
         case link(Int32, Int32, isUp: Bool)
-        /// A node stops or goes on taking things in.
+        /// A node stalls or resumes.
         case stall(Int32)
         /// The scenario's own.
         case call(Int32)

@@ -1,4 +1,4 @@
-/// What a gossip scenario came to.
+/// The results of a gossip scenario.
 package struct GossipReport: Sendable {
     package struct Figure: Sendable {
         package var key: String
@@ -42,11 +42,11 @@ package struct GossipReport: Sendable {
 package enum GossipScenario: String, Sendable, CaseIterable {
     /// Until everybody knows a change, and until a cut is healed.
     case convergence
-    /// Until everybody knows a death, and deaths of those who live.
+    /// How fast deaths are detected, and how often live nodes are declared dead.
     case detection
     /// What it costs: idle, under many changes, when a node joins.
     case storm
-    /// Everything that happens to members, and whether all came to know what is so: no figures, but rules.
+    /// Random membership faults, checked against rules rather than measured.
     case gossip
 
     /// How much of it is run.
@@ -84,8 +84,7 @@ extension UInt64 {
 }
 
 extension GossipCluster {
-    /// Runs until everybody holds everybody for alive, and a little more; returns how long that took. At most two
-    /// minutes.
+    /// Runs until all nodes see each other as alive, plus a margin, for two minutes at most. Returns the time taken.
     @discardableResult
     mutating func settle() -> UInt64 {
         let start = now
@@ -95,7 +94,7 @@ extension GossipCluster {
         return taken
     }
 
-    /// Whether all that are up came to hold each other for alive within a time.
+    /// Whether all running nodes saw each other as alive in time.
     @discardableResult
     mutating func runUntilAgreed(for duration: UInt64) -> Bool {
         let end = now + duration

@@ -11,7 +11,7 @@ extension GossipCluster {
             let times = heal(shape, samples: cuts)
             report.add("heal_\(shape.rawValue)", "healed after \(shape.text)", times: times)
         }
-        // Of which nothing is seen but messages that arrive again.
+        // A silent cut: the only sign of its end is that messages arrive again.
         tearsLinks = false
         let silent = GossipCut.allCases.filter { options.nodes >= $0.leastNodes }.flatMap { shape in
             heal(shape, samples: cuts)
@@ -52,8 +52,7 @@ extension GossipCluster {
         return times
     }
 
-    /// Cuts the cluster for twenty to thirty seconds, and returns how long after the end of each cut everybody held
-    /// everybody for alive.
+    /// Cuts the cluster for 20 to 30 seconds at a time. Returns how long it took to converge after each cut.
     private mutating func heal(_ shape: GossipCut, samples: Int) -> [UInt64] {
         var times: [UInt64] = []
         for _ in 0..<samples {

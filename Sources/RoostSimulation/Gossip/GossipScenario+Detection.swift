@@ -18,7 +18,7 @@ extension GossipCluster {
             ("deafened", "a tenth of the nodes neither hears nor speaks half of the time", false),
         ] {
             beginStalls(stopsTimers: stopsTimers)
-            // Capped: that much is wrong then, that minutes tell.
+            // These faults are so severe that a few minutes are enough.
             reportFalseDeaths(key, text, seconds: min(effort.quietSeconds, 7_200), into: &report)
             endStalls()
         }

@@ -39,7 +39,7 @@ extension GossipCluster {
         }
     }
 
-    /// A node begins anew, and knows nothing.
+    /// A node restarts with no state.
     private mutating func join(idlePerSecond idle: GossipTraffic, idleSeconds: UInt64, into report: inout GossipReport)
     {
         _ = run(for: 5_000_000_000)

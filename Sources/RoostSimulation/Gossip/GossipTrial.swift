@@ -2,14 +2,14 @@ import RoostCluster
 import RoostModel
 import RoostProtocol
 
-/// Everything that happens to members, in an order drawn from the seed, and after each of it: whether all came to know
-/// what is so, and whether nobody believed what never was.
+/// Applies membership faults in a random order. After each, checks that all nodes learn the truth and that none
+/// believed something false.
 struct GossipTrial {
     private(set) var cluster: GossipCluster
     private(set) var broken: [String] = []
     private(set) var counts: [String: Int] = [:]
     private var count: Int { cluster.options.nodes }
-    /// Of a round: who may be held for dead by whom, since they can't reach each other.
+    /// Nodes that may be declared dead in this round, because they are cut off.
     private var excused: Set<Int> = []
     private var seen = 0
 
@@ -19,12 +19,12 @@ struct GossipTrial {
     private static let knowing: UInt64 = 10_000_000_000
     /// Until all know of a death; one whose suspicion nobody confirms would take 4.8 s at least.
     private static let mourning: UInt64 = 4_500_000_000
-    /// After the end of a trouble, verdicts that were under way may still fall.
+    /// Suspicions may still expire for this long after a fault ends.
     private static let grace: UInt64 = 2_000_000_000
 
     init(_ options: GossipOptions) {
         var options = options
-        // So that little is more than a delta or a chunk can hold.
+        // Tiny limits, so that deltas and snapshots are split often.
         options.limits.changesPerMessage = 4
         options.limits.keptChanges = 16
         cluster = GossipCluster(options)
@@ -70,7 +70,7 @@ struct GossipTrial {
             count > 3 && cluster.nodes.indices.allSatisfy { $0 == index || cluster.isCut[cluster.pair($0, index)] }
         }
         churn(for: seconds(2, 25))
-        // Who hears nobody judges nobody.
+        // A node that hears nobody must declare nobody dead.
         for index in deaf {
             for other in cluster.nodes.indices where cluster.status(of: other, at: index) == .dead {
                 broken.append("n\(index) hears nobody, and holds n\(other) for dead (\(shape))")
@@ -118,7 +118,7 @@ struct GossipTrial {
         return "left"
     }
 
-    /// A process stands still, and goes on.
+    /// Stalls a process, then resumes it.
     private mutating func stall() -> String {
         let node = cluster.pick()
         cluster.watch.unhealthy.insert(node)
@@ -168,7 +168,7 @@ struct GossipTrial {
         return "a former life is alive"
     }
 
-    /// Nobody may have held a node for dead that it reaches. With more loss than 3 % that may happen.
+    /// Checks that no reachable node was declared dead. Above 3% loss that is allowed.
     private mutating func judge() {
         defer { seen = cluster.watch.falseDeaths.count }
         guard cluster.options.lossPerMillion <= 30_000 else { return }

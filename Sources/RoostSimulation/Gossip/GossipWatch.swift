@@ -7,16 +7,16 @@ struct GossipWatch {
     /// How nodes are held up.
     struct Stalls: Sendable {
         var lengths: [UInt64]
-        /// The process stands still; else messages alone are held up.
+        /// If true, the whole process stalls. Otherwise only its messages are delayed.
         var stopsTimers: Bool
     }
 
-    /// Somebody holds a node for dead that is up.
+    /// A running node was declared dead.
     struct FalseDeath: Sendable {
         var at: UInt64
         var observer: Int
         var victim: Int
-        /// Nobody else held it for dead at the time.
+        /// No other node considered it dead at the time.
         var isFirst: Bool
     }
 
@@ -34,13 +34,13 @@ struct GossipWatch {
     /// Nodes that are held up, and no healthy ones.
     var unhealthy: Set<Int> = []
     private(set) var falseDeaths: [FalseDeath] = []
-    /// How many hold each node for dead.
+    /// For each node, how many others consider it dead.
     private var mourners: [Int]
-    /// Pairs of which the one does not hold the other for alive.
+    /// Pairs in which one node does not see the other as alive.
     private(set) var disagreements: Int
     var refutations = 0
 
-    /// Of the one member that is looked at: who holds it for what we wait for.
+    /// The member being watched, and the status that all should learn.
     private var subject: (node: Int, epoch: Epoch?, status: MemberStatus)?
     private var informed: Set<Int> = []
     /// When each node learnt of it.
@@ -64,7 +64,7 @@ struct GossipWatch {
 
     // MARK: Membership
 
-    /// From now on it is noted who holds a node for this.
+    /// Starts recording when each node learns this status.
     mutating func lookFor(_ node: Int, epoch: Epoch? = nil, status: MemberStatus) {
         subject = (node, epoch, status)
         informed = []
@@ -129,10 +129,10 @@ struct GossipWatch {
     /// Changes that somebody still lacks.
     var openChanges: Int { open.reduce(0) { $0 + $1.count } }
 
-    /// A new life knows nobody.
+    /// A restarted node knows nobody.
     mutating func forgot(held: Int) { disagreements += held }
 
-    /// What a node knew, and what was known of it, counts anew.
+    /// Resets what the node knew and what others knew about it.
     mutating func restarted(_ node: Int) {
         for other in 0..<nodes {
             known[node * nodes + other] = 0

@@ -8,7 +8,7 @@ struct Percentiles: Sendable {
         count = values.count
     }
 
-    /// The lowest value that at least this share of all does not exceed; 0 where there are none.
+    /// The lowest value that at least this share of all does not exceed; 0 if there are none.
     func value(_ share: Double) -> UInt64 {
         guard !sorted.isEmpty else { return 0 }
         let rank = Int((Double(sorted.count) * share).rounded(.up))

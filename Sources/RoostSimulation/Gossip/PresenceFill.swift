@@ -2,7 +2,7 @@ package import RoostCluster
 package import RoostModel
 import RoostProtocol
 
-/// A node's presence table with the devices of others, as it comes to be by their deltas.
+/// A presence table filled with other nodes' devices through deltas.
 package struct PresenceFill {
     package private(set) var table = PresenceTable(me: "n0000", epoch: 1)
     private let devices: Int

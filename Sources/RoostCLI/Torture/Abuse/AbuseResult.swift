@@ -1,8 +1,8 @@
-/// What attacks may do to others.
+/// The most that an attack may affect other users.
 struct AbuseRule: Sendable, Equatable {
     /// The p99 of others' messages under an attack, as a multiple of that without it.
     var factor = 2.0
-    /// That a node may grow by.
+    /// How much a node's memory may grow.
     var megabytes = 256.0
 }
 
@@ -15,14 +15,14 @@ struct AbuseResult: Sendable, Equatable {
         var p99 = 0.0
         /// Of calls, logins and new sessions.
         var callsP99 = 0.0
-        /// Of the core event loop, at worst.
+        /// The worst lag of the core event loop.
         var lateness = 0.0
     }
 
     var attack: String
     var alone = Part()
     var attacked = Part()
-    /// Times that a node was held for dead.
+    /// Times that a node was declared dead.
     var deaths = 0
     /// Of the node that grew most.
     var grownMegabytes = 0.0
@@ -31,7 +31,7 @@ struct AbuseResult: Sendable, Equatable {
     var losses: [String] = []
     /// Calls of others that nobody answered in time.
     var failures: [String] = []
-    /// Looks of operators that nodes did not answer.
+    /// Operator requests that nodes did not answer.
     var silences = 0
 
     var ratio: Double { alone.p99 > 0 ? attacked.p99 / alone.p99 : 0 }

@@ -3,8 +3,8 @@ internal import Histogram
 internal import RoostClient
 internal import RoostModel
 
-/// Hostile accounts beside ordinary users. Each attack meets a cluster of its own, whose users are measured without it and
-/// with it, in turns: so a busy machine harms both.
+/// Runs hostile accounts beside ordinary users. Each attack gets its own cluster, measured alternately with and without
+/// it, so that a busy machine affects both equally.
 struct AbuseRun {
     struct Options {
         var attacks: [Attack]
@@ -31,7 +31,7 @@ struct AbuseRun {
     let options: Options
     let say: @Sendable (String) -> Void
 
-    /// True where nothing was broken. The directories of attacks that broke something stay.
+    /// Returns true if no promise was broken. Keeps the directories of attacks that broke one.
     func run() async throws -> Bool {
         let names = options.attacks.map(\.name).joined(separator: ", ")
         say("\(options.nodes) nodes, \(Int(options.rate)) messages/s from ordinary users; attacks: \(names)")

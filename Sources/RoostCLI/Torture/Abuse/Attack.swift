@@ -1,12 +1,12 @@
 /// One way to hurt others within the limits that every user has. A new one is a file in `Attacks` and its place in `all`.
 struct Attack: Sendable {
-    /// What each caller does, over and over. It ends when its task is cancelled; what it throws is its own misfortune.
+    /// What each caller repeats until it is cancelled. Errors do not end the attack.
     typealias Step = @Sendable (_ caller: Int) async throws -> Void
 
     let name: String
     /// What the hostile accounts do, in a sentence.
     let summary: String
-    /// That are at work at the same time.
+    /// The number of concurrent callers.
     let callers: Int
     /// Makes what the attack needs, before anything is measured.
     let prepare: @Sendable (Attacker) async throws -> Step

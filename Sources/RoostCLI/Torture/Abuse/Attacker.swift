@@ -6,13 +6,13 @@ internal import RoostClient
 internal import RoostModel
 internal import Synchronization
 
-/// What hostile accounts have at hand: addresses of their own, HTTP without patience, sockets that say anything.
+/// Tools for attacks: separate source addresses, HTTP calls and raw sockets.
 ///
-/// Everything runs on one thread that takes what the nodes leave: real attackers bring their own machines.
+/// Everything runs on one low-priority thread, because real attackers bring their own machines.
 final class Attacker: Sendable {
     /// Loopback is 127.0.0.0/8: these are not that of the ordinary users, and limits by address hold for each of them.
     private static let addresses = (1...32).map { "127.0.1.\($0)" }
-    /// Of a cluster whose file says nothing else.
+    /// The default number of partitions.
     private static let partitions = 32
 
     let nodes: [LocalCluster.Node]
@@ -73,7 +73,7 @@ final class Attacker: Sendable {
                             do {
                                 try await step(caller)
                             } catch {
-                                // Nobody gets anywhere by failing faster.
+                                // Pause, so that failures do not spin.
                                 try? await Task.sleep(for: .milliseconds(10))
                             }
                         }
@@ -130,7 +130,7 @@ final class Attacker: Sendable {
         }.id
     }
 
-    /// Messages of so many bytes each, stored before the attack.
+    /// Stores messages of the given size before the attack.
     func fill(_ conversation: ConversationID, of user: BenchUser, messages: Int, bytes: Int) async throws {
         let message = HostileSession.message(to: conversation, bytes: bytes)
         try await session(of: user, device: "fill", at: 0) { session in

@@ -3,7 +3,7 @@ internal import RoostClient
 internal import RoostModel
 internal import Synchronization
 
-/// A WebSocket that says what it is told, and does not care for what it hears.
+/// A WebSocket that sends any frames and ignores the answers.
 final class HostileSession: WebSocketDelegate, Sendable {
     private let channel = Mutex<(any Channel)?>(nil)
     private let heard = Atomic<Int>(0)

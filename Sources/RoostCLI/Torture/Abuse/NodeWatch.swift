@@ -7,11 +7,11 @@ final class NodeWatch: Sendable {
     struct Figures: Sendable {
         /// How late the core event loop of any node was at worst, in seconds.
         var lateness = 0.0
-        /// Times that a node held another for dead, since it was started.
+        /// How often each node has declared another dead since it started.
         var deaths: [Int]
         /// The most that each node held.
         var memoryBytes: [UInt64]
-        /// Looks that a node did not answer within ten seconds.
+        /// Requests that a node did not answer within ten seconds.
         var silences = 0
     }
 

@@ -1,5 +1,5 @@
 extension Attack {
-    /// A device never seen before gets all that there is.
+    /// A new device receives the entire backlog.
     static let backlog = Attack(
         name: "backlog", summary: "a user opens sessions of new devices, each of which is sent 5,000 old messages",
         callers: 16

@@ -1,7 +1,7 @@
 internal import NIOCore
 
 extension Attack {
-    /// What the node has worked out waits until somebody takes it.
+    /// The node must hold each response until it is read.
     static let deaf = Attack(
         name: "deaf", summary: "a user asks for 6 MB of history over 300 connections, and reads none of the answers",
         callers: 300

@@ -2,7 +2,7 @@ internal import RoostClient
 internal import RoostModel
 
 extension Attack {
-    /// Whoever is asked about the victim, or is the victim, meets 600,000 members.
+    /// Any request by or about the victim involves 600,000 members.
     static let groups = Attack(
         name: "groups",
         summary: "two accounts put two others into as many groups of 1,024 members as they may, and ask for presence",

@@ -1,7 +1,7 @@
 internal import RoostModel
 
 extension Attack {
-    /// Each change is an entry of the log, and news for whoever is in the group.
+    /// Each change is a log entry, and every member is notified of it.
     static let members = Attack(
         name: "members", summary: "the owner of a group adds and removes 500 members at a time, 16 calls at once",
         callers: 16
