@@ -2,8 +2,9 @@ import NIOCore
 import RoostConsensus
 import RoostModel
 import RoostProtocol
-import RoostStorage
 import Testing
+
+@testable import RoostStorage
 
 /// What tables and log make of changes: messages as they are now, and nothing of what they were.
 @Suite("Changes of messages in the database")
