@@ -84,7 +84,7 @@ export class Leader {
     for (const { operation, error } of pending.values()) {
       if (!error) this.#send(operation)
     }
-    this.#connection.feed({ type: 'start' })
+    if (!this.#isRetired) this.#connection.feed({ type: 'start' })
   }
 
   stop() {

@@ -66,7 +66,9 @@ export class Tabs {
   ask(method, ...values) {
     const leader = /** @type {any} */ (this.#leader)
     if (leader) return leader[method](...values)
-    this.#channel?.postMessage({ ask: method, values })
+    // A closed tab hears no answer, so it would take over.
+    if (!this.#channel) return
+    this.#channel.postMessage({ ask: method, values })
     // Browsers suspend tabs in the background, and with them their locks.
     this.#patience ??= this.environment.setTimer(() => this.#takeOver(), PATIENCE)
   }
@@ -95,6 +97,7 @@ export class Tabs {
     let leader = null
     const locks = /** @type {LockManager} */ (this.locks)
     const held = locks.request(this.name, options ?? { signal: giveUp.signal }, () => {
+      if (giveUp.signal.aborted) return null // closed while the lock was being granted
       leader = this.#lead(tab)
       this.#channel?.postMessage({ isLeader: true, isNewLeader: true })
       return new Promise(resolve => { this.#leave = () => resolve(null) })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { memoryStore } from '../client/memory-store.js'
 import { Roost } from '../client/roost.js'
+import { Tabs } from '../client/tabs.js'
 import { until } from './support/clients.js'
 import { FakeCluster } from './support/fake-cluster.js'
 import { Locks } from './support/locks.js'
@@ -103,6 +104,24 @@ suite('tabs of a browser', () => {
     await Promise.all([first, second].map(tab => until(tab, ({ status }) => status === 'online')))
     assert.equal(cluster.sessions.size, 2)
     await Promise.all([first, second, friend].map(tab => tab.close()))
+  })
+
+  test('do not take the lead once they are closed', async () => {
+    const timers = new Set()
+    const tabs = new Tabs('closed', {
+      locks: new Locks(),
+      BroadcastChannel,
+      setTimer: work => timers.add(work) && work,
+      clearTimer: work => timers.delete(work),
+    })
+    tabs.join({ lead: () => ({ start() {} }) })
+    // The lock is granted already, but the tab has not heard of it.
+    tabs.leave()
+    // As when an answer to an earlier request comes in.
+    tabs.ask('keep', [])
+    assert.equal(timers.size, 0)
+    await new Promise(setImmediate)
+    assert.equal(tabs.isJoined, false)
   })
 
   test('end together when the user signs out in one', async () => {
