@@ -135,3 +135,27 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} certificate of {{ $labels.instance }} has less than 14 days left"
           runbook: docs/operating.md#certificates
+
+      - alert: RoostWebhookPaused
+        expr: max by (cluster, hook) (roost_hook_paused) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Webhook {{ $labels.hook }} is paused"
+          runbook: docs/operating.md#a-webhook-is-behind
+
+      - alert: RoostWebhookFailing
+        expr: sum by (cluster, hook) (rate(roost_hook_failures_total[5m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Webhook {{ $labels.hook }} keeps failing"
+          runbook: docs/operating.md#a-webhook-is-behind
+
+      - alert: RoostWebhookBehind
+        expr: sum by (cluster, hook) (roost_hook_lag_entries) > 10000
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Webhook {{ $labels.hook }} is {{ $value | humanize }} log entries behind"
+          runbook: docs/operating.md#a-webhook-is-behind

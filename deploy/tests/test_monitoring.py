@@ -35,6 +35,9 @@ TROUBLE = {
     "RoostInternalErrors": {"roost_internal_errors_total": RISES},
     "RoostClockWrong": {"roost_clock_skew_seconds": "0.002x10 -9x40"},
     "RoostCertificateExpiring": {"roost_certificate_expiry_timestamp_seconds": f"{14 * 86400 + 900}x50"},
+    "RoostWebhookPaused": {"roost_hook_paused": RISES},
+    "RoostWebhookFailing": {"roost_hook_failures_total": COUNTS},
+    "RoostWebhookBehind": {'roost_hook_lag_entries{instance="a"}': "6000x50", "roost_hook_lag_entries": "0x10 6000x40"},
 }
 
 
@@ -62,7 +65,8 @@ class MonitoringTests(DeployTest):
 
     @needs("prometheus")
     def test_prometheus_watches_a_cluster(self):
-        self.write_config(3, security={"admin_token": TOKEN})
+        hook = {"url": "http://127.0.0.1:1/", "secret": "whsec_" + "A" * 32}
+        self.write_config(3, security={"admin_token": TOKEN}, hooks=[hook])
         processes = self.start_nodes()
         self.execute("promtool", "check", "metrics", input=get(self.nodes[0]["admin_port"], "/metrics"))
 
