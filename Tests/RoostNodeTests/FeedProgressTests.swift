@@ -30,6 +30,15 @@ import Testing
         #expect(feed.begin(cursor: 0, lastEvent: 1, now: 89 * second) == 1...1)
     }
 
+    @Test func batchesGrowBackAfterOneWasTooLarge() {
+        var feed = FeedProgress(batch: 3)
+        feed.finished(.tooLarge, through: 2, hadEvents: true, now: 0, random: 0)
+        for expected: ClosedRange<UInt64> in [1...1, 2...3, 4...6, 7...9] {
+            #expect(feed.begin(cursor: 0, lastEvent: 99, now: 0) == expected)
+            feed.finished(.delivered, through: expected.upperBound, hadEvents: true, now: 0, random: 0)
+        }
+    }
+
     @Test func halvesABatchThatIsTooLarge() {
         var feed = FeedProgress(batch: 100)
         feed.finished(.tooLarge, through: 40, hadEvents: true, now: 0, random: 0)

@@ -20,6 +20,8 @@ struct FeedProgress: Sendable {
     private(set) var position: UInt64 = 0
     /// Why the last attempt failed, if it did.
     private(set) var error: String?
+    private let maxBatch: UInt64
+    /// Halved by a 413. It grows back, or a few large messages would slow the feed for the rest of the term.
     private var batch: UInt64
     private var isBusy = false
     /// A retry ends where the failed batch did, so that it has the same id.
@@ -30,7 +32,10 @@ struct FeedProgress: Sendable {
     private var worthCommitting: UInt64 = 0
     private var nextCommit: UInt64 = 0
 
-    init(batch: Int) { self.batch = UInt64(max(1, batch)) }
+    init(batch: Int) {
+        maxBatch = UInt64(max(1, batch))
+        self.batch = maxBatch
+    }
 
     /// The indexes to read now, if any. `finished` or `wait` must follow.
     mutating func begin(cursor: UInt64, lastEvent: UInt64, now: UInt64) -> ClosedRange<UInt64>? {
@@ -54,6 +59,7 @@ struct FeedProgress: Sendable {
         switch outcome {
         case .delivered:
             (position, retryThrough, error, backoff) = (through, nil, nil, Self.firstBackoff)
+            batch = min(batch + 1, maxBatch)
             if hadEvents { worthCommitting = through }
             return
         case .tooLarge where through - position > 1:
