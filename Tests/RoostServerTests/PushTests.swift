@@ -51,23 +51,24 @@ import Testing
         #expect(try keys().encrypt(payload).readableBytes <= 4_096)
     }
 
-    @Test func aServicesAnswerDecidesAndOneUserNamesFewServices() async throws {
+    @Test func aServicesAnswerDecidesAndOnlyKnownServicesStayConnected() async throws {
         let outbound = FakeOutbound {
             OutboundResponse(status: Int($0.url.suffix(3)) ?? 0, headers: ["retry-after": "7"])
         }
         let client = WebPushClient(PushConfig(), outbound: outbound) { _ in }
         let key = VAPIDKey().stored
-        func send(_ url: String, of number: Int = 1) async throws -> Push.Outcome {
-            await client.send(try push(to: url, of: number), payload: ByteBuffer(), key: key, now: 0)
+        func send(_ url: String) async throws -> Push.Outcome {
+            await client.send(try push(to: url), payload: ByteBuffer(), key: key, now: 0)
         }
         let later = Push.Outcome.failed(retryAfterSeconds: 7)
         let expected = [
             201: .sent, 202: .sent, 404: .rejected, 410: .rejected, 413: .dropped, 302: later, 429: later, 503: later,
         ]
         for (status, outcome) in expected { #expect(try await send("https://s\(status).example/\(status)") == outcome) }
-        #expect(try await send("https://ninth.example/201") == .dropped)
+        #expect(try await send("https://ninth.example/201") == .sent)
         #expect(try await send("https://fcm.googleapis.com/201") == .sent)
-        #expect(try await send("https://ninth.example/201", of: 2) == .sent)
+        let kept = outbound.requests.filter { $0.headers.first(name: "connection") != "close" }
+        #expect(kept.map(\.url) == ["https://fcm.googleapis.com/201"])
         #expect(outbound.requests.allSatisfy { !$0.allowPrivate })
     }
 

@@ -93,8 +93,8 @@ extension Node {
                 push.round?.unknown.formUnion(users)
                 continue
             }
-            for start in stride(from: 0, to: users.count, by: Self.recipientsARead) {
-                let read = PushRecipientsRead(among: Array(users[start...].prefix(Self.recipientsARead)))
+            for chunk in users.chunks(of: Self.recipientsARead) {
+                let read = PushRecipientsRead(among: chunk)
                 askInRound(read, of: partition) { round, answer in
                     guard case .success(let found) = answer else { return round.unknown.formUnion(read.users) }
                     for recipient in found { round.recipients[recipient.user] = recipient }

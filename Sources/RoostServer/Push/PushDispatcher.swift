@@ -66,9 +66,7 @@ struct PushDispatcher: Sendable {
 
     private func lookUp(_ pushes: [Push]) async -> PushPayloads {
         let users = Set(pushes.map(\.target.user)).sorted()
-        let reads = stride(from: 0, to: users.count, by: Self.badgesARead).map {
-            BadgesRead(of: Array(users[$0...].prefix(Self.badgesARead)))
-        }
+        let reads = users.chunks(of: Self.badgesARead).map { BadgesRead(of: $0) }
         async let counts = concurrently(reads, width: 2) { read in try await node.askAll { _ in read } }
         let senders = Array(Set(pushes.compactMap { $0.message?.sender }))
         let people = try? await node.byPartition(senders, of: \.uuid) { users, partition in

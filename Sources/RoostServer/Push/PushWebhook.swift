@@ -15,9 +15,7 @@ struct PushWebhook: Sendable {
     static func calls(for pushes: [Push]) -> [PushWebhook] {
         Dictionary(grouping: pushes) { "\($0.type) \($0.target.conversation) \($0.seq)" }.values.flatMap { alike in
             let users = Dictionary(grouping: alike, by: \.target.user).sorted { $0.key < $1.key }.map(\.value)
-            return stride(from: 0, to: users.count, by: maxUsers).map {
-                PushWebhook(subject: alike[0], users: Array(users[$0...].prefix(maxUsers)))
-            }
+            return users.chunks(of: maxUsers).map { PushWebhook(subject: alike[0], users: $0) }
         }
     }
 

@@ -8,21 +8,14 @@ internal import Synchronization
 
 /// Posts encrypted messages to push services (RFC 8030).
 final class WebPushClient: Sendable {
-    /// The HTTP client keeps a pool for each origin as long as the process lives, so their number is limited.
-    private static let maxOrigins = 4_096
-    private static let maxOriginsPerUser = 8
     /// Tokens may live for 24 hours. Half of that allows for clocks that differ.
     private static let tokenSeconds = 43_200
-
-    private struct Origins {
-        var tokens: [String: (authorization: String, expires: Int)] = [:]
-        var introduced: [UserID: Int] = [:]
-    }
 
     private let config: PushConfig
     private let outbound: any OutboundHTTP
     private let warn: @Sendable (String) -> Void
-    private let origins = Mutex(Origins())
+    /// By origin, and only for the browsers' own services, since users can name any number of others.
+    private let tokens = Mutex<[String: (authorization: String, expires: Int)]>([:])
 
     init(_ config: PushConfig, outbound: any OutboundHTTP, warn: @escaping @Sendable (String) -> Void) {
         self.config = config
@@ -37,18 +30,16 @@ final class WebPushClient: Sendable {
             let keys = WebPushKeys(stored: push.subscription.keys)
         else { return .rejected }
         do {
-            guard let authorization = try authorization(endpoint, push.target.user, key, now: Int(now / 1_000_000))
-            else {
-                warn("\(endpoint.origin) is not called: users have named too many different push services")
-                return .dropped
-            }
+            let authorization = try authorization(endpoint, key, now: Int(now / 1_000_000))
             let lifetime = min(PushRules.lifetime, push.message?.expiresAt.map { max(0, $0 - now) } ?? .max)
-            let headers: HTTPHeaders = [
+            var headers: HTTPHeaders = [
                 "authorization": authorization, "content-type": "application/octet-stream",
                 "content-encoding": "aes128gcm", "ttl": String(lifetime / 1_000_000),
                 "urgency": push.message == nil ? "normal" : "high",
                 "topic": keys.topic(push.target.conversation.description),
             ]
+            // Or a user who keeps naming new origins could use up the node's sockets with idle connections.
+            if !endpoint.isBrowserService { headers.add(name: "connection", value: "close") }
             let response = try await outbound.send(
                 OutboundRequest(
                     .POST, url, headers: headers, body: try keys.encrypt(payload), maxResponseBytes: 4_096,
@@ -74,25 +65,16 @@ final class WebPushClient: Sendable {
         return .failed(retryAfterSeconds: response.headers.first(name: "retry-after").flatMap { Int($0) })
     }
 
-    /// Nil if there is no room for another origin.
-    private func authorization(
-        _ endpoint: WebPushEndpoint, _ user: UserID, _ key: ByteBuffer, now: Int
-    ) throws -> String? {
-        try origins.withLock { origins -> String? in
-            if let known = origins.tokens[endpoint.origin] {
-                if (Self.tokenSeconds / 2...Self.tokenSeconds).contains(known.expires - now) {
-                    return known.authorization
-                }
-            } else if !endpoint.isBrowserService {
-                guard origins.tokens.count < Self.maxOrigins, origins.introduced[user] ?? 0 < Self.maxOriginsPerUser
-                else { return nil }
-                origins.introduced[user, default: 0] += 1
-            }
-            let expires = now + Self.tokenSeconds
-            let made = try VAPIDKey(stored: key).authorization(
-                for: endpoint.origin, contact: config.contact, expires: expires)
-            origins.tokens[endpoint.origin] = (made, expires)
-            return made
+    private func authorization(_ endpoint: WebPushEndpoint, _ key: ByteBuffer, now: Int) throws -> String {
+        if let known = tokens.withLock({ $0[endpoint.origin] }),
+            (Self.tokenSeconds / 2...Self.tokenSeconds).contains(known.expires - now)
+        {
+            return known.authorization
         }
+        let expires = now + Self.tokenSeconds
+        let made = try VAPIDKey(stored: key).authorization(
+            for: endpoint.origin, contact: config.contact, expires: expires)
+        if endpoint.isBrowserService { tokens.withLock { $0[endpoint.origin] = (made, expires) } }
+        return made
     }
 }
