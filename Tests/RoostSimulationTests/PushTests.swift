@@ -114,6 +114,22 @@ private final class PushWorld: @unchecked Sendable {
         #expect(push.taken.isEmpty)
     }
 
+    @Test func changesAndHiddenMessagesAreNeitherCountedNorPushed() throws {
+        let push = try PushWorld(seed: 6)
+        let (world, group, bob) = (push.world, push.group, push.bob)
+        try world.user("cyd")
+        for _ in 1...2 { try push.write() }
+        _ = world.propose(.send(SendCommand(.hide, of: 2, in: group, by: bob, id: MessageID(UUID128(high: 1, low: 1)))))
+        try world.change(group, by: "ada", .add, "cyd")
+        #expect(try world.propose(.changeConversation(.init(group, by: world.user("ada"), name: "Team"))) == .done)
+        world.run(4_000)
+        #expect(push.taken == ["phone 1"])
+        let node = try #require(world.cluster.running[world.node(1)]?.node)
+        let partition = world.cluster.partition(of: group)
+        let badges = try world.cluster.await { await node.read(BadgesRead(of: [bob]), of: partition) }?.get()
+        #expect(badges == [1])
+    }
+
     @Test func aFailingServiceHoldsUpNoOtherAndGetsOnlyTheNewest() throws {
         let push = try PushWorld(seed: 3)
         for device in ["gone", "tablet"] { push.subscribe(device) }

@@ -79,6 +79,11 @@ import Testing
         expect("user.updated") { _ = world.propose(.changeAccount(.init(ada, .profile(.init(name: "Ada"))))) }
         expect("conversation.created", "message.created") { scene.ada.send(toUser: "cyd", "one") }
         expect("message.created") { scene.ada.send(toUser: "cyd", "two") }
+        let hide = SendCommand(.hide, of: 1, in: group, by: ada, id: MessageID(UUID128(high: 1, low: 1)))
+        expect { _ = world.propose(.send(hide)) }
+        let cyd = try world.user("cyd")
+        expect("user.deleted") { _ = world.propose(.changeAccount(.init(cyd, .deleted(.keepMessages)))) }
+        #expect(scene.taken.last?.text("user_id") == cyd.description)
         #expect(scene.texts == ["hi", "ho", "one", "two"])
         #expect(scene.calls.map(\.request.id) == scene.taken.map(\.id))
 
@@ -86,6 +91,19 @@ import Testing
         let answers = try #require(world.cluster.await { await node.readAll(EventsRead(after: 0)) })
         let pulled = Set(try answers.flatMap { try $0.get().events.map(\.id) })
         #expect(scene.taken.filter { !pulled.contains($0.id) }.map(\.type) == ["message.edited"])
+    }
+
+    @Test func aDeletedAccountsCleanupArrivesWithoutItsText() throws {
+        let scene = try Scene(events: "*")
+        scene.status = 503
+        scene.send(["secret"])
+        #expect(scene.world.propose(.changeAccount(.init(scene.ada.user, .deleted(.removeMessages)))) == .done)
+        scene.world.run(4_000)
+        scene.status = 200
+        scene.world.run(10_000)
+        let types = scene.taken.map(\.type).sorted()
+        #expect(types == ["member.removed", "message.created", "message.deleted", "user.deleted"])
+        #expect(scene.texts.isEmpty)
     }
 
     @Test func theNextLeaderSendsWhatIsLeftInBatchesAndThenRests() throws {
