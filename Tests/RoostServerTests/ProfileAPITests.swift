@@ -2,6 +2,7 @@ import Foundation
 import NIOConcurrencyHelpers
 import RoostModel
 import RoostProtocol
+import RoostNode
 import Testing
 
 @testable import RoostServer
@@ -110,6 +111,24 @@ import Testing
             let caller = try await server.tokens.verify(fresh)
             #expect(caller.device?.text == "phone" && caller.role == .user)
             #expect(try await connection.call("POST", "/api/token").status == 401)
+        }
+    }
+
+    @Test func aTokenJustRevokedAtAnotherNodeBuysNothingThatLasts() async throws {
+        try await TestServer.run { server throws in
+            let ada = try await server.user("ada", role: .admin).id
+            let hash = try await server.passwords.hash("first", for: .init(ClientAddress(nil), ada))
+            try await server.node.apply(.changeAccount(.init(ada, .passwordHash(hash))))
+            let token = try await server.token(of: ada)
+            #expect(try await server.me(token).status == 200)
+            try await server.node.apply(.revokeTokens(.init(user: ada, .all)))
+            for (method, path, body) in [
+                ("POST", "/api/token", "{}"),
+                ("POST", "/api/register", #"{"username":"eve","password":"long enough","role":"admin"}"#),
+                ("PUT", "/api/me/password", #"{"old":"first","new":"long enough"}"#), ("DELETE", "/api/me", "{}"),
+            ] {
+                #expect(try await server.once(method, path, token, body).status == 401, "\(path)")
+            }
         }
     }
 

@@ -71,7 +71,7 @@ struct AccountRoutes {
         if role != .user {
             guard let token = request.bearerToken else { throw Problem.forbidden("only an admin can create admins") }
             let caller = try await tokens.verify(token)
-            try await accounts.check(caller)
+            try await accounts.confirm(caller)
             guard caller.role == .admin else { throw Problem.forbidden("only an admin can create admins") }
             context.logger.notice(
                 "audit",

@@ -21,8 +21,7 @@ struct PasswordRoutes {
     private func renew(_ caller: Caller) async throws -> Response {
         // Otherwise a token of minutes would buy access that the provider can never end.
         if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
-        guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
-        return try await token(for: account, caller)
+        return try await token(for: accounts.confirm(caller), caller)
     }
 
     private func token(for account: AccountRecord, _ caller: Caller) async throws -> Response {
@@ -43,9 +42,12 @@ struct PasswordRoutes {
         let accounts = Accounts(node: node, passwords: passwords)
         try accounts.require(body.new, of: account.role)
         let hash = try await accounts.hash(body.new, for: .init(context.address, caller.user))
+        // Hashing is slow, and a reset in the meantime must not be overwritten.
+        try await self.accounts.confirm(caller)
         try await node.apply(.changeAccount(.init(caller.user, .passwordHash(hash))))
         self.accounts.forget(caller.user)
-        guard let changed = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
+        guard let changed = try await node.ask(AccountRead(caller.user)), changed.passwordHash == hash, !changed.disabled
+        else { throw Problem.unauthorized("the account was changed meanwhile: log in again") }
         return try await token(for: changed, caller)
     }
 
@@ -65,6 +67,7 @@ struct PasswordRoutes {
             default: throw Problem.invalid("messages must be keep or remove")
             }
         if let password = body.password { _ = try await account(of: caller, with: password, as: "password", context) }
+        try await accounts.confirm(caller)
         try await node.apply(.changeAccount(.init(caller.user, .deleted(cleanup))))
         accounts.forget(caller.user)
         return .object { $0.field("status", "deleted") }

@@ -35,6 +35,18 @@ package final class AccountGate: Sendable {
     ///   no leader what was known before decides, or the token alone.
     package func check(_ caller: Caller) async throws(Problem) {
         guard case .success(let standing) = await entry(of: caller.user).standing else { return }
+        try Self.check(caller, against: standing)
+    }
+
+    /// Like `check`, but always asks the leader. For calls whose effect would outlast a revocation, such as a new token.
+    @discardableResult
+    func confirm(_ caller: Caller) async throws(Problem) -> AccountRecord {
+        guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
+        try Self.check(caller, against: Self.standing(of: account))
+        return account
+    }
+
+    private static func check(_ caller: Caller, against standing: Standing?) throws(Problem) {
         guard let standing, !standing.disabled else { throw .unauthorized("the account is disabled") }
         if case .apiKey = caller.credential { return }
         guard standing.revocations.permits(caller.token, on: caller.device) else {
