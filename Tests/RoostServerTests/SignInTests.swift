@@ -2,6 +2,7 @@ import Crypto
 import NIOConcurrencyHelpers
 import RoostModel
 import RoostNode
+import RoostProtocol
 import Testing
 
 @testable import RoostServer
@@ -17,6 +18,24 @@ import Testing
             let again = try await server.once("GET", "/api/users?username=shop:42", shop.token(["sub": 42])).object
             #expect(again["user_id"] as? String == ann["user_id"] as? String)
             #expect(shop.node.state.withLockedValue { $0.proposals.count } == 1)
+        }
+    }
+
+    @Test func firstCallsMayRaceWhileTheLeaderChanges() async throws {
+        let user = try #require(UsernameRules.userID(of: "shop:42"))
+        try await shop.node.ensureAccount(user, username: "shop:42", name: nil)
+        shop.node.state.withLockedValue { $0.onPropose = { _ in .rejected(.unavailable) } }
+        #expect(try await shop.node.ensureAccount(user, username: "shop:42", name: nil) == false)
+        try await shop.run { server throws in #expect(try await server.me(shop.token(["sub": 43])).status == 503) }
+    }
+
+    @Test func noTokenBringsADeletedUserBack() async throws {
+        try await shop.run { server throws in
+            #expect(try await server.once("DELETE", "/api/me", shop.token()).status == 200)
+            shop.pass(seconds: 5)
+            for token in try [shop.token(), shop.token(["iat": TestProvider.now + 5]), shop.token(without: "iat")] {
+                #expect(try await server.me(token).status == 401)
+            }
         }
     }
 
