@@ -119,7 +119,14 @@ import Testing
         }
     }
 
+    @Test func aSecretAlwaysMeansHS256() throws {
+        let keys = #""secret":"\#(TestProvider.secrets[0])","algorithms":["RS256","ES256","EdDSA"]"#
+        let json = #"{"issuers":[{"name":"a","issuer":"a","audience":"a",\#(keys)}]}"#
+        #expect(try AuthKeys.read(ConfigJSONParser.parse(Array(json.utf8))).issuers.map(\.algorithms) == [["HS256"]])
+    }
+
     @Test(arguments: [
+        (#""audience":"a","secret":"-----BEGIN PUBLIC KEY-----MFkwEwYH""#, ".secret"),
         (#""jwks_url":"https://a/""#, ".audience"), (#""audience":"a""#, ""),
         (#""audience":"a","jwks_url":"a.example""#, ".jwks_url"),
         (#""audience":"a","jwks_url":"https://a/","algorithms":["RS256","HS256"]"#, ".algorithms"),

@@ -38,15 +38,13 @@ enum AuthKeys {
         }
         guard let audiences = try list("audience", &section) else { throw section.failure("audience", "is missing") }
         let keys = try keys(&section)
-        let (possible, usual) =
-            switch keys {
-            case .jwks: (ProviderKey.publicAlgorithms, ["RS256", "ES256", "EdDSA"])
-            case .secrets: ([ProviderKey.secretAlgorithm], [ProviderKey.secretAlgorithm])
-            }
-        let algorithms = try list("algorithms", &section) ?? usual
-        guard algorithms.allSatisfy(possible.contains) else {
+        var algorithms = try list("algorithms", &section) ?? ["RS256", "ES256", "EdDSA"]
+        let hasSecret = if case .secrets = keys { true } else { false }
+        let possible = hasSecret ? [ProviderKey.secretAlgorithm] : ProviderKey.publicAlgorithms
+        guard algorithms.allSatisfy((possible + ProviderKey.publicAlgorithms).contains) else {
             throw section.failure("algorithms", "this kind of key works with \(possible.joined(separator: ", ")) only")
         }
+        if hasSecret { algorithms = possible }
         var issuer = AuthConfig.Issuer(
             name: name, issuer: iss, audiences: audiences, keys: keys, algorithms: algorithms)
         issuer.userClaim = try section.optionalString("user_claim") ?? issuer.userClaim
@@ -66,6 +64,10 @@ enum AuthKeys {
             guard secrets.allSatisfy({ $0.utf8.count >= minSecretBytes }) else {
                 throw section.failure(
                     "secret", "must have at least \(minSecretBytes) bytes: make one with `openssl rand -hex 32`")
+            }
+            // Anybody could sign with a public key that is used as a secret.
+            guard !secrets.contains(where: { $0.contains("-----BEGIN") }) else {
+                throw section.failure("secret", "must be a shared secret, not a PEM key: use jwks_url for public keys")
             }
             return .secrets(secrets)
         default: throw ConfigError(path: section.path, reason: "needs either jwks_url or secret")
