@@ -81,6 +81,24 @@ extension ProcessSuite {
             await client.shutdown()
         }
 
+        @Test("A node stops quietly in the middle of uploads", .timeLimit(.minutes(6)))
+        func stopping() async throws {
+            try await ProcessCluster.run(nodes: 1, settings: settings(#""min_free_bytes":0"#)) { cluster in
+                let (ada, child) = (try await cluster.account("ada"), try cluster.child(0))
+                let wires = try (0..<4).map { _ in try Wire(port: cluster.nodes[0].clientPort) }
+                for wire in wires {
+                    let target = try await cluster.announce(9, by: ada).url.trimmingPrefix(/http:..[^\/]+/)
+                    try wire.write("PUT \(target) HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n")
+                    try wire.write("Expect: 100-continue\r\n\r\n")
+                    let answer = try await onThread { try wire.read() }
+                    #expect(answer.starts(with: "HTTP/1.1 100".utf8))
+                }
+                #expect(try await cluster.terminate(0) == .code(0))
+                #expect(!child.errors.contains("Cannot schedule"))
+                for wire in wires { wire.shut() }
+            }
+        }
+
         @Test("/save writes neither elsewhere nor a hidden file") func names() {
             #expect(["../x", ".profile", "a b.png"].map(TerminalFiles.localName) == ["_.._x", "_.profile", "a b.png"])
         }

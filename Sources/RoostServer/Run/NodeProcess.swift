@@ -12,7 +12,6 @@ struct NodeProcess: Sendable {
     let node: Node
     private let own: ClusterConfig.Node
     private let config: ClusterConfig
-    private let group: MultiThreadedEventLoopGroup
     private let storage: ThreadedStorage
     private let transport: NIOTransport
     private let passwords: PasswordHasher
@@ -100,8 +99,8 @@ struct NodeProcess: Sendable {
                 "store": "\(opened.facts.store)",
             ])
         if let warning = config.durabilityWarning { logger.warning("\(warning)") }
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        let loop = group.next()
+        // Runs until the process exits: transfers and long polls may still return to it after `stop`.
+        let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
         var options = ThreadedStorage.Options()
         options.readers = config.durability.readerThreads
         options.gatherMicroseconds = config.durability.gatherMicroseconds
@@ -171,7 +170,7 @@ struct NodeProcess: Sendable {
         await node.sendPushes(by: pushes.sender)
         await node.start()
         return NodeProcess(
-            node: node, own: own, config: config, group: group, storage: storage, transport: transport,
+            node: node, own: own, config: config, storage: storage, transport: transport,
             passwords: passwords, monitor: monitor, files: files, certificates: certificates, admin: admin,
             client: client, pushes: pushes.task)
     }
@@ -235,7 +234,6 @@ struct NodeProcess: Sendable {
         monitor.stop()
         certificates.stop()
         await passwords.stop()
-        try? await group.shutdownGracefully()
         return isRemoved
     }
 
