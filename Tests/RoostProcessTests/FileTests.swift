@@ -7,7 +7,7 @@ import Testing
 
 extension ProcessSuite {
     @Suite("Files") struct FileTests {
-        /// Three blocks, no two alike.
+        /// Five blocks, no two alike.
         private let text = (0..<60_000).map(String.init).joined()
 
         private static let rclone = ProcessInfo.processInfo.environment["ROOST_RCLONE"]

@@ -1,8 +1,8 @@
 import Foundation
 import NIOConcurrencyHelpers
 import RoostModel
-import RoostProtocol
 import RoostNode
+import RoostProtocol
 import Testing
 
 @testable import RoostServer

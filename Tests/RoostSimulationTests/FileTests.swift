@@ -58,6 +58,21 @@ import Testing
         #expect(ada.errors.map(\.code) == [.unknownFile])
     }
 
+    @Test func beforeSendSeesTheFilesAndDecides() throws {
+        let world = try World(seed: 4) { $0.beforeSend = BeforeSendConfig(endpoint: WebhookEndpoint(url: "http://a")) }
+        world.cluster.webhooks.answer = { call in
+            let isCat = String(buffer: call.events[0].data).contains("whiskers")
+            let verdict = isCat ? #"{"action":"reject"}"# : #"{"action":"replace","content":2}"#
+            return WebhookResponse(status: 200, body: ByteBuffer(string: verdict))
+        }
+        let group = try world.conversation(.group, "ada", "bob")
+        let (cat, other) = (try world.upload(by: "ada"), try world.upload(by: "ada", preview: nil))
+        #expect(try world.send(cat, to: group, by: "ada") == .rejected(.rejectedByHook))
+        try world.send(other, to: group, by: "ada")
+        #expect(try world.readers(of: cat) == ["ada"])
+        #expect(try world.readers(of: other) == ["ada", "bob"])
+    }
+
     @Test(arguments: World.seeds(2)) func theSweepFindsWhatNobodyNeeds(seed: UInt64) throws {
         let world = try World(seed: seed) { ($0.files.unusedSeconds, $0.files.sweepSeconds) = (5, 1) }
         let old = try world.conversation(.group, "ada", "bob")

@@ -46,7 +46,8 @@ struct PasswordRoutes {
         try await self.accounts.confirm(caller)
         try await node.apply(.changeAccount(.init(caller.user, .passwordHash(hash))))
         self.accounts.forget(caller.user)
-        guard let changed = try await node.ask(AccountRead(caller.user)), changed.passwordHash == hash, !changed.disabled
+        guard let changed = try await node.ask(AccountRead(caller.user)), changed.passwordHash == hash,
+            !changed.disabled
         else { throw Problem.unauthorized("the account was changed meanwhile: log in again") }
         return try await token(for: changed, caller)
     }

@@ -10,7 +10,7 @@ internal import RoostStorage
 /// One thread reads and one writes, so files never occupy the threads of the log or have more than one sync under way.
 final class FileDirectory: Sendable {
     /// The unit of checksums, of transfers between nodes, and of taking turns.
-    static let blockSize = 128 << 10
+    static let blockSize = 64 << 10
     /// A sync of the log may have to wait for all unsynced data on the file system, so there is never much of it.
     private static let blocksPerSync = 8
 

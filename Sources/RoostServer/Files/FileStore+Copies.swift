@@ -11,6 +11,8 @@ extension FileStore {
     private static let maxFailures = 1_024
     /// For one question to another node.
     private static let patienceMilliseconds = 3_000
+    /// On their way from one node, for all transfers together. The log shares their connection.
+    private static let blocksPerLink = 2
 
     /// Returns once a majority of the file's holders has synced a copy. The others go on fetching theirs.
     func replicate(_ record: FileRecord) async throws {
@@ -105,11 +107,23 @@ extension FileStore {
         var asked: Set = [node.nodeID]
         for other in [source ?? node.nodeID] + placement.holders(of: file) + placement.peers
         where asked.insert(other).inserted {
-            if let bytes = await ask(FileBlockRead(file, block: UInt32(clamping: number)), at: other) ?? nil {
-                return bytes
-            }
+            if let bytes = try await block(number, of: file, at: other) { return bytes }
         }
         throw Self.noCopy
+    }
+
+    private func block(_ number: Int, of file: FileID, at other: NodeID) async throws -> ByteBuffer? {
+        let link = state.withLockedValue { state in
+            let link = state.links[other] ?? CallGate(atOnce: Self.blocksPerLink, share: 512)
+            state.links[other] = link
+            return link
+        }
+        let deadline = node.now() + UInt64(Self.patienceMilliseconds) * 1_000_000
+        return try await link.run(for: .everybody) {
+            // Behind a node that hangs, the timeouts of all who wait would add up.
+            guard node.now() < deadline else { return nil }
+            return await ask(FileBlockRead(file, block: UInt32(clamping: number)), at: other) ?? nil
+        }
     }
 
     /// Nil if it is missing or damaged. A damaged copy is replaced soon after.

@@ -21,6 +21,8 @@ package final class FileStore: Sendable {
         /// Copies here with a bad block. They stay until they are replaced: their other blocks may be the last ones.
         var damaged: Set<FileID> = []
         var questions = 0
+        /// Turns for asking each other node for a block.
+        var links: [NodeID: CallGate] = [:]
         var agenda = FileAgenda()
         var counts = FileCounts()
         var upkeep: Task<Void, Never>?
@@ -119,7 +121,7 @@ package final class FileStore: Sendable {
         }
         try await accept(hex(hash.finalize()))
         // The syncs cost as much as several blocks, or tiny files could keep the disk busy.
-        try await pace.wait(toMove: 2 * FileDirectory.blockSize, for: user)
+        try await pace.wait(toMove: 4 * FileDirectory.blockSize, for: user)
         try await directory.keep(draft, as: record.id)
         state.withLockedValue { _ = $0.damaged.remove(record.id) }
     }

@@ -12,7 +12,7 @@ struct S3Bucket: Sendable {
     }
 
     /// Of one request while a file is downloaded.
-    static let readSize = 1 << 20
+    static let readSize = 256 << 10
     /// 5 MiB, the smallest part of a multipart upload.
     private static let blocksPerPart = (5 << 20) / FileDirectory.blockSize
 

@@ -42,6 +42,7 @@ final class FakeNode: NodeService {
         var onPropose: (@Sendable (Command) -> CommandResult?)?
         var onRead: (@Sendable (ReadRequest) -> ReadAnswer?)?
         var onReadAll: (@Sendable (PartitionID, ReadRequest) -> ReadAnswer?)?
+        var onReadAt: (@Sendable (ReadRequest) async -> ReadAnswer)?
         var refusal: SessionRefusal?
         var view = FakeNode.view(.serving)
         var uuids: UInt64 = 0
@@ -245,7 +246,10 @@ final class FakeNode: NodeService {
         }
     }
 
-    func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer { .failure(.unavailable) }
+    func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer {
+        let answer = state.withLockedValue { $0.onReadAt }
+        return await answer?(request) ?? .failure(.unavailable)
+    }
 
     func filePlacement() async -> FilePlacement { FilePlacement(ringVersion: 0, holders: [], peers: [], led: []) }
 

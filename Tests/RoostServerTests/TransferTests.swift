@@ -1,0 +1,83 @@
+import Logging
+import NIOConcurrencyHelpers
+import NIOCore
+import NIOHTTP1
+import NIOPosix
+import RoostModel
+import RoostNode
+import RoostProtocol
+import Testing
+
+@testable import RoostServer
+
+/// The limits on moving the bytes of files.
+@Suite struct TransferTests {
+    private let file = FileID(.zero)
+    private let ada = UserID(UUID128(high: 1, low: 1))
+    private let bob = UserID(UUID128(high: 1, low: 2))
+    private let node = FakeNode { $0.limits.callsPerSecondUser = 0 }
+    private let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+
+    private func store() -> FileStore {
+        FileStore(
+            node: node, dataDirectory: "/nonexistent", core: MultiThreadedEventLoopGroup.singleton.next(),
+            logger: logger)
+    }
+
+    private func call(_ purpose: FileTicket.Purpose, by user: UserID) async throws -> HTTPCall {
+        var call = HTTPCall(head: HTTPRequestHead(version: .http1_1, method: .HEAD, uri: "/"))
+        let ticket = FileTicket(purpose: purpose, file: file, user: user)
+        call.head.uri = try await ticket.url(for: Request(call), at: node)
+        return call
+    }
+
+    @Test func anAddressExpires() async throws {
+        for (purpose, seconds) in [(FileTicket.Purpose.download, 300 as Int64), (.upload, 3_600)] {
+            let request = Request(try await call(purpose, by: ada))
+            node.state.withLockedValue { $0.wall += (seconds - 1) * 1_000_000 }
+            #expect(try await FileTicket.verify(request, purpose, of: file, at: node).user == ada)
+            node.state.withLockedValue { $0.wall += 1_000_000 }
+            await #expect(throws: Problem.self) {
+                _ = try await FileTicket.verify(request, purpose, of: file, at: node)
+            }
+        }
+    }
+
+    @Test func oneUserGetsHalfOfTheTransfers() async throws {
+        let answer = FileRead(file, for: ada).answer(.init(file: file, name: "a", type: "a/b", size: 1))
+        node.state.withLockedValue { $0.onRead = { _ in answer } }
+        let table = RouteTable()
+        TransferRoutes(node: node, store: store(), limits: CallLimits(node: node)).add(to: table)
+        table.seal()
+        let service = table.service(logger)
+        // A response keeps its place until it is written.
+        var open: [Response] = []
+        for user in Array(repeating: ada, count: 129) + [bob] {
+            if case .reply(let reply) = await service.answer(try await call(.download, by: user)) { open.append(reply) }
+        }
+        #expect(open.suffix(3).map(\.status.code) == [200, 429, 200])
+    }
+
+    @Test func oneUserGetsAnEighthOfTheRateAndNoBurst() async throws {
+        let pace = FilePace(bytesPerSecond: 80 * FileDirectory.blockSize)
+        let start = ContinuousClock.now
+        _ = try await concurrently([ada, ada, ada]) { try await pace.wait(toMove: FileDirectory.blockSize, for: $0) }
+        #expect(start.duration(to: .now) >= .milliseconds(199))
+    }
+
+    @Test func aLinkCarriesTwoBlocksAtATime() async throws {
+        let (store, asked) = (store(), NIOLockedValueBox(0))
+        let answer = FileBlockRead(file, block: 0).answer(ByteBuffer(string: "a"))
+        node.state.withLockedValue { state in
+            state.onReadAt = { _ in
+                asked.withLockedValue { $0 += 1 }
+                defer { asked.withLockedValue { $0 -= 1 } }
+                // A slow link.
+                try? await Task.sleep(for: .milliseconds(20))
+                return asked.withLockedValue({ $0 }) <= 2 ? answer : .failure(.unavailable)
+            }
+        }
+        let blocks = try await concurrently(Array(0..<8)) { try await store.block($0, of: file, preferring: "node-2") }
+        #expect(blocks.count == 8)
+    }
+}
