@@ -18,6 +18,7 @@ struct JSONScannerTests {
             "false",
             "null", "\"\"", " \t\r\n{ } \t\r\n", "[1,[2,{\"a\":[]}],\"x\"]", #""\"\\\/\b\f\n\r\t\u0041\uD83D\uDE00""#,
             "\"\u{7f}\u{80}\u{7ff}\u{800}\u{ffff}\u{10000}\u{10ffff}\"", #"{"":0}"#, #"{"a":1,"a":2}"#,
+            String(repeating: "9", count: 255),
             String(repeating: "[", count: 64) + String(repeating: "]", count: 64),
         ])
     func good(text: String) { #expect(accepts(text)) }
@@ -35,6 +36,7 @@ struct JSONScannerTests {
             String(repeating: "[", count: 65) + String(repeating: "]", count: 65),
             String(repeating: "{\"a\":", count: 65) + "1" + String(repeating: "}", count: 65),
             String(repeating: "[", count: 100_000),
+            String(repeating: "9", count: 256), "[0.\(String(repeating: "9", count: 254))]",
         ])
     func bad(text: String) { #expect(!accepts(text)) }
 

@@ -17,9 +17,11 @@ struct JSONSpan: Equatable {
 
 /// A strict reader of JSON (RFC 8259) that finds values without decoding them. It is ours because a message's content
 /// passes byte for byte, and readers that build a tree no longer know the bytes. Stricter than the RFC's grammar where
-/// receivers would differ: unpaired surrogate, invalid UTF-8, a byte order mark and nesting deeper than 64 are errors.
+/// receivers would differ: unpaired surrogate, invalid UTF-8, a byte order mark, deep nesting and long numbers are errors.
 struct JSONScanner {
     static let maxDepth = 64
+    /// Some parsers throw on very long numbers, so one message could stop a webhook for everybody.
+    static let maxNumberLength = 255
 
     let bytes: UnsafeRawBufferPointer
     private(set) var at = 0
@@ -52,6 +54,7 @@ struct JSONScanner {
             return JSONSpan(kind: .array, range: start..<at)
         case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"):
             try number()
+            guard at - start <= Self.maxNumberLength else { throw error("a number longer than 255 characters") }
             return JSONSpan(kind: .number, range: start..<at)
         case UInt8(ascii: "t"):
             try literal("true")
