@@ -91,6 +91,21 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false]) func aRevokedTokenNeverComesBack(everywhere: Bool) async throws {
+        try await shop.run { server throws in
+            var tokens = try [shop.token(without: "iat"), shop.token(["iat": TestProvider.now + 30])]
+            for token in tokens { #expect(try await server.once("POST", "/api/logout", token).status == 200) }
+            for number in 1...(everywhere ? 1 : 70) {
+                let token = try shop.token(["iat": TestProvider.now + 40, "jti": number])
+                try await server.once("POST", "/api/logout", token, #"{"everywhere":\#(everywhere)}"#)
+                if number == 1 { tokens.append(token) }
+            }
+            shop.pass(seconds: 50)
+            for token in tokens { #expect(try await server.me(token).status == 401) }
+            #expect(try await server.me(shop.token(["iat": TestProvider.now + 50])).status == 200)
+        }
+    }
+
     @Test func aSessionIsRenewedByTheProvidersNextToken() async throws {
         try await shop.run { server throws in
             let connection = try await server.connect()

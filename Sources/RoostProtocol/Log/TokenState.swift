@@ -63,9 +63,8 @@ public struct TokenRevocations: Sendable, Equatable {
     /// All tokens issued so far.
     public mutating func revokeAll() {
         generation += 1
-        floor = generation
-        tokens = []
-        devices = []
+        // A revoked token from a provider whose clock is ahead is above the floor, and must stay on the list.
+        raise(to: generation)
     }
 
     /// Revokes the device's own tokens, and bars all other existing tokens from using its id.

@@ -46,7 +46,10 @@ struct DeviceRoutes {
 
     private func logout(_ request: Request, _ caller: Caller) async throws -> Response {
         let body = try request.optionalJSON(LogoutBody.self)
-        try await revoke(body?.everywhere == true ? .all : .token(caller.token), caller.user)
+        let everywhere = body?.everywhere == true
+        if everywhere { try await revoke(.all, caller.user) }
+        // A provider's token may be dated ahead, so that `.all` misses it.
+        if !everywhere || caller.credential == .provider { try await revoke(.token(caller.token), caller.user) }
         return .object { $0.field("status", "logged out") }
     }
 

@@ -50,7 +50,8 @@ package final class AccountGate: Sendable {
         guard let standing, !standing.disabled else { throw .unauthorized("the account is disabled") }
         if case .apiKey = caller.credential { return }
         guard standing.revocations.permits(caller.token, on: caller.device) else {
-            throw .unauthorized("the token is revoked")
+            let isUndated = caller.credential == .provider && caller.token.generation == 0
+            throw .unauthorized("the token is revoked" + (isUndated ? "; sign a new one that has an iat" : ""))
         }
     }
 

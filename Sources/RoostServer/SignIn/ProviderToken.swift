@@ -67,9 +67,11 @@ struct ProviderToken: Sendable {
         guard let user = UsernameRules.userID(of: username) else {
             throw .unauthorized("the token's \(issuer.userClaim) must be a whole number or a short, printable string")
         }
+        // Without iat it may be of any age, so it counts as older than every revocation.
+        let generation = claims["iat"] == nil ? 0 : UInt64(max(0, issued) * 1e6)
         // The id leaves out the signature: anybody can turn an ECDSA signature into another valid one.
         let stamp = TokenStamp(
-            id: .version5(namespace: user.uuid, name: signed), generation: UInt64(max(0, issued) * 1e6),
+            id: .version5(namespace: user.uuid, name: signed), generation: generation,
             expires: Int64(min(expires, now + Self.maxLifetime).rounded(.up)))
         return Identity(
             caller: Caller(user: user, role: .user, device: nil, token: stamp, issued: issued, credential: .provider),
