@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test func oneUserGetsHalfOfTheTransfers() async throws {
+    @Test func oneUserGetsFewOfTheTransfers() async throws {
         let answer = FileRead(file, for: ada).answer(.init(file: file, name: "a", type: "a/b", size: 1))
         node.state.withLockedValue { $0.onRead = { _ in answer } }
         let table = RouteTable()
@@ -52,10 +52,20 @@ import Testing
         let service = table.service(logger)
         // A response keeps its place until it is written.
         var open: [Response] = []
-        for user in Array(repeating: ada, count: 129) + [bob] {
+        for user in Array(repeating: ada, count: 17) + [bob] {
             if case .reply(let reply) = await service.answer(try await call(.download, by: user)) { open.append(reply) }
         }
         #expect(open.suffix(3).map(\.status.code) == [200, 429, 200])
+    }
+
+    @Test func anUploadAddressEndsWithItsAccount() async throws {
+        try await TestServer.run(node: node) { server in
+            let ann = try await server.user("ann")
+            let address = try await call(.upload, by: ann.id).head.uri
+            #expect(try await server.once("PUT", address, nil, "a").status != 403)
+            try await server.once("DELETE", "/api/me", ann.token)
+            #expect(try await server.once("PUT", address, nil, "a").status == 403)
+        }
     }
 
     @Test func oneUserGetsAnEighthOfTheRateAndNoBurst() async throws {

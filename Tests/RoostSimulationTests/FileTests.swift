@@ -39,6 +39,18 @@ import Testing
         world.expectAgreement()
     }
 
+    @Test func aRefusedSendDoesNotKeepAFile() throws {
+        let world = try World(seed: 5)
+        let group = try world.conversation(.group, "ada", "bob")
+        let closed = try world.conversation(.group, "ada", "cyd")
+        let file = try world.upload(by: "ada")
+        let sent = try world.send(file, to: group, by: "ada")
+        #expect(try world.send(file, to: closed, by: "bob") == .rejected(.notMember))
+        try world.change(sent, .delete, by: "ada")
+        world.run(2_000)
+        #expect(world.stage(of: file) == .removed)
+    }
+
     @Test func laterSendsDoNotOvertakeAnAttachment() throws {
         let world = try World(seed: 2)
         let group = try world.conversation(.group, "ada", "bob")
@@ -70,6 +82,7 @@ import Testing
         #expect(try world.send(cat, to: group, by: "ada") == .rejected(.rejectedByHook))
         try world.send(other, to: group, by: "ada")
         #expect(try world.readers(of: cat) == ["ada"])
+        #expect(try world.read(FilesRead(among: [cat])).get().first?.uses == [])
         #expect(try world.readers(of: other) == ["ada", "bob"])
     }
 

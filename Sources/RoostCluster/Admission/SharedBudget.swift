@@ -3,15 +3,19 @@
 /// Length Thresholds for Shared-Memory Packet Switches", 1998.)
 package struct SharedBudget<Holder: Hashable & Sendable>: Sendable {
     private let total: Int
+    private let maxShare: Int
     private var held: [Holder: Int] = [:]
     package private(set) var used = 0
 
-    package init(_ total: Int) { self.total = total }
+    package init(_ total: Int, maxShare: Int = .max) {
+        self.total = total
+        self.maxShare = maxShare
+    }
 
     /// False if it would be more than the holder's share; nothing is taken then.
     package mutating func take(_ amount: Int, for holder: Holder) -> Bool {
         let own = held[holder, default: 0] + amount
-        guard own <= total - used - amount else { return false }
+        guard own <= min(maxShare, total - used - amount) else { return false }
         held[holder] = own
         used += amount
         return true

@@ -39,8 +39,11 @@ package struct FileTable: Sendable {
         case (.store, let record?): return record.stage == .announced ? .invalid : nil
         case (.use(let use), let record?):
             guard record.stage == .stored else { return .unknownFile }
-            let hasRoom = record.uses.count < FileRecord.maxUses || record.uses.contains(where: use.isOfSameMessage)
-            return hasRoom ? nil : .limitExceeded
+            if record.uses.contains(where: use.isOfSameMessage) { return nil }
+            // Half of the places are kept for the owner.
+            let forwards = record.uses.count { $0.sender != record.owner }
+            let hasShare = use.sender == record.owner || forwards < FileRecord.maxUses / 2
+            return hasShare && record.uses.count < FileRecord.maxUses ? nil : .limitExceeded
         }
     }
 

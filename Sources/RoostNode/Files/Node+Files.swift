@@ -6,23 +6,27 @@ import RoostProtocol
 extension Node {
     typealias Standings = [(use: FileUse, standing: FileUsesRead.Standing)]
 
-    /// Checks that the sender may read the files, records the use, and fills in what the uploaders said. This comes before
-    /// the send, so that no message ever names a file that is free to be removed.
-    func attach(
-        _ wanted: [Attachment], to use: FileUse, done: [Attachment] = [],
+    /// Checks that the sender may read the files, and fills in what the uploaders said.
+    func lookUp(
+        _ wanted: [Attachment], for sender: UserID, done: [Attachment] = [],
         _ completion: @escaping @Sendable (Result<[Attachment], Rejection>) -> Void
     ) {
         guard let file = wanted.dropFirst(done.count).first?.file else { return completion(.success(done)) }
-        ask(FileRead(file, for: use.sender)) { [self] answer in
+        ask(FileRead(file, for: sender)) { [self] answer in
             guard case .success(let attachment) = answer else { return completion(answer.map { [$0] }) }
-            onCore { node in
-                _ = node.call(.propose(.file(FileCommand(file, .use(use))))) { [self] outcome in
-                    switch outcome {
-                    case .applied(.done): onCore { $0.attach(wanted, to: use, done: done + [attachment], completion) }
-                    case .applied(.rejected(let rejection)): completion(.failure(rejection))
-                    default: completion(.failure(.unavailable))
-                    }
-                }
+            onCore { $0.lookUp(wanted, for: sender, done: done + [attachment], completion) }
+        }
+    }
+
+    /// Records the uses. This comes before the send, so that no message ever names a file that is free to be removed.
+    func claimFiles(of send: SendCommand, from index: Int = 0, _ completion: @escaping @Sendable (Rejection?) -> Void) {
+        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return completion(nil) }
+        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
+        _ = call(.propose(.file(FileCommand(file, .use(use))))) { [self] outcome in
+            switch outcome {
+            case .applied(.done): onCore { $0.claimFiles(of: send, from: index + 1, completion) }
+            case .applied(.rejected(let rejection)): completion(rejection)
+            default: completion(.unavailable)
             }
         }
     }

@@ -54,28 +54,34 @@ extension Node {
     func check(
         _ send: SendCommand, deadline: UInt64? = nil, _ done: @escaping @Sendable (SendCommand, SendVerdict) -> Void
     ) {
-        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
-        attach(send.details?.attachments ?? [], to: use) { [self] result in
+        lookUp(send.details?.attachments ?? [], for: send.sender) { [self] result in
             var send = send
             switch result {
             case .success(let attachments): send.details?.attachments = attachments
             case .failure(let rejection): return done(send, .settled(.rejected(rejection)))
             }
-            guard let hook = configuration.beforeSend else { return done(send, .accept) }
-            onCore { [send] in $0.screen(send, by: hook, deadline: deadline) { done(send, $0) } }
+            onCore { [send] in $0.screen(send, deadline: deadline) { done(send, $0) } }
         }
     }
 
     /// Asks the conversation's leader, then the hook. Without the first step, a message that is sent again after a lost
-    /// answer could be reported as rejected although everybody has it.
-    private func screen(
-        _ send: SendCommand, by hook: BeforeSendConfig, deadline: UInt64? = nil,
-        _ done: @escaping @Sendable (SendVerdict) -> Void
-    ) {
+    /// answer could be reported as rejected although everybody has it. Files are claimed last, so that a refused send
+    /// does not keep them.
+    private func screen(_ send: SendCommand, deadline: UInt64?, _ done: @escaping @Sendable (SendVerdict) -> Void) {
+        let claim: @Sendable (SendVerdict) -> Void = { [self] verdict in
+            switch verdict {
+            case .reject, .settled: done(verdict)
+            case .accept, .replace:
+                onCore { node in
+                    node.claimFiles(of: send) { refusal in done(refusal.map { .settled(.rejected($0)) } ?? verdict) }
+                }
+            }
+        }
         ask(SendPreviewRead(send), deadline: deadline) { [self] answer in
             guard case .success(let preview) = answer else { return done(.settled(.rejected(.unavailable))) }
             if let result = preview.result { return done(.settled(result)) }
-            onCore { $0.consult(hook, about: send, preview, done) }
+            guard let hook = configuration.beforeSend else { return claim(.accept) }
+            onCore { $0.consult(hook, about: send, preview, claim) }
         }
     }
 

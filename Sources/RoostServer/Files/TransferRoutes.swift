@@ -11,8 +11,10 @@ struct TransferRoutes {
     let node: any NodeService
     let store: FileStore
     let limits: CallLimits
-    /// A transfer holds one part of its file at a time.
-    let memory = CallMemory(256 * S3Bucket.readSize)
+    /// A transfer holds one part of its file at a time. Each direction has its own places, so that stalled uploads
+    /// cannot keep anybody from downloading.
+    let uploads = CallMemory(1_024 * FileDirectory.blockSize, maxShare: 16 * FileDirectory.blockSize)
+    let downloads = CallMemory(1_024 * S3Bucket.readSize, maxShare: 16 * S3Bucket.readSize)
 
     func add(to table: RouteTable) {
         table.put("/files/:id") { request, context in
@@ -28,7 +30,8 @@ struct TransferRoutes {
     ) async throws -> FileTicket {
         let ticket = try await FileTicket.verify(request, purpose, of: context.id("id"), at: node)
         try await limits.admitCall(of: ticket.user)
-        context.held.set(try memory.take(S3Bucket.readSize, for: ticket.user))
+        let (memory, part) = purpose == .upload ? (uploads, FileDirectory.blockSize) : (downloads, S3Bucket.readSize)
+        context.held.set(try memory.take(part, for: ticket.user))
         return ticket
     }
 
@@ -45,6 +48,8 @@ struct TransferRoutes {
     }
 
     private func upload(_ ticket: FileTicket, _ body: HTTPBody) async throws -> Response {
+        let account = try await node.withinHTTPTimeout { try await node.ask(AccountRead(ticket.user)) }
+        guard account?.disabled == false else { throw Problem.forbidden("the account is disabled") }
         let records = try await node.withinHTTPTimeout { try await node.ask(FilesRead(among: [ticket.file])) }
         guard let record = records.first, record.stage != .removed else { throw Problem(.unknownFile) }
         let detail = "the body must have exactly the \(record.size) bytes that were announced"

@@ -42,7 +42,7 @@ final class CallMemory: Sendable {
 
     private let budget: NIOLockedValueBox<SharedBudget<UserID>>
 
-    init(_ total: Int) { budget = NIOLockedValueBox(SharedBudget(total)) }
+    init(_ total: Int, maxShare: Int = .max) { budget = NIOLockedValueBox(SharedBudget(total, maxShare: maxShare)) }
 
     /// A reservation, released on deinit.
     final class Share: Sendable {

@@ -41,6 +41,15 @@ import Testing
         for late in [step(.use(use(2))), step(.store)] { #expect(machine.apply(late) == .rejected(.unknownFile)) }
     }
 
+    @Test func othersLeaveRoomForTheOwner() {
+        var machine = withStoredFile()
+        for number in 1...UInt64(FileRecord.maxUses) {
+            machine.apply(step(.use(FileUse(conversation: group(1), sender: user(number + 1), message: message(1)))))
+        }
+        #expect(machine.state.files[file(1)]?.uses.count == FileRecord.maxUses / 2)
+        #expect(machine.apply(step(.use(use(1)))) == .done)
+    }
+
     @Test func usesAreBounded() {
         var machine = withStoredFile()
         for number in 1...UInt64(FileRecord.maxUses) { machine.apply(step(.use(use(number)))) }
