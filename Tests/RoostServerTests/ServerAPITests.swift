@@ -45,7 +45,39 @@ import Testing
                 #expect(try await server.once("POST", "/admin/users/root/password", key, body).status == status)
                 let path = "/api/presence/nodes?user_ids=\(root.id)"
                 #expect(try await server.once("GET", path, key, as: "root").status == status)
+                #expect(try await server.once("POST", "/api/token", key, as: "root").status == status)
+                #expect(try await server.once("DELETE", "/api/me", key, as: "root").status == status)
             }
+        }
+    }
+
+    @Test func aDeletedAccountStaysDeletedAndSaysSo() async throws {
+        try await TestServer.run { server in
+            let (key, ann, bob) = try await (server.apiKey(), server.user("ann"), server.user("bob"))
+            try await server.once("DELETE", "/api/me", ann.token)
+            #expect(try await server.once("PUT", "/api/server/users/ann", key, #"{"disabled":false}"#).status == 404)
+            #expect(try await server.connectAdmin().call("POST", "/admin/users/\(ann.id)/enable").status == 404)
+            let found = try await server.once("GET", "/api/users?username=ann", bob.token)
+            #expect(found.object["deleted"] as? Bool == true)
+        }
+    }
+
+    @Test func noClientPassesForTheServer() async throws {
+        try await TestServer.run { server in
+            let (ann, connection) = try await (server.user("ann"), server.connect())
+            let headers = "authorization: Bearer \(ann.token)\r\n"
+            try await connection.send(TestUpgrade.request(user: "me", query: "?device_id=_server", headers: headers))
+            #expect(try await connection.response().status == 400)
+        }
+    }
+
+    @Test func longNumbersAreRefused() async throws {
+        try await TestServer.run { server in
+            let (key, ann) = try await (server.apiKey(), server.user("ann"))
+            let number = String(repeating: "9", count: 256)
+            #expect(try await server.once("PUT", "/api/me", ann.token, #"{"meta":[\#(number)]}"#).status == 400)
+            let message = #"{"as":"ann","to_user":"ann","content":\#(number)}"#
+            #expect(try await server.once("POST", "/api/server/messages", key, message).status == 400)
         }
     }
 

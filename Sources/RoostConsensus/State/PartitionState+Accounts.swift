@@ -29,6 +29,10 @@ extension PartitionState {
     mutating func changeAccount(_ command: ChangeAccountCommand, into output: inout ApplyOutput) -> CommandResult {
         let user = command.user
         guard var record = accountsByUser[user] else { return .rejected(.unknownUser) }
+        switch command.change {
+        case .deleted, .cleanedUp, .disabled(true): break
+        default: if record.isDeleted { return .rejected(.unknownUser) }
+        }
         let former = record
         switch command.change {
         case .disabled(let disabled):
@@ -65,6 +69,7 @@ extension PartitionState {
             record.dateRevocations(lastStamp)
             if !record.disabled { record.revocations.revokeAll() }
             record.disabled = true
+            record.isDeleted = true
             // No password matches an empty hash.
             record.passwordHash = ""
             record.profile = UserProfile()

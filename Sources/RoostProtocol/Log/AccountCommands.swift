@@ -23,12 +23,14 @@ public struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bin
     public var revocations: TokenRevocations
     /// Set from the deletion of the account until its conversations are cleaned up.
     public var cleanup: AccountCleanup?
+    /// A deleted account stays disabled and never changes again.
+    public var isDeleted: Bool
     public init(
         user: UserID, username: String, passwordHash: String, role: AccountRole, disabled: Bool = false,
         hidesLastSeen: Bool = false, hidesReceipts: Bool = false, reachability: Reachability = .everyone,
         profile: UserProfile = .init(),
         blocked: [UserID] = [], createdAt: Int64, revocations: TokenRevocations = .init(),
-        cleanup: AccountCleanup? = nil
+        cleanup: AccountCleanup? = nil, isDeleted: Bool = false
     ) {
         self.user = user
         self.username = username
@@ -43,6 +45,7 @@ public struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bin
         self.createdAt = createdAt
         self.revocations = revocations
         self.cleanup = cleanup
+        self.isDeleted = isDeleted
     }
 
     static var tag: CommandTag { .createAccount }
@@ -52,12 +55,13 @@ public struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bin
         FieldList({
             (
                 $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
-                $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup
+                $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup, $0.isDeleted
             )
         }) {
             Self(
                 user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5, hidesReceipts: $6,
-                reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11, cleanup: $12)
+                reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11, cleanup: $12,
+                isDeleted: $13)
         }
     }
 }

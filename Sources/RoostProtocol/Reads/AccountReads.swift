@@ -98,18 +98,23 @@ public struct Person: Sendable, Equatable, WireRecord {
     public var username: String
     public var name: String?
     public var avatar: String?
-    public init(user: UserID, username: String, name: String? = nil, avatar: String? = nil) {
+    public var isDeleted: Bool
+    public init(user: UserID, username: String, name: String? = nil, avatar: String? = nil, isDeleted: Bool = false) {
         self.user = user
         self.username = username
         self.name = name
         self.avatar = avatar
+        self.isDeleted = isDeleted
     }
     public init(_ account: AccountRecord) {
         self.init(
-            user: account.user, username: account.username, name: account.profile.name, avatar: account.profile.avatar)
+            user: account.user, username: account.username, name: account.profile.name, avatar: account.profile.avatar,
+            isDeleted: account.isDeleted)
     }
 
-    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.username, $0.name, $0.avatar) }, Self.init) }
+    static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.username, $0.name, $0.avatar, $0.isDeleted) }, Self.init)
+    }
 }
 
 /// Nil if there is no such user.

@@ -27,7 +27,7 @@ struct AccountRoutes {
 
         func device() throws -> DeviceID? {
             guard let deviceID else { return nil }
-            guard let device = DeviceID(deviceID) else { throw Problem.wrongDevice }
+            guard let device = DeviceID(ofClient: deviceID) else { throw Problem.wrongDevice }
             return device
         }
 

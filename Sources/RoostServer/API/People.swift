@@ -38,6 +38,7 @@ extension JSONText {
         field("username", person.username)
         field("name", person.name)
         field("avatar", person.avatar)
+        if person.isDeleted { field("deleted", true) }
     }
 
     mutating func conversation(_ conversation: ConversationSnapshot, _ people: [UserID: Person]) {

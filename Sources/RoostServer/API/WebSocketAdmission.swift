@@ -83,7 +83,7 @@ struct WebSocketAdmission: HTTPService {
     ) throws(Problem) -> SessionRequest {
         let query = QueryItems(call.head.uri)
         guard let name = query["device_id"] else { throw .missing("device_id") }
-        guard let device = DeviceID(name) else {
+        guard let device = DeviceID(ofClient: name) else {
             throw .wrongDevice
         }
         let start: SessionRequest.Start
@@ -151,8 +151,20 @@ extension Authenticator {
     }
 }
 
+extension DeviceID {
+    /// Marks messages of the server API. It is none of the sender's devices, so all of them get the message.
+    static let server = DeviceID(validated: "_server")
+
+    /// Nil unless a client may call itself so.
+    init?(ofClient text: String) {
+        guard text != Self.server.text else { return nil }
+        self.init(text)
+    }
+}
+
 extension Problem {
-    static let wrongDevice = Problem.invalid("device_id must be 1 to 64 letters, digits, '.', '_' or '-'")
+    static let wrongDevice = Problem.invalid(
+        "device_id must be 1 to 64 letters, digits, '.', '_' or '-', and not _server")
 
     init(_ refusal: SessionRefusal) {
         switch refusal {

@@ -7,8 +7,6 @@ internal import RoostProtocol
 /// Sending without a session: a back end posts a message in a user's name, to one conversation or to many.
 struct ServerMessageRoutes {
     private static let maxTargets = 100
-    /// None of the sender's devices, so all of them get the message.
-    private static let device = DeviceID(validated: "_server")
 
     let node: any NodeService
     let authenticator: Authenticator
@@ -122,7 +120,7 @@ struct ServerMessageRoutes {
         // Calls have no order among each other: each is the first send of a session of its own.
         let order = SendOrder(session: SessionID(.random(in: 1 ... .max)), run: 0, counter: 1, base: 1)
         let command = SendCommand(
-            conversation: conversation, peer: peer, sender: sender, device: Self.device, id: id, type: message.type,
+            conversation: conversation, peer: peer, sender: sender, device: .server, id: id, type: message.type,
             content: message.content, order: order, details: message.details)
         guard case .sent(_, let seq, let sentAt) = try await node.apply(.send(command)) else {
             throw Problem(Rejection.unavailable)

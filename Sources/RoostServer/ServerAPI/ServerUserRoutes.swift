@@ -1,5 +1,6 @@
 internal import Foundation
 internal import NIOCore
+internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -40,6 +41,9 @@ struct ServerUserRoutes {
     private func upsert(_ request: Request, _ context: APIContext) async throws -> Response {
         let user = try context.user("user")
         let former = try await account(user, context)
+        if former?.isDeleted == true {
+            throw Problem(.notFound, "unknown_user", "the account was deleted, and its name cannot be used again")
+        }
         let (profile, access) = (try request.profileChange(), try request.optionalJSON(Access.self))
         let username = try former?.username ?? newUsername(context)
         var changes: [AccountChange] = []
@@ -95,7 +99,7 @@ struct ServerUserRoutes {
     private func mint(_ request: Request, _ context: APIContext) async throws -> Response {
         try context.apiKey(.write)
         let order = try request.json(TokenOrder.self)
-        let device = order.device.flatMap { DeviceID($0) }
+        let device = order.device.flatMap { DeviceID(ofClient: $0) }
         guard device?.text == order.device else { throw Problem.wrongDevice }
         guard let user = UsernameRules.userID(named: order.user), let account = try await account(user, context) else {
             throw Problem(.unknownUser)

@@ -43,6 +43,7 @@ struct Authenticator: Sendable {
         guard let user = UsernameRules.userID(named: name), let account = try await accounts.account(user) else {
             throw Problem(.unknownUser)
         }
+        if account.role == .admin { try key.require(.admin) }
         guard !account.disabled else { throw .forbidden("the account is disabled") }
         let now = node.wall() / 1_000_000
         var generator = SystemRandomNumberGenerator()
@@ -50,8 +51,7 @@ struct Authenticator: Sendable {
             id: .version4(using: &generator), generation: account.revocations.generation,
             expires: now + Self.keySessionSeconds)
         return Caller(
-            user: user, role: key.scope == .admin ? account.role : .user, device: nil, token: stamp,
-            issued: Double(now),
+            user: user, role: account.role, device: nil, token: stamp, issued: Double(now),
             credential: .apiKey(key))
     }
 

@@ -85,6 +85,10 @@ import Testing
         #expect(machine.state.cleanups == [user(1): .removeMessages])
         machine.apply(.changeAccount(.init(user(1), .cleanedUp)))
         #expect(machine.state.cleanups.isEmpty)
+        machine.restart()
+        for change in [AccountChange.disabled(false), .passwordHash("new"), .profile(.init(name: "Eve"))] {
+            #expect(machine.apply(.changeAccount(.init(user(1), change))) == .rejected(.unknownUser))
+        }
         #expect(machine.apply(.createAccount(account(1))) == .rejected(.conflict))
     }
 
