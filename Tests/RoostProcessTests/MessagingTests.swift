@@ -131,6 +131,7 @@ extension ProcessSuite {
             // Acknowledgements are kept within a second or so; until then a message may come again.
             try await eventually("all of it is acknowledged") {
                 let view = try await self.cluster.admin(0, "/admin/conversations/\(talk)").json
+                #expect(!view["cursors"].array.contains { $0["device_id"].string == "*" }, "a read mark is no device")
                 return view["cursors"].array.contains {
                     $0["user_id"].string == bob.id && $0["device_id"].string == "all" && $0["seq"].int == 4
                 }

@@ -45,8 +45,11 @@ extension Node {
         if peer.onCore({ $0.relay != nil }) { lostTouch(with: link.node) }
         if link.node != me { unlinked(link.node, reason: "replaced by a newer one") }
         peer.onCore { $0.linkUp(link) }
+        // Whoever reads only notices and warnings has seen the node go, and must see it return.
+        let isBack = neighbours[link.node].map { $0.disk != nil || $0.isSilent } ?? false
         neighbours[link.node]?.isSilent = false
-        context.logger.info(
+        context.logger.log(
+            level: isBack ? .notice : .info,
             "\(link.node): link up", metadata: ["epoch": "\(link.epoch)", "store": "\(link.store)"])
         // Send the time first, before any proposal needs a stamp.
         send(control: .clock(wall: context.clock.wall()), to: link.node)

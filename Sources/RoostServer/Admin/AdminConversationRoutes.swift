@@ -58,7 +58,7 @@ struct AdminConversationRoutes {
                 json.field("role", member.role.name)
                 json.field("current", member.current)
             }
-            $0.objects("cursors", found.cursors) { json, cursor in
+            $0.objects("cursors", found.cursors.filter { $0.device != .reader }) { json, cursor in
                 json.field("user_id", cursor.user.description)
                 json.field("device_id", cursor.device.text)
                 json.field("seq", cursor.seq)

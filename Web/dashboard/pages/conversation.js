@@ -64,7 +64,12 @@ function progressTable({ members, cursors, last_seq: last }, names) {
     Member: ({ member }) => toUser(member.user_id, names.get(member.user_id) ?? member.user_id),
     Role: ({ member }) => (member.current ? member.role : 'has left'),
     Device: ({ device }) => device,
-    Has: ({ seq }) => (seq === last ? 'all' : missing(seq ? `up to ${count(seq)} of ${count(last)}` : 'nothing yet')),
+    Has: ({ member, seq }) => {
+      if (seq === last) return 'all'
+      const progress = seq ? `up to ${count(seq)} of ${count(last)}` : 'nothing yet'
+      // What came after somebody left is not meant for them.
+      return member.current ? missing(progress) : progress
+    },
   })
 }
 

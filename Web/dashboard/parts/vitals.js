@@ -1,9 +1,9 @@
 import { sparkline } from '../charts/sparkline.js'
-import { latest } from '../model/history.js'
+import { History, latest } from '../model/history.js'
 import { html } from '../draw/elements.js'
 import { count, duration, rate } from '../draw/words.js'
 
-const { dl, div, dt, dd } = html
+const { dl, div, dt, dd, p } = html
 
 /**
  * `floor` is the least that the scale of the chart reaches up to, so that little does not look like much.
@@ -70,9 +70,9 @@ const vitalSigns = [
  * @param {import('../model/watch.js').Watch} watch
  * @param {string} [node] of one node alone
  */
-export function vitals({ history, changes }, node) {
+export function vitals({ history, changes, look }, node) {
   const marks = changes.filter((change) => !change.isGood).map((change) => change.at)
-  return dl(
+  const charts = dl(
     { class: 'vitals' },
     vitalSigns
       .filter(({ metric }) => history.has(metric))
@@ -87,4 +87,6 @@ export function vitals({ history, changes }, node) {
         )
       }),
   )
+  const isMarked = marks.some((at) => at > (look?.at ?? 0) - History.span)
+  return div(charts, isMarked && p({ class: 'hint' }, 'A red line marks a problem listed under “What happened”.'))
 }
