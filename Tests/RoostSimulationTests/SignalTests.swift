@@ -31,6 +31,14 @@ import Testing
         world.run(1_000)
         #expect(typing(bob).count == 2 && typing(ada).isEmpty && typing(old).isEmpty && typing(cyd).isEmpty)
         #expect(ada.session?.errors.isEmpty == true)
+        // After her message, another member's signal does not bring her back.
+        ada.session?.type(in: group)
+        world.run(100)
+        ada.send(to: group, "hello")
+        #expect(world.run(5_000) { bob.received[group]?.count == 1 }, "seed \(seed)")
+        bob.session?.type(in: group)
+        world.run(100)
+        #expect(typing(bob).last == TypingFrame(conversation: group, users: []), "seed \(seed)")
     }
 
     @Test(arguments: World.seeds(2)) func whoHidesWhatTheyReadIsNotToldOfOthers(seed: UInt64) throws {

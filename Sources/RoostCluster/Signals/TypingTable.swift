@@ -25,6 +25,12 @@ package struct TypingTable: Sendable {
         return users.keys.sorted()
     }
 
+    /// A message ends its sender's typing. Clients infer that, but the next list must not name the sender again.
+    package mutating func remove(_ user: UserID, in conversation: ConversationID) {
+        guard !until.isEmpty, until[conversation]?.removeValue(forKey: user) != nil else { return }
+        if until[conversation]?.isEmpty == true { until[conversation] = nil }
+    }
+
     private mutating func removeOver(_ now: UInt64) {
         until = until.filter { $0.value.contains { $0.value > now } }
     }

@@ -78,6 +78,7 @@ extension Partition {
         switch change {
         case .message(let row):
             filter.insert(row.id)
+            typing.remove(row.sender, in: row.conversation)
             if row.expiresAt > 0 { expiry.next = min(expiry.next, row.expiresAt) }
         case .stripped(_, let range):
             context.counters.floorsRaised.increment()
