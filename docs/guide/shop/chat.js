@@ -1,14 +1,18 @@
-const nodes = await (await fetch('/nodes')).json()
-const { Roost } = await import(`${nodes[0]}/client.js`)
-
 const $ = selector => document.querySelector(selector)
 const element = (tag, properties) => Object.assign(document.createElement(tag), properties)
 let chat, unsubscribe
 
+const fail = error => { $('output').value = `${error.message}. Are the shop and Roost running?` }
+addEventListener('error', fail)
+addEventListener('unhandledrejection', ({ reason }) => fail(reason))
+
+const nodes = await (await fetch('/nodes')).json()
+const { Roost } = await import(`${nodes[0]}/client.js`)
+
 async function getToken() {
-  const response = await fetch('/chat-token')
-  if (response.status === 401) return null
-  if (!response.ok) throw new Error('no token just now') // the client asks again
+  const response = await fetch('/chat-token').catch(fail)
+  if (response?.status === 401) return null
+  if (!response?.ok) throw new Error('no token just now') // the client asks again
   return response.text()
 }
 
@@ -16,6 +20,7 @@ function show(opened) {
   unsubscribe?.()
   if (chat !== opened) chat?.close()
   chat = opened
+  $('form').hidden = false
   unsubscribe = chat.subscribe(({ messages }) => {
     $('#log').replaceChildren(...messages.map(draw))
     $('#log').scrollTop = $('#log').scrollHeight
@@ -36,7 +41,7 @@ function draw({ mine, sender, text, state, attachments }) {
 $('form').onsubmit = event => {
   event.preventDefault()
   const { text, pictures } = event.target
-  if (!chat || !(text.value || pictures.value)) return
+  if (!text.value && !pictures.value) return
   chat.send({ text: text.value, files: pictures.files })
   event.target.reset()
 }

@@ -11,6 +11,8 @@ const loggedIn = request => users.find(({ id }) => request.headers.cookie?.split
 
 // Customers can write to Support before anybody has signed in as Support.
 const support = await call('PUT', '/api/server/users/shop:support', { name: 'Support' })
+// An answer in Support's name would mark the customer's question as read.
+const bot = await call('PUT', '/api/server/users/shop:bot', { name: 'Order bot' })
 
 async function handle({ id, type, data }) {
   if (type === 'push.message') {
@@ -20,11 +22,11 @@ async function handle({ id, type, data }) {
   if (type === 'message.created') {
     console.log('message:', data.content, ...(data.attachments ?? []).map(file => `[${file.name}]`))
     const [, order] = /order (\d{1,9})/i.exec(JSON.stringify(data.content)) ?? []
-    if (!order || data.sender_id === support.user_id) return
+    if (!order || [support.user_id, bot.user_id].includes(data.sender_id)) return
     await call('POST', '/api/server/messages', {
-      id: idFrom(id), as: 'shop:support', conversation_id: data.conversation_id, content: `Order ${order} is on its way.`,
+      id: idFrom(id), as: 'shop:bot', to_user: data.sender_id, content: `Order ${order} is on its way.`,
     }).catch(error => {
-      // Support may not write there, and never will. After any other error, Roost repeats the event.
+      // The customer has blocked the bot, or is gone. After any other error, Roost repeats the event.
       if (error.status !== 403 && error.status !== 404) throw error
     })
   }
