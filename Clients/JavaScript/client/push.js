@@ -1,4 +1,9 @@
+import { RoostError } from './errors.js'
+
 /** @typedef {import('./core.js').Core} Core */
+
+/** Without internet, browsers wait for ever. */
+const SUBSCRIBE_WITHIN = 15_000
 
 /** @param {Core} core @param {import('../client').PushAddress} address @param {{ clear?: boolean }} options */
 export async function enablePush(core, address, { clear } = {}) {
@@ -20,11 +25,16 @@ const path = async core => `/devices/${await core.account.deviceId()}/push`
 async function subscribe(core, manager) {
   const { vapid_public_key } = await core.http.get('/push')
   const options = { userVisibleOnly: true, applicationServerKey: vapid_public_key }
-  return manager.subscribe(options).catch(async error => {
+  const subscribing = manager.subscribe(options).catch(async error => {
     // The browser still has a subscription for the key of another cluster.
     const old = error.name === 'InvalidStateError' && await manager.getSubscription()
     if (!old) throw error
     await old.unsubscribe()
     return manager.subscribe(options)
+  })
+  return new Promise((resolve, reject) => {
+    const late = new RoostError('unreachable', "the browser's push service does not answer: is the internet down?")
+    const timer = core.environment.setTimer(() => reject(late), SUBSCRIBE_WITHIN)
+    subscribing.then(resolve, reject).finally(() => core.environment.clearTimer(timer))
   })
 }

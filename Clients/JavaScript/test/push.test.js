@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { after, before, suite, test } from 'node:test'
+import { enablePush } from '../client/push.js'
 import { signUp } from './support/clients.js'
 import { Cluster, skip } from './support/cluster.js'
 import { PushService } from './support/push-service.js'
+
+test('enablePush gives up on a push service that never answers', async () => {
+  const core = { http: { get: async () => ({}) }, environment: { setTimer: queueMicrotask } }
+  const pushManager = { subscribe: () => new Promise(() => {}) }
+  await assert.rejects(enablePush(core, { pushManager }), { code: 'unreachable' })
+})
 
 suite('push', { skip, timeout: 180_000 }, () => {
   let cluster, hook, alice
