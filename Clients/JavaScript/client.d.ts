@@ -138,6 +138,7 @@ export class Roost implements Live<RoostState> {
   /**
    * Has messages pushed to this device while it is not connected, until it signs out. Call it at each start, after
    * `connect`. With `clear: false` the device is not told when a pushed message has been read.
+   * Fails with `unreachable` if the browser's push service does not answer within 15 s.
    */
   enablePush(address: PushAddress, options?: { clear?: boolean }): Promise<void>
   disablePush(): Promise<void>
@@ -401,9 +402,11 @@ export interface Receipt {
 export interface User {
   readonly id: string
   readonly username: string
-  /** What to show: the name they chose, or the username. */
+  /** What to show: the name they chose, the username, or "Deleted account". */
   readonly name: string
   readonly avatar: string | null
+  /** They have deleted their account. Nobody can write to them. */
+  readonly deleted: boolean
 }
 
 /** Somebody whose coming and going one sees. */

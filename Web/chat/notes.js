@@ -1,6 +1,7 @@
 import { element, layer } from './dom.js'
 
 const SHOWN_MS = 5000
+const KEPT = 'roost.note'
 
 /** A short sentence at the edge of the page that goes by itself. Screen readers speak it. */
 export function note(text) {
@@ -9,4 +10,12 @@ export function note(text) {
   layer().append(shown)
   shown.showPopover()
   setTimeout(() => shown.remove(), SHOWN_MS)
+}
+
+export const noteAfterReload = text => sessionStorage.setItem(KEPT, text)
+
+export function showKeptNote() {
+  const text = sessionStorage.getItem(KEPT)
+  sessionStorage.removeItem(KEPT)
+  if (text) note(text)
 }

@@ -1,5 +1,6 @@
 import { parts, write } from './dom.js'
 import { explain } from './errors.js'
+import { showKeptNote } from './notes.js'
 import { roost } from './roost.js'
 
 const WORDS = {
@@ -29,6 +30,7 @@ export class SignIn extends HTMLElement {
     this.#parts.other.parentElement.hidden = !passwords || registration === 'closed'
     if (!passwords) write(this.#parts.error, 'This server takes no passwords. Sign in from the app that uses it.')
     this.hidden = false
+    showKeptNote()
     this.querySelector('input').focus()
   }
 

@@ -132,6 +132,7 @@ export class Core {
       if (frame.op === 'status') this.files.forget()
       if (frame.op === 'status') this.http.isOffline = frame.status === 'offline'
       if (frame.op === 'status') this.owner.statusChanged(frame.status, frame.retryAt)
+      if (frame.op === 'presence' && frame.status !== 'online') this.#checkOn(frame.user_id)
       const conversation = this.state.receive(frame)
       if (frame.op === 'cleared') this.owner.cleared()
       if (frame.op === 'typing') this.#forgetTyping(frame.conversation_id)
@@ -166,6 +167,15 @@ export class Core {
     const message = this.views.message(messageIn(frame))
     const conversation = this.views.conversation(message.conversationId)
     if (!message.mine && conversation) await this.owner.arrived(message, conversation)
+  }
+
+  /**
+   * Deleting an account looks like going offline. Only the peer of an open chat is worth a call to find out.
+   * @param {string} user
+   */
+  #checkOn(user) {
+    const peers = [...this.state.timelines.keys()].map(id => this.views.conversation(id)?.peer)
+    if (peers.some(peer => peer?.id === user && peer.online)) this.people.refresh(user)
   }
 
   /** @param {string} conversation */

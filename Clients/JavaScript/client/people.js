@@ -1,6 +1,8 @@
 /**
  * @typedef {import('../client').User} User
- * @typedef {{ user_id: string, username?: string, name?: string | null, avatar?: string | null }} Told
+ * @typedef {{
+ *   user_id: string, username?: string, name?: string | null, avatar?: string | null, deleted?: boolean
+ * }} Told
  */
 
 /** Who is who. Those of whom only the id is known are looked up, many at once. */
@@ -23,19 +25,24 @@ export class People {
   get(id) {
     const known = this.#users.get(id)
     if (known) return known
-    const nobody = { id, username: '', name: '', avatar: null }
+    const nobody = { id, username: '', name: '', avatar: null, deleted: false }
     this.#users.set(id, nobody)
-    if (this.#missing.size === 0) queueMicrotask(() => this.#find())
-    this.#missing.add(id)
+    this.refresh(id)
     return nobody
   }
 
+  /** @param {string} id */
+  refresh(id) {
+    if (this.#missing.size === 0) queueMicrotask(() => this.#find())
+    this.#missing.add(id)
+  }
+
   /** @param {Told} told @returns {User} */
-  learn({ user_id: id, username, name, avatar = null }) {
+  learn({ user_id: id, username, name, avatar = null, deleted = false }) {
     const known = this.#users.get(id)
     if (!username) return this.get(id)
-    const user = { id, username, name: name || username, avatar }
-    if (known && known.username === username && known.name === user.name && known.avatar === avatar) return known
+    const user = { id, username, name: deleted ? 'Deleted account' : name || username, avatar, deleted }
+    if (known && JSON.stringify(known) === JSON.stringify(user)) return known
     this.#missing.delete(id)
     this.#users.set(id, user)
     return user

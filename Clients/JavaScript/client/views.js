@@ -196,7 +196,7 @@ export class Views {
         ttl: record.ttl ?? null,
         role,
         blocked,
-        canSend: role !== null && !blocked && (record.type !== 'channel' || role !== 'member'),
+        canSend: role !== null && !blocked && !peer?.deleted && (record.type !== 'channel' || role !== 'member'),
       }
     })
   }
@@ -218,7 +218,7 @@ export class Views {
   /** @param {string} id @returns {import('../client').Person} */
   person(id) {
     const user = this.people.get(id)
-    const presence = this.state.presence.get(id)
+    const presence = user.deleted ? undefined : this.state.presence.get(id)
     return this.#people.get(user, [presence], () => ({
       ...user,
       online: presence ? presence.status === 'online' : null,

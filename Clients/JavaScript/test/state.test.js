@@ -5,8 +5,10 @@ import { Archive, storedMessages } from '../client/archive.js'
 import { changed, commonMark, merged, withMarks, withMessage } from '../client/conversation-changes.js'
 import { Live } from '../client/live.js'
 import { memoryStore } from '../client/memory-store.js'
+import { People } from '../client/people.js'
 import { State } from '../client/state.js'
 import { Timeline } from '../client/timeline.js'
+import { Views } from '../client/views.js'
 import { WriteBuffer } from '../client/write-buffer.js'
 
 const message = (seq, sender_id = 'bob') => ({ id: `m${seq}`, conversation_id: 'c', seq, sender_id, content: `${seq}`, sent_at: seq })
@@ -22,6 +24,20 @@ suite('a conversation', () => {
     assert.deepEqual([after.unread, after.last_seq], [3, 3])
     assert.deepEqual([withMessage(after, message(4, 'ann'), 'ann').unread], [0])
     assert.equal(withMessage(after, { ...message(4), mentions: ['all'] }, 'ann').mentions, 1)
+  })
+
+  test('with a deleted account has no presence and takes no messages', () => {
+    const [state, people] = [new State(), new People(async () => [], () => {})]
+    const views = new Views(state, people)
+    state.receive({ op: 'me', user: { user_id: 'ann' } })
+    state.receive({ op: 'conversation', conversation: conversation({ type: 'direct' }) })
+    state.receive({ op: 'presence', user_id: 'bob', status: 'offline', last_seen: 1 })
+    const seen = deleted => {
+      people.learn({ user_id: 'bob', username: 'bob', deleted })
+      const { title, peer, canSend } = views.conversation('c')
+      return [title, peer.lastSeen, canSend]
+    }
+    assert.deepEqual([seen(), seen(true)], [['bob', 1_000, true], ['Deleted account', null, false]])
   })
 
   test('does not go back to an answer that is older than what has come meanwhile', () => {

@@ -28,10 +28,11 @@ class User(Record):
     username: str
     name: str | None = None
     avatar: str | None = None
+    deleted: bool = False
 
     @property
     def display_name(self) -> str:
-        return self.name or self.username
+        return "Deleted account" if self.deleted else self.name or self.username
 
 
 @dataclass(frozen=True, kw_only=True)

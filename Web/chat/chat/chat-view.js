@@ -4,9 +4,10 @@ import { show } from '../dialogs/show.js'
 import { parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { placeOf } from '../menu.js'
+import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { follow, go } from '../route.js'
-import { howMany, names } from '../text/summary.js'
+import { groupNews, howMany, names } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
 import { conversationMenu } from './conversation-menu.js'
 
@@ -17,6 +18,7 @@ export class ChatView extends HTMLElement {
   #composer = this.querySelector('message-composer')
   #chat
   #leave
+  #announced
   /** The conversation that is to be seen, and when it is. */
   #wanted
   #opening
@@ -57,6 +59,7 @@ export class ChatView extends HTMLElement {
     this.#leave?.()
     this.#chat?.close()
     this.#chat = chat
+    this.#announced = null
     this.hidden = !chat
     document.getElementById('nothing-open').hidden = Boolean(chat)
     if (!chat) return id && go(null)
@@ -71,6 +74,15 @@ export class ChatView extends HTMLElement {
     write(this.#parts.title, conversation.title)
     write(this.#parts.status, statusOf(conversation))
     this.#composer.draw()
+    this.#announce(this.#chat.getSnapshot())
+  }
+
+  #announce(state) {
+    // A new member's name comes a moment later.
+    if (state.members.some(({ name }) => !name)) return
+    const news = this.#announced && groupNews(this.#announced, state)
+    this.#announced = state
+    if (news) note(news)
   }
 
   #details() { show('details', this.#chat) }

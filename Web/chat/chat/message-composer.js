@@ -139,6 +139,7 @@ export class MessageComposer extends HTMLElement {
 }
 
 function whyClosed({ blocked, peer, role, type }) {
+  if (peer?.deleted) return 'This account has been deleted.'
   if (blocked) return `You have blocked ${peer.name}.`
   return role && type === 'channel' ? 'Only admins write here.' : 'You can read this chat, but not write in it.'
 }

@@ -27,8 +27,9 @@ export class ScrollAnchor {
 
   /** Puts everything back where it was. Call it after a change of the page, before it is painted. */
   hold() {
-    if (this.#held && !this.#held.isConnected) this.#take()
-    const { scrollHeight, scrollTop } = this.#view
+    const { scrollHeight, scrollTop, clientHeight } = this.#view
+    // If everything fits, no scroll event will tell that this is the end.
+    if (this.#held && (!this.#held.isConnected || scrollHeight <= clientHeight)) this.#take()
     this.#view.scrollTop = this.atEnd ? scrollHeight : scrollTop + this.#distance(this.#held) - this.#offset
   }
 

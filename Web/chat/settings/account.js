@@ -2,7 +2,7 @@ import { forgetDrafts } from '../chat/drafts.js'
 import { field, form, option } from '../dialogs/dialog.js'
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
-import { note } from '../notes.js'
+import { note, noteAfterReload } from '../notes.js'
 import { subscribe, unsubscribe } from '../notifications.js'
 import { roost } from '../roost.js'
 
@@ -31,7 +31,10 @@ export function deletion() {
     name: 'password', type: 'password', required: true, autocomplete: 'current-password',
   })
   const messages = option('Also delete all my messages, for everyone', { name: 'messages', value: 'remove' })
-  const end = values => leave(() => roost.deleteAccount(values.password, { messages: values.messages }))
+  const end = values => leave(async () => {
+    await roost.deleteAccount(values.password, { messages: values.messages })
+    noteAfterReload('Your account has been deleted')
+  })
   return form({ className: 'final' }, [warning, messages, password], 'Delete my account', end)
 }
 

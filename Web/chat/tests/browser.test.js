@@ -130,6 +130,14 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     await bob.click('.latest')
     await bob.see('chat-message', 'one more')
   })
+
+  test('deleting an account is confirmed', async () => {
+    await bob.click('#open-settings')
+    await bob.click('summary', 'Delete')
+    await bob.type('.final [name=password]', 'correct horse battery' + Key.Enter)
+    await bob.see('sign-in')
+    await bob.see('.notice', 'deleted')
+  })
 })
 
 async function signUp(page, name) {

@@ -29,3 +29,14 @@ export function names(people, count = people.length) {
   if (others > 0) return `${shown.join(', ')} and ${others} ${others === 1 ? 'other' : 'others'}`
   return shown.join(' and ')
 }
+
+/** Who joined or left between two states of a chat, or its new name. */
+export function groupNews(old, now) {
+  if (now.conversation.type !== 'group') return ''
+  const isComplete = [old, now].every(({ members, conversation }) => members.length === conversation.memberCount)
+  const only = (a, b) => a.members.filter(({ id }) => isComplete && !b.members.some(other => other.id === id))
+  const [joined, left] = [only(now, old), only(old, now)]
+  if (joined.length) return `${names(joined)} joined`
+  if (left.length) return `${names(left)} left`
+  return old.conversation.title === now.conversation.title ? '' : `The group is now called ${now.conversation.title}`
+}
