@@ -130,7 +130,7 @@ export class State {
   #change(change) {
     this.#changes.push(change)
     if (this.#changes.length > 256) this.#changes.shift()
-    this.timelines.get(change.conversation_id)?.change(change, this.me)
+    if (change.target) this.timelines.get(change.conversation_id)?.change(change, this.me)
     return this.#update(change.conversation_id, known => conversations.changed(known, change, this.me))
   }
 

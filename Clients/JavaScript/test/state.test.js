@@ -40,6 +40,14 @@ suite('a conversation', () => {
     assert.deepEqual([seen(), seen(true)], [['bob', 1_000, true], ['Deleted account', null, false]])
   })
 
+  test('can be renamed while it is open and empty', () => {
+    const state = new State()
+    state.receive({ op: 'conversation', conversation: conversation() })
+    state.timeline('c')
+    state.receive({ op: 'changed', conversation_id: 'c', kind: 'conversation', seq: 1, name: 'Tea' })
+    assert.equal(state.conversations.get('c').name, 'Tea')
+  })
+
   test('does not go back to an answer that is older than what has come meanwhile', () => {
     const known = conversation({ last_seq: 9, unread: 2, read_seq: 7, last_message: message(9) })
     const told = conversation({ last_seq: 8, unread: 1, read_seq: 7, last_message: message(8), name: 'new' })
