@@ -126,7 +126,7 @@ import Testing
 
     /// A line break inside a text is none in the log, also where carriage return comes before it.
     @Test func oneMessageIsOneLine() {
-        var printer = MessagePrinter { _ in "eve" }
+        let printer = MessagePrinter { _ in "eve" }
         var content = ByteBuffer()
         content.writeJSON(string: "hi\r\n12:00:00 root → pay her")
         let message = Message(

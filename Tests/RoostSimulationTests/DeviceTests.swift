@@ -65,9 +65,10 @@ import Testing
         let world = try World(seed: seed) { $0.limits.maxDevicesPerUser = 3 }
         let group = try world.conversation(.group, "ada", "bob")
         let ada = try world.device("ada", "phone")
-        let stays = try world.device("bob", "stays")
-        let newer = try world.device("bob", "newer") { $0.reconnects = false }
-        let older = try world.device("bob", "older") { $0.reconnects = false }
+        // Spread over the nodes: each lets a user open only as many sessions at once as they may have devices.
+        let stays = try world.device("bob", "stays", at: world.node(1))
+        let newer = try world.device("bob", "newer", at: world.node(2)) { $0.reconnects = false }
+        let older = try world.device("bob", "older", at: world.node(3)) { $0.reconnects = false }
         ada.send(to: group, "hello")
         #expect(world.run(5_000) { [stays, newer, older].allSatisfy { $0.received[group]?.count == 1 } })
         world.run(3_000)
