@@ -33,7 +33,7 @@ class Bot:
             self._process = subprocess.Popen(
                 [sys.executable, self._file],
                 cwd=self._directory,
-                env={**os.environ, "PYTHONPATH": str(README.parent)},
+                env={**os.environ, "PYTHONPATH": os.pathsep.join([str(README.parent), *sys.path])},
                 stderr=log,
             )
 
