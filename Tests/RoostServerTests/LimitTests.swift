@@ -127,6 +127,24 @@ import Testing
         #expect(FramePace(messages: 0).rest(of: alice, frames: 1_000_000, bytes: 0) == nil)
     }
 
+    @Test func framesCarryOnlyAFewTimesTheBytesOfContents() {
+        let pace = FramePace(messages: 100, bytes: 128 << 10)
+        let alice = UserID(foldedUsername: "alice")
+        #expect(pace.rest(of: alice, frames: 4, bytes: 256 << 10) == nil)
+        #expect(pace.rest(of: alice, frames: 100, bytes: 2 << 20) != nil)
+    }
+
+    @Test func aBurstOfCallsIsSpreadOut() {
+        let pace = CallPace(calls: 100)
+        let (alice, bob) = (UserID(foldedUsername: "alice"), UserID(foldedUsername: "bob"))
+        let now = NIODeadline.uptimeNanoseconds(1)
+        for _ in 0..<32 { #expect(pace.take(alice, now: now) == nil) }
+        #expect(pace.take(alice, now: now) == 5_000_000)
+        pace.charge(alice, calls: 1_000, now: now)
+        #expect(pace.take(alice, now: now) == 325_000_000)
+        #expect(pace.take(bob, now: now) == nil)
+    }
+
     // MARK: Proxies
 
     @Test func aProxyOfOursIsBelieved() throws {

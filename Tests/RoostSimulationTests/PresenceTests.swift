@@ -5,8 +5,20 @@ import RoostSimulation
 import RoostTesting
 import Testing
 
-/// Who watches whom, and what he is told.
+/// Who watches whom, and what they are told.
 @Suite(.simulated) struct PresenceTests {
+    @Test func aUsersLongListsAreCheckedInTurn() throws {
+        let world = try World(seed: 1)
+        let devices = try ["a", "b", "c"].map { try world.device("ada", $0, at: world.node(1)) }
+        world.run(6_000)
+        let strangers = (0..<500).map { UserID(foldedUsername: "u\($0)") }
+        for device in devices { device.watch(strangers) }
+        func answered() -> Int { devices.count { $0.session?.refusedToWatch == strangers.sorted() } }
+        world.run(300)
+        #expect(answered() == 1)
+        #expect(world.run(2_000) { answered() == 3 })
+    }
+
     @Test(arguments: World.seeds(2)) func isToldNowAndOnChange(seed: UInt64) throws {
         let world = try World(seed: seed)
         try world.write(in: try world.conversation(.group, "ada", "bob", "eve"), by: "bob", "eve")

@@ -35,6 +35,10 @@ extension Session {
         guard now >= presenceCheck.notBefore else {
             return schedulePresence(after: presenceCheck.notBefore - now) { $0.checkPresence() }
         }
+        let count = wanted.users.count
+        if let wait = node.onCore({ $0.users[self.request.user]?.takePresenceCheck(of: count, now: now) }) {
+            return schedulePresence(after: wait) { $0.checkPresence() }
+        }
         presenceCheck.waiting = nil
         presenceCheck.isUnderWay = true
         presenceCheck.notBefore = now + PresenceCheck.interval

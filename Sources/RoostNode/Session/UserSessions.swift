@@ -1,3 +1,4 @@
+import RoostCluster
 import RoostModel
 import RoostProtocol
 
@@ -7,6 +8,12 @@ struct UserSessions: Sendable {
     private(set) var sessions: [Session] = []
     /// Shared by all of the sessions.
     var rate = MessageRate()
+    private var presenceChecks = TokenBucket()
+
+    /// Paces the checks of whom the user may watch. Returns the nanoseconds to wait, or nil if this one may begin.
+    mutating func takePresenceCheck(of users: Int, now: UInt64) -> UInt64? {
+        presenceChecks.take(RateLimit(perSecond: 1_000, atOnce: 100), count: users, now: now)
+    }
 
     /// Adds a session. If its device already has one, returns the older of the two, which must be closed.
     mutating func admit(_ session: Session) -> Session? {

@@ -12,7 +12,7 @@ struct ConversationRoutes {
     func add(to table: RouteTable) {
         table.post("/api/conversations") { request, context in try await create(request, context) }
         table.get("/api/conversations") { request, context in
-            try await list(request, context.caller(calls: node.callsOfAll))
+            try await list(request, context)
         }
         table.get("/api/conversations/:id") { _, context in
             try await node.conversationAnswer(context.id("id"), for: context.caller().user)
@@ -105,9 +105,15 @@ struct ConversationRoutes {
     }
 
     /// One page, most recently active first. Partitions return only positions; details are read just for this page.
-    private func list(_ request: Request, _ caller: Caller) async throws -> Response {
+    /// This many members in a list count as one more call.
+    private static let membersPerCall = 32
+
+    private func list(_ request: Request, _ context: APIContext) async throws -> Response {
+        let caller = try context.caller(calls: node.callsOfAll)
         let page = try await node.conversationPage(request, of: caller.user)
         let conversations = try await node.conversations(page.places.map(\.conversation), for: caller.user)
+        let members = conversations.reduce(0) { $0 + $1.members.count }
+        context.limits?.charge(caller.user, calls: members / Self.membersPerCall)
         let people = try await node.people(in: conversations)
         return .object {
             $0.array("conversations", conversations) { $0.conversation($1, people) }

@@ -21,7 +21,9 @@ struct WebSocketAdmission: HTTPService {
         self.authenticator = authenticator
         self.logger = logger
         self.core = core
-        pace = FramePace(messages: node.configuration.limits.messagesPerSecondUser)
+        pace = FramePace(
+            messages: node.configuration.limits.messagesPerSecondUser,
+            bytes: node.configuration.limits.bytesPerSecondUser)
     }
 
     func answer(_ call: HTTPCall) async -> HTTPAnswer {

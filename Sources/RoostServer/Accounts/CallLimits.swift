@@ -1,4 +1,5 @@
 internal import NIOConcurrencyHelpers
+internal import NIOCore
 internal import NIOHTTP1
 internal import RoostCluster
 internal import RoostModel
@@ -38,6 +39,7 @@ package final class CallLimits: Sendable {
     /// The same for any other call.
     private let hold: UInt64
     private let tables: NIOLockedValueBox<Tables>
+    private let pace: CallPace
 
     package init(node: any NodeService) {
         self.node = node
@@ -45,6 +47,7 @@ package final class CallLimits: Sendable {
         includesLoopback = limits.limitLoopback != 0
         patience = UInt64(node.configuration.timing.httpTimeoutMilliseconds) * 700_000
         hold = UInt64(node.configuration.timing.httpTimeoutMilliseconds) * 200_000
+        pace = CallPace(calls: limits.callsPerSecondUser)
         tables = NIOLockedValueBox(
             Tables(
                 logins: BucketTable(RateLimit(limits.loginsPerMinuteAddress, perSeconds: 60)),
@@ -91,10 +94,14 @@ package final class CallLimits: Sendable {
         if !isTaken { throw Problem.rateLimited("too many calls", wait) }
     }
 
+    /// Holds an admitted call back if it is part of a burst.
+    func spaceCall(of user: UserID) async throws { try await pace.turn(of: user, within: hold) }
+
     /// Charges an expensive call as several.
     func charge(_ user: UserID, calls: Int) {
         let now = node.now()
         tables.withLockedValue { $0.calls.charge(user, calls, now: now) }
+        pace.charge(user, calls: calls)
     }
 
     private func isLimited(_ address: ClientAddress) -> Bool { includesLoopback || !address.isLoopback }

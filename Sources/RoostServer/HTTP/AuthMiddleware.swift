@@ -43,6 +43,7 @@ struct TurnMiddleware: Middleware {
         let caller = try context.caller()
         return try await gate.run(for: caller.user) {
             try await accounts.check(caller)
+            try await limits.spaceCall(of: caller.user)
             let response = try await next(request, context)
             limits.charge(caller.user, calls: response.body.readableBytes / Self.bytesOfACall)
             return response

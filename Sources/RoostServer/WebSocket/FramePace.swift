@@ -9,12 +9,14 @@ final class FramePace: Sendable {
     /// Allows for acknowledging other people's messages.
     private static let framesPerMessage = 40
     /// This many bytes count as one more frame.
-    private static let bytesPerFrame = 1_024
+    private let bytesPerFrame: Int
 
     private let users: NIOLockedValueBox<BucketTable<UserID>>
 
-    /// - Parameter messages: that a user may send in a second; 0: no limit.
-    init(messages: Int) {
+    /// Takes the messages and content bytes that a user may send in a second; 0: no limit.
+    init(messages: Int, bytes: Int = 0) {
+        // Frames may carry four times as many bytes as contents.
+        bytesPerFrame = messages > 0 && bytes > 0 ? max(128, 4 * bytes / (messages * Self.framesPerMessage)) : 1_024
         users = NIOLockedValueBox(BucketTable(RateLimit(messages * Self.framesPerMessage, atOnce: 2)))
     }
 
@@ -22,7 +24,7 @@ final class FramePace: Sendable {
     func rest(of user: UserID, frames: Int, bytes: Int) -> TimeAmount? {
         let now = NIODeadline.now().uptimeNanoseconds
         let wait = users.withLockedValue { users in
-            users.charge(user, frames + bytes / Self.bytesPerFrame, now: now)
+            users.charge(user, frames + bytes / bytesPerFrame, now: now)
             return users.wait(user, now: now)
         }
         return wait.map { .nanoseconds(Int64(clamping: $0)) }
