@@ -131,7 +131,8 @@ extension ProcessSuite {
             // Acknowledgements are kept within a second or so; until then a message may come again.
             try await eventually("all of it is acknowledged") {
                 let view = try await self.cluster.admin(0, "/admin/conversations/\(talk)").json
-                #expect(!view["cursors"].array.contains { $0["device_id"].string == "*" }, "a read mark is no device")
+                let devices = view["cursors"].array.compactMap { $0["device_id"].string }
+                if devices.contains("*") { Issue.record("a read mark is listed as a device") }
                 return view["cursors"].array.contains {
                     $0["user_id"].string == bob.id && $0["device_id"].string == "all" && $0["seq"].int == 4
                 }
