@@ -34,7 +34,7 @@ struct NodeCommand: AsyncParsableCommand {
         }
         let logger = Logger(label: "roost") { _ in LineLogHandler(logLevel: level, format: logFormat, node: id) }
         do {
-            try await run(NodeID(id), logger: logger)
+            try await reporting { try await run(NodeID(id), logger: logger) }
         } catch let failure as Failure {
             report(failure.message, logger)
             throw failure.exitCode
