@@ -49,7 +49,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
-        .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
         .package(url: "https://github.com/vapor/jwt-kit", from: "5.7.1"),
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
     ],
@@ -76,18 +75,17 @@ let package = Package(
                 ordered,
                 logging,
             ], swiftSettings: hot),
+        .target(name: "RoostHTTP", dependencies: [nioCore, nioPosix, nioHTTP1, nioSSL], swiftSettings: settings),
         .target(name: "WebFiles", linkerSettings: [.linkedLibrary("z")]),
         .target(
             name: "RoostServer",
             dependencies: [
                 "WebFiles", "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage",
-                "RoostNode", nioCore,
-                nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto,
+                "RoostNode", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto,
                 nioTLS, .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),
                 .product(name: "CryptoExtras", package: "swift-crypto"),
                 .product(name: "JWTKit", package: "jwt-kit"),
-                .product(name: "AsyncHTTPClient", package: "async-http-client"),
             ], swiftSettings: settings),
         .target(
             name: "RoostSimulation",
@@ -98,16 +96,14 @@ let package = Package(
         .target(
             name: "RoostClient",
             dependencies: [
-                "RoostModel", "RoostProtocol", nioCore, nioPosix, nioHTTP1, nioWebSocket, nioSSL, nioTLS,
-                .product(name: "AsyncHTTPClient", package: "async-http-client"),
+                "RoostModel", "RoostProtocol", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket, nioSSL, nioTLS,
             ], swiftSettings: settings),
         .executableTarget(
             name: "RoostCLI",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation", nioCore,
-                nioPosix, logging,
+                "RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation",
+                "RoostHTTP", nioCore, nioPosix, logging,
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Histogram", package: "hdrhistogram-swift"),
             ], swiftSettings: settings),
         .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: settings),
@@ -153,7 +149,7 @@ let package = Package(
         .testTarget(
             name: "RoostClientTests",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostClient", nioCore, nioPosix, nioHTTP1, nioWebSocket,
+                "RoostModel", "RoostProtocol", "RoostClient", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
             ],
             swiftSettings: settings),
         .testTarget(

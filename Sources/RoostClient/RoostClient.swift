@@ -1,6 +1,7 @@
-package import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
+internal import NIOPosix
+package import RoostHTTP
 public import RoostModel
 
 /// A client of a Roost cluster: accounts, conversations and history by HTTP, and `connect` for the live session.
@@ -27,15 +28,13 @@ public final class RoostClient: Sendable {
         }
         guard !addresses.isEmpty else { throw RoostError(.invalidField, "no server is given") }
         self.servers = addresses
-        var configuration = HTTPClient.Configuration()
-        configuration.timeout.connect = .seconds(5)
-        // Fail over to the next node instead of redialling a dead one.
-        configuration.connectionPool.retryConnectionEstablishment = false
         var tls = tls
         if tls == nil, addresses.contains(where: \.isSecure) { tls = try ClientTLS() }
         self.tls = tls
-        if let tls { configuration.tlsConfiguration = tls.configuration }
-        http = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+        var options = HTTPClient.Options()
+        options.connectTimeout = .seconds(5)
+        options.tls = tls?.context
+        http = HTTPClient(on: MultiThreadedEventLoopGroup.singleton.next(), options: options)
         transport = HTTPTransport(client: http, servers: addresses)
     }
 
@@ -48,7 +47,7 @@ public final class RoostClient: Sendable {
     }
 
     /// Closes the HTTP connections. Sessions must be closed separately.
-    public func shutdown() async { try? await http.shutdown() }
+    public func shutdown() async { await http.shutdown() }
 
     // MARK: Accounts
 

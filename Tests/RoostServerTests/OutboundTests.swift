@@ -6,9 +6,6 @@ import Testing
 @testable import RoostServer
 
 @Suite struct OutboundTests {
-    /// Its thread lives as long as the process.
-    private static let pool = OutboundPool(allowPrivate: false)
-
     /// Answers whatever it reads with the same bytes, and keeps the connection open.
     private final class Parrot: ChannelInboundHandler, Sendable {
         typealias InboundIn = ByteBuffer
@@ -52,12 +49,6 @@ import Testing
         await #expect(throws: OutboundError.privateAddress("127.0.0.1")) {
             try await call("2130706433", answered: "HTTP/1.1 204 No Content\r\n\r\n", allowPrivate: false)
         }
-    }
-
-    @Test func originsAreForgotten() {
-        let first = Self.pool.lease(for: "https://1.example/")
-        #expect((1...OutboundPool.maxOrigins).allSatisfy { Self.pool.lease(for: "https://\($0).example/a") === first })
-        #expect(Self.pool.lease(for: "https://one-more.example/") !== first)
     }
 
     @Test func urlsAreChecked() throws {

@@ -23,27 +23,28 @@ import Testing
             ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode"],
             ["NIOCore", "DequeModule", "OrderedCollections", "Logging", "Synchronization"]
         ),
+        ("RoostHTTP", [], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation"]),
         (
             "RoostServer",
-            ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode"],
+            ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode", "RoostHTTP"],
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
                 "FoundationEssentials", "Dispatch", "Synchronization", "NIOSSL", "NIOTLS", "X509", "SwiftASN1",
-                "WebFiles", "AsyncHTTPClient",
+                "WebFiles",
             ]
         ),
         (
-            "RoostClient", ["RoostModel", "RoostProtocol"],
+            "RoostClient", ["RoostModel", "RoostProtocol", "RoostHTTP"],
             [
-                "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "NIOSSL", "NIOTLS", "AsyncHTTPClient", "Logging",
+                "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "NIOSSL", "NIOTLS", "Logging",
                 "Foundation", "Dispatch", "Synchronization",
             ]
         ),
         (
-            "RoostCLI", ["RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation"],
+            "RoostCLI", ["RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation", "RoostHTTP"],
             [
-                "ArgumentParser", "AsyncHTTPClient", "Histogram", "NIOCore", "NIOPosix", "Logging", "Foundation",
+                "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "Logging", "Foundation",
                 "Dispatch", "Synchronization",
             ]
         ),

@@ -1,8 +1,9 @@
 internal import ArgumentParser
-internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
+internal import NIOPosix
 internal import RoostClient
+internal import RoostHTTP
 
 /// Asks the admin endpoint of one node, or of the first of several that answers.
 struct AdminClient {
@@ -21,21 +22,20 @@ struct AdminClient {
             }
             return address
         }
-        var configuration = HTTPClient.Configuration()
-        configuration.timeout.connect = .seconds(2)
-        configuration.connectionPool.retryConnectionEstablishment = false
+        var options = HTTPClient.Options()
+        options.connectTimeout = .seconds(2)
         if addresses.contains(where: \.isSecure) {
-            configuration.tlsConfiguration = try await reporting { try tls ?? ClientTLS() }.configuration
+            options.tls = try await reporting { try tls ?? ClientTLS() }.context
         }
-        let http = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+        let http = HTTPClient(on: MultiThreadedEventLoopGroup.singleton.next(), options: options)
         let client = AdminClient(
             transport: HTTPTransport(client: http, servers: addresses, timeoutSeconds: timeoutSeconds), token: token)
         do {
             let value = try await reporting { try await body(client) }
-            try? await http.shutdown()
+            await http.shutdown()
             return value
         } catch {
-            try? await http.shutdown()
+            await http.shutdown()
             throw error
         }
     }

@@ -5,9 +5,7 @@ package import NIOSSL
 /// Which `https://` servers a client trusts: those with a certificate for the requested host from a system CA or a
 /// given CA. Uses TLS 1.2 or 1.3.
 public final class ClientTLS: Sendable {
-    /// For HTTP calls.
-    package let configuration: TLSConfiguration
-    private let context: NIOSSLContext
+    package let context: NIOSSLContext
 
     /// - Parameter caFile: a PEM file of CAs to trust in addition to the system's.
     /// - Throws: `invalid_field` if the file cannot be used.
@@ -23,7 +21,6 @@ public final class ClientTLS: Sendable {
         } catch {
             throw RoostError(.invalidField, "\(caFile ?? "the system's CAs"): no CA certificates in PEM: \(error)")
         }
-        self.configuration = configuration
     }
 
     func handler(for server: ServerAddress) throws -> NIOSSLClientHandler {

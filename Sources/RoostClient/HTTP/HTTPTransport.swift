@@ -1,8 +1,8 @@
-package import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+package import RoostHTTP
 
 /// An HTTP answer, whatever its status.
 public struct HTTPAnswer: Sendable {
@@ -46,16 +46,12 @@ package struct HTTPTransport: Sendable {
     ) async throws(RoostError) -> HTTPAnswer {
         var failure = RoostError(.unreachable, "there is no server to ask", retryable: true)
         var refusal: HTTPAnswer?
+        var headers = HTTPHeaders()
+        if let token { headers.add(name: "Authorization", value: "Bearer \(token)") }
+        if body != nil { headers.add(name: "Content-Type", value: contentType) }
         for server in servers {
-            var request = HTTPClientRequest(url: server.description + target)
-            request.method = HTTPMethod(rawValue: method)
-            if let token { request.headers.add(name: "Authorization", value: "Bearer \(token)") }
-            if let body {
-                request.headers.add(name: "Content-Type", value: contentType)
-                request.body = .bytes(ByteBuffer(bytes: body))
-            }
             do {
-                let answer = try await execute(request)
+                let answer = try await send(method, server.description + target, headers: headers, body: body)
                 guard answer.status == 503 else { return answer }
                 refusal = answer
                 // After a 503 the outcome is unknown, so retry only idempotent requests.
@@ -71,32 +67,32 @@ package struct HTTPTransport: Sendable {
             .unreachable, "none of \(servers.count) servers was reached; the last: \(failure.detail)", retryable: true)
     }
 
-    private func execute(_ request: HTTPClientRequest) async throws -> HTTPAnswer {
-        let response = try await client.execute(request, timeout: timeout)
-        let body = try await response.body.collect(upTo: maxBody)
-        let seconds = response.headers.first(name: "retry-after").flatMap { Double($0) }
+    private func send(_ method: String, _ url: String, headers: HTTPHeaders, body: [UInt8]?) async throws -> HTTPAnswer {
+        let response = try await client.send(
+            HTTPMethod(rawValue: method), url, headers: headers, body: body.map { ByteBuffer(bytes: $0) },
+            timeout: timeout, maxResponseBytes: maxBody)
+        let seconds = response.head.headers.first(name: "retry-after").flatMap { Double($0) }
         return HTTPAnswer(
-            status: Int(response.status.code), body: Array(body.readableBytesView),
+            status: response.status, body: Array(response.body.readableBytesView),
             retryAfterMilliseconds: seconds.map { Int(min(max($0, 0), 3_600) * 1_000) })
     }
 
     private static func neverSent(_ error: any Error) -> Bool {
         if error is NIOConnectionError { return true }
         if let error = error as? IOError { return error.errnoCode == ECONNREFUSED }
-        guard let error = error as? HTTPClientError else { return false }
-        return error == .connectTimeout
+        if case ChannelError.connectTimeout = error { return true }
+        return false
     }
 
     private func describe(_ error: any Error, of server: ServerAddress) async -> String {
         let isCertificate = TLSTrouble.isCertificate(error)
-        let shown = isCertificate ? await ClientTLS.certificate(of: server, on: client.eventLoopGroup) : nil
+        let shown = isCertificate ? await ClientTLS.certificate(of: server, on: client.eventLoop) : nil
         return TLSTrouble.text(error, host: server.host, leaf: shown) ?? Self.describe(error)
     }
 
     private static func describe(_ error: any Error) -> String {
         if error is NIOConnectionError || error is IOError { return WebSocketDialer.describe(error) }
-        guard let error = error as? HTTPClientError else { return String(describing: error) }
-        return error.shortDescription
+        return String(describing: error)
     }
 }
 

@@ -1,21 +1,20 @@
-internal import AsyncHTTPClient
-internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
+internal import NIOPosix
+internal import RoostHTTP
 
 /// Makes outbound calls on threads of its own, which start with the first call. All instances share their connections.
 package struct OutboundClient: OutboundHTTP {
+    private static let threads = MultiThreadedEventLoopGroup(numberOfThreads: 2)
     // Two pools, so that a connection that was allowed into a private network is never reused by a call that is not.
-    private static let anywhere = OutboundPool(allowPrivate: true)
-    private static let publicOnly = OutboundPool(allowPrivate: false)
+    private static let anywhere = makeClient(allowPrivate: true)
+    private static let publicOnly = makeClient(allowPrivate: false)
 
     package init() {}
 
     /// Refuses what can be refused from the URL alone. Where a host name leads is checked once it is connected.
     package static func check(_ url: String, allowPrivate: Bool) throws(OutboundError) {
-        guard let parsed = URL(string: url), ["http", "https"].contains(parsed.scheme?.lowercased()),
-            let host = parsed.host?.lowercased(), !host.isEmpty, (1...65_535).contains(parsed.port ?? 80)
-        else { throw .invalidURL }
+        guard let host = HTTPURL(url)?.origin.host else { throw .invalidURL }
         if allowPrivate { return }
         let literal = (try? SocketAddress(ipAddress: host, port: 0)).map { ClientAddress($0) }
         if host == "localhost" || literal?.isPublic == false { throw .privateAddress(host) }
@@ -23,39 +22,33 @@ package struct OutboundClient: OutboundHTTP {
 
     package func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse {
         try Self.check(request.url, allowPrivate: request.allowPrivate)
+        var headers = request.headers
+        if !headers.contains(name: "user-agent") { headers.add(name: "user-agent", value: "Roost") }
         do {
-            // The library's own deadline ends with the head of the response, and a body can trickle for ever.
-            return try await withThrowingTaskGroup(of: OutboundResponse?.self) { group in
-                group.addTask { try await Self.exchange(request) }
-                group.addTask {
-                    try await Task.sleep(for: .milliseconds(request.timeoutMilliseconds))
-                    return nil
-                }
-                defer { group.cancelAll() }
-                guard let response = try await group.next() ?? nil else { throw OutboundError.timedOut }
-                return response
-            }
+            let response = try await (request.allowPrivate ? Self.anywhere : Self.publicOnly).send(
+                request.method, request.url, headers: headers, body: request.body,
+                timeout: .milliseconds(Int64(request.timeoutMilliseconds)), maxResponseBytes: request.maxResponseBytes)
+            return OutboundResponse(status: response.status, headers: response.head.headers, body: response.body)
+        } catch HTTPClient.Failure.timedOut {
+            throw .timedOut
+        } catch HTTPClient.Failure.responseTooLarge(let status) {
+            throw .responseTooLarge(status: status)
         } catch {
             throw error as? OutboundError ?? .failed("\(error)")
         }
     }
 
-    private static func exchange(_ request: OutboundRequest) async throws -> OutboundResponse {
-        var call = HTTPClientRequest(url: request.url)
-        call.method = request.method
-        call.headers = request.headers
-        if !call.headers.contains(name: "user-agent") { call.headers.add(name: "user-agent", value: "Roost") }
-        call.body = request.body.map { .bytes($0) }
-        let lease = (request.allowPrivate ? anywhere : publicOnly).lease(for: request.url)
-        defer { withExtendedLifetime(lease) {} }
-        let response = try await lease.client.execute(call, deadline: .distantFuture)
-        let status = Int(response.status.code)
-        do {
-            let body = try await response.body.collect(upTo: request.maxResponseBytes)
-            return OutboundResponse(status: status, headers: response.headers, body: body)
-        } catch is NIOTooManyBytesError {
-            throw OutboundError.responseTooLarge(status: status)
+    private static func makeClient(allowPrivate: Bool) -> HTTPClient {
+        var options = HTTPClient.Options()
+        options.maxCallsPerOrigin = 256
+        options.maxIdleConnections = 1_024
+        // Judges the address that the socket really has, so a name that resolves differently the second time (DNS
+        // rebinding) gains nothing.
+        options.checkAddress = { remote in
+            let address = ClientAddress(remote)
+            guard allowPrivate || address.isPublic else { throw OutboundError.privateAddress(address.text) }
         }
+        return HTTPClient(on: threads.next(), options: options)
     }
 }
 

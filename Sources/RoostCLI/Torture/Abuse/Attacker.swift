@@ -1,8 +1,8 @@
-internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOPosix
 internal import RoostClient
+internal import RoostHTTP
 internal import RoostModel
 internal import Synchronization
 
@@ -32,18 +32,18 @@ final class Attacker: Sendable {
             var parameter = sched_param()
             _ = sched_setscheduler(0, 5, &parameter)
         }
-        var configuration = HTTPClient.Configuration()
-        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 4_096
-        configuration.connectionPool.retryConnectionEstablishment = false
-        let group = thread
+        var options = HTTPClient.Options()
+        options.maxCallsPerOrigin = 4_096
+        options.maxIdleConnections = 4_096
+        let loop = thread.next()
         http = Self.addresses.map { address in
-            configuration.localAddress = address
-            return HTTPClient(eventLoopGroup: group, configuration: configuration)
+            options.localAddress = try? SocketAddress(ipAddress: address, port: 0)
+            return HTTPClient(on: loop, options: options)
         }
     }
 
     func shutDown() async {
-        for client in http { try? await client.shutdown() }
+        for client in http { await client.shutdown() }
         try? await thread.shutdownGracefully()
     }
 

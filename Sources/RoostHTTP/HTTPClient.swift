@@ -1,0 +1,82 @@
+package import NIOCore
+package import NIOHTTP1
+package import NIOSSL
+
+/// Makes HTTP/1.1 calls with whole bodies, and keeps connections for the next call. It never repeats a request and
+/// follows no redirects.
+package struct HTTPClient: Sendable {
+    package struct Options: Sendable {
+        package var connectTimeout = TimeAmount.seconds(10)
+        /// Further calls wait for their turn, until they time out.
+        package var maxCallsPerOrigin = 8
+        /// Of all origins together. Beyond it, the connection that has been idle longest is closed.
+        package var maxIdleConnections = 256
+        /// Nil trusts the system's CAs.
+        package var tls: NIOSSLContext?
+        package var localAddress: SocketAddress?
+        /// Sees where a new connection really leads, and throws to refuse it before a request is sent.
+        package var checkAddress: @Sendable (SocketAddress?) throws -> Void = { _ in }
+
+        package init() {}
+    }
+
+    package struct Response: Sendable {
+        package let head: HTTPResponseHead
+        package var body = ByteBuffer()
+        package var status: Int { Int(head.status.code) }
+    }
+
+    package enum Failure: Error, Equatable, CustomStringConvertible {
+        case invalidURL
+        case timedOut
+        case closed
+        case responseTooLarge(status: Int)
+
+        package var description: String {
+            switch self {
+            case .invalidURL: "the URL must start with http:// or https:// and name a host"
+            case .timedOut: "no answer in time"
+            case .closed: "the connection was closed before the answer was complete"
+            case .responseTooLarge(let status): "the answer (status \(status)) is too large"
+            }
+        }
+    }
+
+    package let eventLoop: any EventLoop
+    private let pool: NIOLoopBoundBox<ConnectionPool>
+
+    package init(on eventLoop: any EventLoop, options: Options = Options()) {
+        self.eventLoop = eventLoop
+        pool = .makeBoxSendingValue(ConnectionPool(on: eventLoop, options: options), eventLoop: eventLoop)
+    }
+
+    /// - Parameter timeout: from now to the last byte of the response.
+    /// - Throws: `Failure`, `CancellationError`, or the error of the socket, TLS or the parser.
+    package func send(
+        _ method: HTTPMethod, _ url: String, headers: HTTPHeaders = [:], body: ByteBuffer? = nil,
+        timeout: TimeAmount, maxResponseBytes: Int
+    ) async throws -> Response {
+        guard let url = HTTPURL(url) else { throw Failure.invalidURL }
+        try Task.checkCancellation()
+        var head = HTTPRequestHead(version: .http1_1, method: method, uri: url.target, headers: headers)
+        if !headers.contains(name: "host") { head.headers.add(name: "host", value: url.origin.hostHeader) }
+        if body != nil || ![.GET, .HEAD, .DELETE].contains(method) {
+            head.headers.replaceOrAdd(name: "content-length", value: String(body?.readableBytes ?? 0))
+        }
+        let response = eventLoop.makePromise(of: Response.self)
+        eventLoop.execute { [head] in
+            let call = Call(to: url.origin, head, body: body, maxResponseBytes: maxResponseBytes, response: response)
+            pool.value.add(call, timeout: timeout)
+        }
+        return try await withTaskCancellationHandler {
+            try await response.futureResult.get()
+        } onCancel: {
+            response.fail(CancellationError())
+        }
+    }
+
+    /// Cancels all calls and closes all connections.
+    package func shutdown() async {
+        try? await eventLoop.submit { pool.value.shutdown() }.get()
+    }
+}
