@@ -1,0 +1,137 @@
+import NIOCore
+import NIOHTTP1
+import NIOPosix
+import Synchronization
+import Testing
+
+@testable import RoostHTTP
+
+@Suite(.timeLimit(.minutes(10))) struct HTTPClientTests {
+    /// Answers with the number of the connection, unless the path asks for something else.
+    private final class Answerer: ChannelInboundHandler {
+        typealias InboundIn = HTTPServerRequestPart
+        let number: Int
+        let events: AsyncStream<String>.Continuation
+
+        init(number: Int, events: AsyncStream<String>.Continuation) {
+            self.number = number
+            self.events = events
+        }
+
+        func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+            guard case .head(let head) = unwrapInboundIn(data) else { return }
+            events.yield(head.uri)
+            let plain = "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n\(number)"
+            let answer =
+                switch head.uri {
+                case "/silent": ""
+                case "/twice": plain + plain
+                case "/hints": "HTTP/1.1 103 Early Hints\r\n\r\n" + plain
+                case "/last": "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 1\r\n\r\n\(number)"
+                case "/eof/early": String(plain.dropLast())
+                case "/eof": "HTTP/1.0 200 OK\r\n\r\n\(number)"
+                default: plain
+                }
+            context.channel.writeAndFlush(ByteBuffer(string: answer), promise: nil)
+            if head.uri.hasPrefix("/eof") { context.close(promise: nil) }
+        }
+
+        func channelInactive(context: ChannelHandlerContext) { events.yield("closed \(number)") }
+    }
+
+    private final class Server: Sendable {
+        private let channel: any Channel
+        private let events: AsyncStream<String>
+
+        init() async throws {
+            let (events, sink) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingOldest(100))
+            let count = Atomic(0)
+            self.events = events
+            channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+                .childChannelInitializer { channel in
+                    let number = count.add(1, ordering: .relaxed).newValue
+                    return channel.eventLoop.makeCompletedFuture {
+                        try channel.pipeline.syncOperations.addHandlers(
+                            ByteToMessageHandler(HTTPRequestDecoder()), Answerer(number: number, events: sink))
+                    }
+                }.bind(host: "127.0.0.1", port: 0).get()
+        }
+
+        deinit { channel.close(promise: nil) }
+
+        var url: String { "http://127.0.0.1:\(channel.localAddress?.port ?? 0)" }
+        func sees(_ event: String) async -> Bool { await events.contains(event) }
+    }
+
+    private let server: Server
+    private let client: HTTPClient
+
+    init() async throws {
+        server = try await Server()
+        var options = HTTPClient.Options()
+        options.connectTimeout = .minutes(5)
+        options.maxCallsPerOrigin = 1
+        options.maxIdleConnections = 1
+        client = HTTPClient(on: MultiThreadedEventLoopGroup.singleton.next(), options: options)
+    }
+
+    private func get(
+        _ path: String = "/", at other: Server? = nil, headers: HTTPHeaders = [:], timeout: TimeAmount = .minutes(5)
+    ) async throws -> String {
+        let url = (other ?? server).url + path
+        return try await String(buffer: client.send(.GET, url, headers: headers, timeout: timeout, maxResponseBytes: 9).body)
+    }
+
+    @Test func callsTakeTurnsOnAKeptConnection() async throws {
+        async let first = get(), second = get("/hints"), third = get()
+        let answers = try await [first, second, third]
+        #expect(answers == ["1", "1", "1"])
+    }
+
+    @Test(arguments: ["/last", "/twice", "/eof"])
+    func aSpentConnectionIsNotKept(_ path: String) async throws {
+        #expect(try await get(path) == "1")
+        #expect(try await get(headers: ["connection": "close"]) == "2")
+        #expect(try await get() == "3")
+    }
+
+    @Test func halfAnAnswerIsAnError() async {
+        await #expect(throws: HTTPParserError.invalidEOFState) { try await get("/eof/early") }
+    }
+
+    @Test func aHeaderCannotSmuggleAnother() async {
+        await #expect(throws: HTTPParserError.invalidHeaderToken) { try await get(headers: ["a": "b\r\nc: d"]) }
+    }
+
+    @Test func callsThatGiveUpFreeTheirTurn() async throws {
+        let stuck = Task { try await get("/silent") }
+        #expect(await server.sees("/silent"))
+        await #expect(throws: HTTPClient.Failure.timedOut) { try await get(timeout: .milliseconds(20)) }
+        stuck.cancel()
+        await #expect(throws: CancellationError.self) { try await stuck.value }
+        #expect(await server.sees("closed 1"))
+        #expect(try await get() == "2")
+    }
+
+    @Test func idleConnectionsAreBounded() async throws {
+        #expect(try await get() == "1")
+        #expect(try await get(at: Server()) == "1")
+        #expect(try await get() == "2")
+    }
+
+    @Test func shuttingDownEndsCalls() async {
+        let stuck = Task { try await get("/silent") }
+        #expect(await server.sees("/silent"))
+        await client.shutdown()
+        await #expect(throws: CancellationError.self) { try await stuck.value }
+        await #expect(throws: CancellationError.self) { try await get() }
+    }
+
+    @Test(arguments: [
+        ("HTTPS://me@Shop.example:443", "shop.example /"), ("http://[::1]:443/a/#b", "[::1]:443 /a/"),
+        ("http://bücher.example/a%2Fb?c=%2B+", "xn--bcher-kva.example /a%2Fb?c=%2B+"), ("http://a%00.example/", nil),
+    ] as [(String, String?)])
+    func urlsAreSplit(_ text: String, _ expected: String?) {
+        #expect(HTTPURL(text).map { "\($0.origin.hostHeader) \($0.target)" } == expected)
+    }
+}
