@@ -79,7 +79,8 @@ import Testing
         _ path: String = "/", at other: Server? = nil, headers: HTTPHeaders = [:], timeout: TimeAmount = .minutes(5)
     ) async throws -> String {
         let url = (other ?? server).url + path
-        return try await String(buffer: client.send(.GET, url, headers: headers, timeout: timeout, maxResponseBytes: 9).body)
+        return try await String(
+            buffer: client.send(.GET, url, headers: headers, timeout: timeout, maxResponseBytes: 9).body)
     }
 
     @Test func callsTakeTurnsOnAKeptConnection() async throws {
@@ -127,10 +128,12 @@ import Testing
         await #expect(throws: CancellationError.self) { try await get() }
     }
 
-    @Test(arguments: [
-        ("HTTPS://me@Shop.example:443", "shop.example /"), ("http://[::1]:443/a/#b", "[::1]:443 /a/"),
-        ("http://bücher.example/a%2Fb?c=%2B+", "xn--bcher-kva.example /a%2Fb?c=%2B+"), ("http://a%00.example/", nil),
-    ] as [(String, String?)])
+    @Test(
+        arguments: [
+            ("HTTPS://me@Shop.example:443", "shop.example /"), ("http://[::1]:443/a/#b", "[::1]:443 /a/"),
+            ("http://bücher.example/a%2Fb?c=%2B+", "xn--bcher-kva.example /a%2Fb?c=%2B+"),
+            ("http://a%00.example/", nil),
+        ] as [(String, String?)])
     func urlsAreSplit(_ text: String, _ expected: String?) {
         #expect(HTTPURL(text).map { "\($0.origin.hostHeader) \($0.target)" } == expected)
     }

@@ -26,7 +26,10 @@ import Testing
         ("RoostHTTP", [], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation"]),
         (
             "RoostServer",
-            ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode", "RoostHTTP"],
+            [
+                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode",
+                "RoostHTTP",
+            ],
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
@@ -42,7 +45,8 @@ import Testing
             ]
         ),
         (
-            "RoostCLI", ["RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation", "RoostHTTP"],
+            "RoostCLI",
+            ["RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation", "RoostHTTP"],
             [
                 "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "Logging", "Foundation",
                 "Dispatch", "Synchronization",

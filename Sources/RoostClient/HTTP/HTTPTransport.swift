@@ -67,7 +67,8 @@ package struct HTTPTransport: Sendable {
             .unreachable, "none of \(servers.count) servers was reached; the last: \(failure.detail)", retryable: true)
     }
 
-    private func send(_ method: String, _ url: String, headers: HTTPHeaders, body: [UInt8]?) async throws -> HTTPAnswer {
+    private func send(_ method: String, _ url: String, headers: HTTPHeaders, body: [UInt8]?) async throws -> HTTPAnswer
+    {
         let response = try await client.send(
             HTTPMethod(rawValue: method), url, headers: headers, body: body.map { ByteBuffer(bytes: $0) },
             timeout: timeout, maxResponseBytes: maxBody)

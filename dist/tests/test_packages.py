@@ -1,0 +1,129 @@
+"""Installs and runs the packages of dist/out where there is no Swift. As root: python3 -m unittest discover dist/tests
+
+Needs debootstrap, procps, systemd-container, umoci and skopeo. ROOST_PACKAGES names another directory of packages, and
+ROOST_DEBIAN a root that debootstrap has made before, which is left unchanged.
+"""
+
+import json
+import os
+import platform
+import subprocess
+import sys
+from pathlib import Path
+
+REPOSITORY = Path(__file__).resolve().parents[2]
+sys.path.append(str(REPOSITORY / "deploy/tests"))
+from support import PATIENCE, DeployTest
+
+PACKAGES = Path(os.environ.get("ROOST_PACKAGES", REPOSITORY / "dist/out")).resolve()
+DEBIAN = Path(os.environ.get("ROOST_DEBIAN", REPOSITORY / ".build/debian")).resolve()
+
+
+def setUpModule():
+    if not DEBIAN.exists():
+        subprocess.run([
+            "debootstrap", "--variant=minbase", "--include=systemd,systemd-sysv,dbus,curl",
+            platform.freedesktop_os_release()["VERSION_CODENAME"], DEBIAN], check=True)
+
+
+class PackageTest(DeployTest):
+    def contain(self, root, program, *arguments):
+        """Starts a container with a network of its own, and waits until `program` is its first process."""
+        self.container = self.start(
+            "container", "systemd-nspawn", "--quiet", "--register=no", "--keep-unit", "--private-network",
+            "--link-journal=no", "--console=pipe", "--directory", root, *arguments)
+        self.addCleanup(self.stop)
+
+        def has_started():
+            children = subprocess.run(["pgrep", "-P", str(self.container.pid), "-x", program], capture_output=True)
+            self.enter = ["nsenter", "--all", "--target", children.stdout.strip(), "env", "-i", "HOME=/tmp",
+                          "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/bin"]
+            return children.returncode == 0
+
+        self.until("the container runs", has_started)
+
+    def stop(self):
+        self.container.terminate()
+        return self.container.wait(PATIENCE)
+
+    def shell(self, script, status=0):
+        return self.execute(*self.enter, "sh", "-ec", script, status=status, input="")
+
+    def wait_for(self, script):
+        self.until(script, lambda: subprocess.run([*self.enter, "sh", "-c", script], capture_output=True).returncode == 0)
+
+    def boot_debian(self):
+        self.execute("cp", "-a", DEBIAN, "root")
+        self.contain("root", "systemd", f"--bind-ro={PACKAGES}:/packages", "--boot")
+        self.wait_for("systemctl is-active multi-user.target")
+        self.assertEqual(self.shell("find /usr /opt -name 'libswift*'"), "")
+
+    def send_a_message(self):
+        self.shell("""
+            for name in alice Straße; do roost register --username $name --password long-enough-1; done
+            roost login --username alice --password long-enough-1
+            echo 'See you at the Café' | roost ws --user alice --to ＳＴＲＡＳＳＥ""")
+
+    def expect_the_message(self):
+        self.shell("roost login --username strasse --password long-enough-1")
+        self.assertIn("See you at the Café", self.shell("roost ws --user strasse"))
+        self.wait_for("roost call --user strasse --endpoint '/api/search?q=CAFE' | grep 'See you'")
+
+    def test_tarball(self):
+        self.boot_debian()
+        self.shell("""
+            cd /packages; sha256sum -c SHA256SUMS
+            tar -xf roost-*.tar.gz -C /srv --strip-components 1
+            ln -s /srv/roost /usr/local/bin
+            systemd-run --working-directory /srv roost up""")
+        self.assertLess(int(self.shell("stat -c %s /srv/roost")), 60_000_000)
+        self.shell("""cd /srv/licenses; for file in $(grep '^|' README.md | cut -sd'`' -f2); do test -s $file; done""")
+        for port in 9001, 9002, 9003:
+            self.wait_for(f"curl -f localhost:{port}/readyz")
+        self.assertIn("<title>", self.shell("curl -sf --compressed localhost:8001"))
+        self.send_a_message()
+        self.expect_the_message()
+        self.shell("roost certs init --ca ca; roost certs issue --ca ca --id node-1 --out tls")
+        self.shell("roost simulate --seed 1 --virtual-seconds 10")
+
+    def test_debian_package(self):
+        self.boot_debian()
+        self.shell("apt-get install -y --no-install-recommends /packages/roost_*.deb; systemctl enable --now roost")
+        self.wait_for("curl -f localhost:9001/readyz")
+        process = self.shell("systemctl show -P MainPID roost").strip()
+        self.assertEqual(self.shell(f"stat -c %U /proc/{process}"), "roost\n")
+        self.send_a_message()
+
+        self.shell("""
+            echo '# mine' >>/etc/roost/roost.env
+            dpkg-deb -R /packages/roost_*.deb next; sed -i '/^Version/s/$/+1/' next/DEBIAN/control; dpkg-deb -Znone -b next
+            apt-get install -y --no-install-recommends ./next.deb
+            grep mine /etc/roost/roost.env""")
+        self.wait_for("curl -f localhost:9001/readyz")
+        self.assertNotEqual(self.shell("systemctl show -P MainPID roost").strip(), process)
+        self.assertRegex(self.shell(f"journalctl --sync; journalctl _PID={process}"), "(?s)draining.*stopped")
+        self.expect_the_message()
+
+        self.shell("dpkg --purge roost; test -d /var/lib/roost/data; ! curl localhost:9001")
+
+    def test_image(self):
+        (archive,) = PACKAGES.glob("*.oci.tar")
+        config = json.loads(self.execute("skopeo", "inspect", "--config", "--raw", f"oci-archive:{archive}"))["config"]
+        self.execute("skopeo", "copy", f"oci-archive:{archive}", "oci:image:roost")
+        self.execute("umoci", "raw", "unpack", "--image", "image:roost", "root")
+        self.execute("cp", "-a", "root/var/lib/roost", "volume")
+        user, group = map(int, config["User"].split(":"))
+        (self.directory / "config.json").write_text(json.dumps({
+            "ociVersion": "1.0.0", "root": {"path": "root", "readonly": True},
+            "process": {
+                "user": {"uid": user, "gid": group}, "cwd": config["WorkingDir"], "env": config["Env"],
+                "args": config["Entrypoint"] + config["Cmd"]}}))
+        for step in self.send_a_message, self.expect_the_message:
+            self.contain(
+                "root", "roost", f"--oci-bundle={self.directory}", "--kill-signal=TERM",
+                f"--bind={self.directory}/volume:/var/lib/roost", "--tmpfs=/tmp:mode=700")
+            self.wait_for(" ".join(config["Healthcheck"]["Test"][1:]))
+            self.assertRegex(self.shell("cat /proc/1/status"), r"Uid:\s10001")
+            self.assertIn("Read-only", self.shell("touch /etc/x", status=1))
+            step()
+            self.assertEqual(self.stop(), 0)
