@@ -37,7 +37,7 @@ extension RaftGroup {
     mutating func hibernate(_ now: UInt64, _ actions: inout [Action]) {
         round += 1
         if hibernation == .awake { hibernation = .fallingAsleep(since: round) }
-        heartbeatDeadline = now + options.heartbeatInterval
+        heartbeatDeadline = options.nextHeartbeat(after: now)
         for position in peers.indices where isPresent(peers[position], now) {
             sendHeartbeat(position, hibernate: true, &actions)
         }

@@ -91,7 +91,7 @@ extension RaftGroup {
         }
         peers = next.sorted { $0.peer < $1.peer }
         if role == .leader, !peers.isEmpty, heartbeatDeadline == nil {
-            heartbeatDeadline = now + options.heartbeatInterval
+            heartbeatDeadline = options.nextHeartbeat(after: now)
         }
         // No longer a voter: it cannot win.
         if !isVoter, role == .preCandidate || role == .candidate { role = .follower }

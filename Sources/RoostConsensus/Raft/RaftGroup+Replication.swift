@@ -126,7 +126,7 @@ extension RaftGroup {
         if mayHibernate(now) {
             hibernate(now, &actions)
         } else {
-            heartbeatDeadline = now + options.heartbeatInterval
+            heartbeatDeadline = options.nextHeartbeat(after: now)
             broadcastHeartbeat(now, &actions)
         }
     }
@@ -155,7 +155,7 @@ extension RaftGroup {
         }
         round += 1
         // An extra round for reads must not postpone the tick, which does more than send heartbeats.
-        if heartbeatDeadline == nil { heartbeatDeadline = now + options.heartbeatInterval }
+        if heartbeatDeadline == nil { heartbeatDeadline = options.nextHeartbeat(after: now) }
         reads.start(round: round, commitIndex: commitIndex, termStart: termStart)
         for position in peers.indices { sendHeartbeat(position, hibernate: false, &actions) }
     }

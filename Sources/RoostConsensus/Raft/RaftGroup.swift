@@ -190,9 +190,15 @@ package struct RaftGroup: Sendable {
         return earliest
     }
 
+    /// Entries up to here are applied, and need not be sent to any peer while the roles stay as they are.
+    private var settledIndex: UInt64 {
+        role == .leader ? peers.indices.reduce(appliedIndex) { min($0, peers[$1].match) } : appliedIndex
+    }
+
     /// The last thing in every call.
     mutating func finish(_ now: UInt64, _ actions: inout [Action]) {
         deliver(&actions)
+        log.evict(through: settledIndex, limit: options.settledCacheBytes)
         // Evict unapplied entries too, or new ones would pile up while a long log is replayed. They are reloaded.
         log.evict(through: min(commitIndex, log.persisted), limit: options.cacheBytes)
         outbox.flush(lastIndex: log.lastIndex, into: &actions)

@@ -130,9 +130,8 @@ struct RaftLog: Sendable {
 
     /// Frees memory above `limit` bytes, of entries up to `index` only.
     mutating func evict(through index: UInt64, limit: Int) {
-        while cacheBytes > limit, let first = cache.first, first.index <= index {
+        while cacheBytes > limit, cacheStart <= index, let first = cache.popFirst() {
             cacheBytes -= first.heldBytes
-            cache.removeFirst()
         }
     }
 

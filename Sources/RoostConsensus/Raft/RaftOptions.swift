@@ -24,6 +24,8 @@ package struct RaftOptions: Sendable {
     package var maxInflightBytes = 8 << 20
     /// Memory of recent entries that are synced and committed; older ones are loaded. Default 4 MiB.
     package var cacheBytes = 4 << 20
+    /// The same for entries that only a new leader might still have to send. Default 32 KiB.
+    package var settledCacheBytes = 32 << 10
     /// Memory of what is proposed but not committed, at which a leader refuses more. Default 32 MiB.
     package var maxUncommittedBytes = 32 << 20
     /// Reads waiting for a round of heartbeats, at which more fail at once. Default 16,384.
@@ -37,6 +39,9 @@ package struct RaftOptions: Sendable {
     package var planted: PlantedFaults = []
 
     package init() {}
+
+    /// Heartbeats fall on multiples of the interval, so that those of all groups of a node share one frame.
+    func nextHeartbeat(after now: UInt64) -> UInt64 { now - now % max(1, heartbeatInterval) + heartbeatInterval }
 
     /// How long an append may stay unanswered before the leader asks again: half an election timeout.
     var retryAfter: UInt64 { electionTimeout / 2 }

@@ -201,7 +201,8 @@ import Testing
         lab.heal()
         lab.receive(1, .transferLeadership(to: RaftPeer(3)))
         #expect(lab.propose(1, "b") == nil)
-        lab.run(milliseconds: 400)
+        // The lost append is repeated at the first heartbeat after 300 ms.
+        lab.run(milliseconds: 450)
         #expect(lab[3].group.role == .leader, "once it has caught up")
         #expect(lab[3].group.term == 2)
         #expect(lab.propose(3, "c") != nil)

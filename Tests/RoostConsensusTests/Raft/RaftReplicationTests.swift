@@ -1,5 +1,5 @@
 import NIOCore
-import RoostConsensus
+@testable import RoostConsensus
 import RoostModel
 import RoostProtocol
 import Testing
@@ -245,6 +245,21 @@ import Testing
         lab.run(milliseconds: 1_000)
         #expect(lab.texts(3) == (0..<60).map { "\($0)" })
         #expect(lab.checkInvariants() == [])
+    }
+
+    @Test func entriesStayInMemoryOnlyWhileAPeerLacksThem() {
+        var options = RaftOptions()
+        options.settledCacheBytes = 0
+        var lab = RaftLab(voters: 3, options: options)
+        lab.elect(1)
+        lab.isolate(3)
+        lab.propose(1, "a")
+        lab.run(milliseconds: 200)
+        #expect(lab[1].group.log.cacheBytes > 0)
+        #expect(lab[2].group.log.cacheBytes == 0)
+        lab.heal()
+        lab.run(milliseconds: 1_000)
+        #expect(lab[1].group.log.cacheBytes == 0)
     }
 
     @Test func loadsThatFailAreTriedAgain() {
