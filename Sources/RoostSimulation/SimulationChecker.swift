@@ -160,11 +160,12 @@ package struct SimulationChecker {
             guard !due.elementsEqual(got, by: Self.areSame) else { continue }
             // What it acknowledged in one session may be removed while the next opens, which then hears of it as lost.
             let told = mayExpire ? device.skipped.filter { $0.conversation == conversation } : []
+            let (gotBySeq, dueBySeq) = (Dictionary(grouping: got, by: \.seq), Dictionary(grouping: due, by: \.seq))
             let lacks = due.filter { message in
-                !got.contains { Self.areSame($0, message) }
+                !gotBySeq[message.seq, default: []].contains { Self.areSame($0, message) }
                     && !told.contains { $0.from <= message.seq && message.seq <= $0.to }
             }.map(\.seq)
-            let surplus = got.filter { message in !due.contains { Self.areSame($0, message) } }.map(\.seq)
+            let surplus = got.filter { message in !dueBySeq[message.seq, default: []].contains { Self.areSame($0, message) } }.map(\.seq)
             guard !lacks.isEmpty || !surplus.isEmpty else { continue }
             let text = "\(conversation): lacks \(lacks.prefix(5)) (\(lacks.count)), surplus \(surplus.prefix(5))"
             found.append(Breach(.atLeastOnce, text))

@@ -103,16 +103,19 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
 
     // MARK: A binary heap
 
-    private func before(_ a: Event, _ b: Event) -> Bool {
-        a.time != b.time ? a.time < b.time : a.tie != b.tie ? a.tie < b.tie : a.sequence < b.sequence
+    private func before(_ a: Int, _ b: Int) -> Bool {
+        (events[a].time, events[a].tie, events[a].sequence) < (events[b].time, events[b].tie, events[b].sequence)
     }
+
+    /// An array's own `swapAt` retains and releases both.
+    private func swap(_ a: Int, _ b: Int) { events.withUnsafeMutableBufferPointer { $0.swapAt(a, b) } }
 
     private func siftUp(_ start: Int) {
         var child = start
         while child > 0 {
             let parent = (child - 1) / 2
-            guard before(events[child], events[parent]) else { return }
-            events.swapAt(child, parent)
+            guard before(child, parent) else { return }
+            swap(child, parent)
             child = parent
         }
     }
@@ -125,11 +128,11 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
             var parent = 0
             while true {
                 var least = parent
-                for child in [2 * parent + 1, 2 * parent + 2] where child < events.count {
-                    if before(events[child], events[least]) { least = child }
+                for child in 2 * parent + 1...2 * parent + 2 where child < events.count {
+                    if before(child, least) { least = child }
                 }
                 if least == parent { break }
-                events.swapAt(parent, least)
+                swap(parent, least)
                 parent = least
             }
         }

@@ -139,7 +139,10 @@ package final class SQLiteStore: NodeStore {
     /// One read in which all statements see the same state of the database.
     func readSnapshot<T>(_ body: (Database) throws -> T) throws(StoreError) -> T {
         try readers.use { connection throws(StoreError) in
-            try mappingErrors(directory: directory, connection) { try connection.read(body) }
+            try mappingErrors(directory: directory, connection) {
+                // In memory there is one connection. GRDB would make it read-only, which expires all its statements.
+                try directory == nil ? connection.inDatabase(body) : connection.read(body)
+            }
         }
     }
 
