@@ -15,9 +15,11 @@ let isDependency = Context.packageDirectory.contains("/checkouts/")
 func debug(_ flags: String...) -> [SwiftSetting] {
     isDependency ? [] : [.unsafeFlags(flags, .when(configuration: .debug))]
 }
-/// Run-time checks for overlapping access cost a tenth of the event loop. Debug builds, and so all tests, keep them.
+/// Run-time checks for overlapping access and for the executor cost an eighth of the event loop. Debug builds, and so
+/// all tests, keep them.
+let unchecked = ["-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation"]
 let release: [SwiftSetting] =
-    isDependency ? [] : [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
+    isDependency ? [] : [.unsafeFlags(unchecked, .when(configuration: .release))]
 let settings = upcoming + release + debug("-disable-batch-mode", "-wmo", "-num-threads", "2")
 let hot = settings + debug("-O")
 

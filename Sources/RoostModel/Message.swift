@@ -18,11 +18,11 @@ public struct Message: Sendable, Equatable {
     public var content: ByteBuffer
     /// Hybrid logical clock, microseconds since 1970.
     public var sentAt: Int64
-    public var details: MessageDetails?
+    @OutOfLine public var details: MessageDetails?
     /// The result of later changes. Nil if there were none.
-    public var state: MessageState?
+    @OutOfLine public var state: MessageState?
     /// Set if this event changes another message.
-    public var change: MessageChange?
+    @OutOfLine public var change: MessageChange?
 
     public init(
         id: MessageID, conversation: ConversationID, seq: UInt64, number: UInt64 = 0, sender: UserID,

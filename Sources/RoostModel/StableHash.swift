@@ -13,6 +13,7 @@ public enum StableHash {
     public static func of(_ uuid: UUID128) -> UInt64 { mix(mix(uuid.high) ^ uuid.low) }
 
     /// FNV-1a, 64 bits, then mixed.
+    @inlinable
     public static func of(_ bytes: some Sequence<UInt8>) -> UInt64 {
         var hash: UInt64 = 0xcbf2_9ce4_8422_2325
         for byte in bytes { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }

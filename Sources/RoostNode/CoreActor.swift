@@ -1,7 +1,41 @@
 import RoostStorage
 
+/// `assumeIsolated` without its allocations, for actors that enter each other dozens of times for every message.
+///
+/// An actor conforms with `@preconcurrency`: the compiler then lets synchronous code call its isolated `enter`, and
+/// checks the executor at run time instead.
+protocol Enterable: Sendable {
+    associatedtype Entered: Actor
+    func enter<T: Sendable>(_ body: (isolated Entered) -> T) -> T
+}
+
+extension Enterable {
+    /// Enters the actor from code that already runs on its executor: no hop, no job, no reordering.
+    func onCore<T: Sendable>(_ body: (isolated Entered) -> T) -> T { enter(body) }
+}
+
+extension Node: @preconcurrency Enterable {
+    func enter<T: Sendable>(_ body: (isolated Node) -> T) -> T { body(self) }
+}
+
+extension Partition: @preconcurrency Enterable {
+    func enter<T: Sendable>(_ body: (isolated Partition) -> T) -> T { body(self) }
+}
+
+extension Session: @preconcurrency Enterable {
+    func enter<T: Sendable>(_ body: (isolated Session) -> T) -> T { body(self) }
+}
+
+extension PeerQueue: @preconcurrency Enterable {
+    func enter<T: Sendable>(_ body: (isolated PeerQueue) -> T) -> T { body(self) }
+}
+
+/// Reads a large struct in place. Swift copies an actor's property, retaining every collection in it, before it calls
+/// a method that does not mutate. `body` must reach the value only through its argument.
+func inPlace<Value, T>(_ value: inout Value, _ body: (inout Value) -> T) -> T { body(&value) }
+
 /// An actor that runs on its node's core executor.
-protocol CoreActor: Actor {
+protocol CoreActor: Actor, Enterable where Entered == Self {
     nonisolated var context: NodeContext { get }
 }
 

@@ -12,6 +12,7 @@ package final class NodeContext: Sendable {
     package let transport: any Transport
     package let storage: any Storage
     package let webhooks: any WebhookSender
+    let hasBeforeSend: Bool
     package let logger: Logger
     /// Username -> user id; nil if it can't be a username. (Folding needs Unicode tables that pure modules lack.)
     package let userID: @Sendable (String) -> UserID?
@@ -37,6 +38,7 @@ package final class NodeContext: Sendable {
         self.transport = transport
         self.storage = storage
         self.webhooks = webhooks
+        hasBeforeSend = configuration.beforeSend != nil
         self.logger = logger
         self.userID = userID
         self.secretBytes = secretBytes
@@ -46,9 +48,4 @@ package final class NodeContext: Sendable {
     package func after(milliseconds: Int, _ body: @escaping @Sendable () -> Void) -> any ScheduledTimer {
         clock.schedule(after: UInt64(max(0, milliseconds)) * 1_000_000, body)
     }
-}
-
-extension Actor {
-    /// Enters the actor from code that already runs on its executor: no hop, no job, no reordering.
-    nonisolated func onCore<T: Sendable>(_ body: (isolated Self) -> T) -> T { assumeIsolated(body) }
 }

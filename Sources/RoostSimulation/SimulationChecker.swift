@@ -165,7 +165,9 @@ package struct SimulationChecker {
                 !gotBySeq[message.seq, default: []].contains { Self.areSame($0, message) }
                     && !told.contains { $0.from <= message.seq && message.seq <= $0.to }
             }.map(\.seq)
-            let surplus = got.filter { message in !dueBySeq[message.seq, default: []].contains { Self.areSame($0, message) } }.map(\.seq)
+            let surplus = got.filter { message in
+                !dueBySeq[message.seq, default: []].contains { Self.areSame($0, message) }
+            }.map(\.seq)
             guard !lacks.isEmpty || !surplus.isEmpty else { continue }
             let text = "\(conversation): lacks \(lacks.prefix(5)) (\(lacks.count)), surplus \(surplus.prefix(5))"
             found.append(Breach(.atLeastOnce, text))

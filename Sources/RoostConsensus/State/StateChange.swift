@@ -4,19 +4,19 @@ package import RoostProtocol
 /// A row of the state tables that applying an entry changed. Written by every replica in its next storage batch,
 /// together with the index it is as of.
 package enum StateChange: Sendable, Equatable {
-    case account(AccountRecord)
-    case device(DeviceRecord)
+    indirect case account(AccountRecord)
+    indirect case device(DeviceRecord)
     case deviceForgotten(user: UserID, device: DeviceID)
     case conversation(ConversationRow)
-    case member(conversation: ConversationID, MemberRow)
+    indirect case member(conversation: ConversationID, MemberRow)
     /// Points to the event, which is stored in the log at `index`.
     case message(MessageRow)
     /// A change to a message. Text that it replaces is stripped from the log.
-    case changed(ChangeRow)
+    indirect case changed(ChangeRow)
     case cursor(CursorAdvance)
     case cursorDropped(user: UserID, device: DeviceID, conversation: ConversationID)
     case feed(FeedCursor)
-    case pushSetup(PushSetup)
+    indirect case pushSetup(PushSetup)
     case pushMark(PushMark)
     case pushMarkDropped(PushTarget)
     /// Strips type and content of these messages from the log.
@@ -27,19 +27,19 @@ package enum StateChange: Sendable, Equatable {
     case idsForgotten(conversation: ConversationID, SeqRange)
     case sendOrder(SendOrderRow)
     case sendOrderExpired(session: SessionID, conversation: ConversationID)
-    case signingKey(SigningKey)
+    indirect case signingKey(SigningKey)
     case signingKeyRemoved(id: String)
     /// All of them: they are few, and change rarely.
     case apiKeys([APIKey])
-    case call(CallRow)
+    indirect case call(CallRow)
     case callForgotten(RaftPeer, id: UInt64)
-    case ring(Ring)
-    case file(FileRecord)
+    indirect case ring(Ring)
+    indirect case file(FileRecord)
     case fileForgotten(FileID)
     /// The name and preview of a file go from the log entry that announced it.
     case announcementStripped(index: UInt64)
-    case report(MessageReport)
-    case reportClosed(MessageReport)
+    indirect case report(MessageReport)
+    indirect case reportClosed(MessageReport)
     case receiptsHidden(UserID, Bool)
 }
 

@@ -6,7 +6,7 @@ package import RoostProtocol
 /// A request that is routed to the leader of its partition.
 enum CallKind: Sendable {
     case propose(Command)
-    case read(ReadRequest)
+    indirect case read(ReadRequest)
 }
 
 enum CallOutcome: Sendable {
@@ -34,7 +34,7 @@ struct CallTable: Sendable {
     struct Call: Sendable {
         enum Body: Sendable {
             case propose(ByteBuffer)
-            case read(ReadRequest)
+            indirect case read(ReadRequest)
         }
         var partition: PartitionID
         var body: Body
@@ -95,11 +95,10 @@ struct CallTable: Sendable {
     }
 
     mutating func sent(_ id: UInt64, at now: UInt64, to server: Server) {
-        guard var call = calls[id] else { return }
-        call.sentAt = now
-        call.isScattered = call.isScattered || call.server.map { $0 != server } ?? false
-        call.server = server
-        calls[id] = call
+        guard let place = calls.index(forKey: id) else { return }
+        calls.values[place].sentAt = now
+        let former = exchange(&calls.values[place].server, with: server)
+        if let former, former != server { calls.values[place].isScattered = true }
     }
     mutating func unsent(_ id: UInt64) { calls[id]?.sentAt = nil }
 

@@ -7,7 +7,7 @@ import Synchronization
 /// Compares the wall clock with the peers', so that one wrong clock cannot corrupt timestamps.
 extension Node {
     /// Microseconds since 1970 by this node's clock, or by the others' where that is off by more than the bound.
-    var clusterTime: Int64 { clocks.time(own: context.clock.wall(), now: context.clock.now()) }
+    var clusterTime: Int64 { inPlace(&clocks) { $0.time(own: context.clock.wall(), now: context.clock.now()) } }
 
     /// The time used to decide what is old enough to remove. Nil until a peer's clock is known, if there are peers.
     var removalTime: Int64? {

@@ -12,7 +12,7 @@ extension Node: NodeService {
     package func makeUUID() async -> UUID128 { .version4(using: &generator) }
 
     package func propose(_ command: Command) async -> CommandResult {
-        guard let given = command.sending, given.needsChecks(configuration) else {
+        guard let given = command.sending, given.needsChecks(context) else {
             return await propose(command, deadline: CallDeadline.current)
         }
         let (send, verdict) = await withCheckedContinuation {
@@ -59,7 +59,7 @@ extension Node: NodeService {
         for index in 0..<partitionCount {
             let partition = PartitionID(UInt16(index))
             call(.read(make(partition)), partition: partition, deadline: deadline) { outcome in
-                gathering.onCore { $0.take(index, outcome.answer) }
+                gathering.assumeIsolated { $0.take(index, outcome.answer) }
             }
         }
     }

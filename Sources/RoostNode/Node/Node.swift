@@ -1,6 +1,5 @@
 import Logging
 import NIOCore
-import OrderedCollections
 import RoostCluster
 import RoostConsensus
 import RoostModel
@@ -104,7 +103,7 @@ package actor Node: CoreActor {
     private struct Turn {
         var isScheduled = false
         var peers: [PeerQueue] = []
-        var partitions: OrderedDictionary<PartitionID, Partition> = [:]
+        var partitions: [Partition] = []
         var sessions: [Session] = []
         /// Partitions whose state rows are not with the writer yet.
         var unflushed: Set<PartitionID> = []
@@ -204,11 +203,12 @@ package actor Node: CoreActor {
     func needTurn() {
         guard !turn.isScheduled else { return }
         turn.isScheduled = true
-        schedule(after: 0) { $0.endTurn() }
+        context.clock.soon { self.onCore { $0.endTurn() } }
     }
 
     func mark(_ partition: Partition) {
-        turn.partitions[partition.id] = partition
+        guard partition.onCore({ !exchange(&$0.isMarked, with: true) }) else { return }
+        turn.partitions.append(partition)
         needTurn()
     }
 
@@ -237,14 +237,14 @@ package actor Node: CoreActor {
         while rounds < 8 {
             rounds += 1
             if !openings.sessions.isEmpty { openGathered() }
-            let touched = turn.partitions
-            turn.partitions.removeAll(keepingCapacity: true)
-            for (id, partition) in touched {
+            let touched = exchange(&turn.partitions, with: [])
+            for partition in touched {
                 let hasRowsDue = partition.onCore {
+                    $0.isMarked = false
                     $0.flushProposals()
                     return $0.hasRowsDue
                 }
-                if hasRowsDue { turn.unflushed.insert(id) }
+                if hasRowsDue { turn.unflushed.insert(partition.id) }
             }
             guard let own = peers[me], let place = turn.peers.firstIndex(where: { $0 === own }) else { break }
             turn.peers.remove(at: place)
@@ -253,18 +253,17 @@ package actor Node: CoreActor {
         }
         turn.isScheduled = false
         submitWrites()
-        let out = turn.peers
-        turn.peers.removeAll(keepingCapacity: true)
+        let out = exchange(&turn.peers, with: [])
         for peer in out where peer.id != me { flush(peer) }
         for peer in out where peer.id == me { turn.peers.append(peer) }
-        let sessions = turn.sessions
-        turn.sessions.removeAll(keepingCapacity: true)
+        let sessions = exchange(&turn.sessions, with: [])
         for session in sessions { session.onCore { $0.flush() } }
         if !turn.peers.isEmpty || !turn.partitions.isEmpty || !turn.sessions.isEmpty || !writes.isEmpty { needTurn() }
         scheduleStateFlush()
     }
 
     private func flushStates() {
+        guard !turn.unflushed.isEmpty else { return }
         for id in turn.unflushed.sorted() { partitions[id]?.onCore { $0.flushState(urgent: false) } }
         turn.unflushed.removeAll(keepingCapacity: true)
     }

@@ -21,7 +21,7 @@ actor PeerQueue {
     }
 
     var isSelf: Bool { id == context.id }
-    var isUp: Bool { isSelf || link != nil }
+    var isUp: Bool { if case .some = link { true } else { isSelf } }
     var isReachable: Bool { isUp || relay != nil }
 
     func linkUp(_ peer: LinkPeer) {
@@ -48,9 +48,8 @@ actor PeerQueue {
     }
 
     private func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
-        defer { batch = PeerBatch() }
         isDirty = false
-        return batch.frames
+        return batch.take()
     }
 
     /// Returns the frames that this node has sent to itself.
@@ -84,14 +83,17 @@ struct PeerBatch {
     private var raftBulk: [RaftEnvelope] = []
     /// These must stay in order, because the receiver checks streams for gaps.
     private var streams: [PeerFrame] = []
+    /// They follow `streams`.
+    private var deliveries: [DeliverBatch] = []
 
     mutating func add(raft envelope: RaftEnvelope) {
         if case .append = envelope.message { raftBulk.append(envelope) } else { raftUrgent.append(envelope) }
     }
 
     mutating func add(stream frame: PeerFrame) {
+        if case .deliver(let more) = frame { return deliveries += more }
+        closeDeliveries()
         switch (streams.last, frame) {
-        case (.deliver(let before), .deliver(let more)): streams[streams.count - 1] = .deliver(before + more)
         case (.opened(let before), .opened(let more)): streams[streams.count - 1] = .opened(before + more)
         case (.unsubscribe(let before), .unsubscribe(let more)):
             streams[streams.count - 1] = .unsubscribe(before + more)
@@ -99,17 +101,22 @@ struct PeerBatch {
         }
     }
 
-    var frames: (control: [PeerFrame], bulk: [PeerFrame]) {
-        var urgent = control
+    private mutating func closeDeliveries() {
+        if !deliveries.isEmpty { streams.append(.deliver(exchange(&deliveries, with: []))) }
+    }
+
+    /// Empties the batch into frames for the two lanes.
+    mutating func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
+        closeDeliveries()
         var bulk: [PeerFrame] = []
-        if !raftUrgent.isEmpty { urgent.append(.raft(raftUrgent)) }
-        if !raftBulk.isEmpty { bulk.append(.raft(raftBulk)) }
-        if !proposals.isEmpty { bulk.append(.propose(proposals)) }
-        if !results.isEmpty { bulk.append(.proposalResults(results)) }
-        bulk.append(contentsOf: streams)
-        if !reads.isEmpty { bulk.append(.read(reads)) }
-        if !replies.isEmpty { bulk.append(.readReplies(replies)) }
-        if !acks.isEmpty { bulk.append(.acks(acks)) }
-        return (urgent, bulk)
+        if !raftBulk.isEmpty { bulk.append(.raft(exchange(&raftBulk, with: []))) }
+        if !proposals.isEmpty { bulk.append(.propose(exchange(&proposals, with: []))) }
+        if !results.isEmpty { bulk.append(.proposalResults(exchange(&results, with: []))) }
+        if !streams.isEmpty { bulk += exchange(&streams, with: []) }
+        if !reads.isEmpty { bulk.append(.read(exchange(&reads, with: []))) }
+        if !replies.isEmpty { bulk.append(.readReplies(exchange(&replies, with: []))) }
+        if !acks.isEmpty { bulk.append(.acks(exchange(&acks, with: []))) }
+        if !raftUrgent.isEmpty { control.append(.raft(exchange(&raftUrgent, with: []))) }
+        return (exchange(&control, with: []), bulk)
     }
 }

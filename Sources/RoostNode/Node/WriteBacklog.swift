@@ -26,9 +26,8 @@ struct WriteBacklog: Sendable {
     }
 
     mutating func take() -> [PendingWrite] {
-        defer { gathered.removeAll(keepingCapacity: true) }
         for write in gathered { underWay[write.partition, default: 0] += 1 }
-        return gathered
+        return exchange(&gathered, with: [])
     }
 
     /// Call for both success and failure.

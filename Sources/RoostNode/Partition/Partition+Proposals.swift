@@ -79,16 +79,15 @@ extension Partition {
     /// Stamps what was gathered in this turn and gives it to the log, as one batch.
     func flushProposals() {
         guard !proposing.isEmpty else { return }
-        let batch = proposing
-        proposing.removeAll(keepingCapacity: true)
+        let batch = exchange(&proposing, with: [])
         let wall = clusterTime
         let payloads = batch.map { item in
-            var payload = ByteBuffer()
+            var payload = ByteBufferAllocator().buffer(capacity: item.command.readableBytes + 32)
             StampedCommand.encode(
                 stamp: hlc.tick(wall: wall), limits: item.limits, proposed: item.command, into: &payload)
             return payload
         }
-        let term = raft.term
+        let term = inPlace(&raft) { $0.term }
         let indexes = withRaft { raft, now, actions in raft.propose(payloads, now: now, into: &actions) }
         guard let indexes, indexes.count == batch.count else {
             for item in batch { refuse(item.origin) }

@@ -25,6 +25,8 @@ actor Partition: CoreActor {
     var hlc: HybridLogicalClock
     private var actions: [RaftGroup.Action] = []
     private var alarm = Alarm()
+    /// Whether the node will visit it at the end of this turn.
+    var isMarked = false
 
     // Proposals.
     typealias Proposing = (command: ByteBuffer, limits: CommandLimits?, origin: ProposalOrigin)
@@ -187,9 +189,10 @@ actor Partition: CoreActor {
     /// Performs what the machine asked for, in order (see `RaftGroup`'s obligations).
     func perform() {
         while !actions.isEmpty {
-            let batch = actions
-            actions.removeAll(keepingCapacity: true)
+            var batch = exchange(&actions, with: [])
             for action in batch where !isRetired { perform(action) }
+            batch.removeAll(keepingCapacity: true)
+            if actions.isEmpty { actions = batch }
         }
         if !isRetired { reschedule() }
     }
@@ -287,7 +290,7 @@ actor Partition: CoreActor {
     }
 
     private func reschedule() {
-        guard let deadline = raft.nextDeadline else { return alarm.cancel() }
+        guard let deadline = inPlace(&raft, { $0.nextDeadline }) else { return alarm.cancel() }
         guard !alarm.rings(by: deadline) else { return }
         alarm.set(deadline, context.clock) { [weak self] in
             self?.onCore {

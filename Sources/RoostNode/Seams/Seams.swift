@@ -11,6 +11,12 @@ package protocol NodeClock: AnyObject, Sendable {
     /// Runs `body` on the core executor `after` nanoseconds from now.
     @discardableResult
     func schedule(after: UInt64, _ body: @escaping @Sendable () -> Void) -> any ScheduledTimer
+    /// Runs `body` after the events at hand. It cannot be cancelled, which makes it cheaper than a timer.
+    func soon(_ body: @escaping @Sendable () -> Void)
+}
+
+extension NodeClock {
+    package func soon(_ body: @escaping @Sendable () -> Void) { schedule(after: 0, body) }
 }
 
 package protocol ScheduledTimer: Sendable {

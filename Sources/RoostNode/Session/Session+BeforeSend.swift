@@ -20,7 +20,7 @@ extension Session {
 
     /// Every send and change of the session goes through here.
     func submit(_ command: SendCommand, given: MessageID?) {
-        let isChecked = command.needsChecks(context.configuration)
+        let isChecked = command.needsChecks(context)
         guard isChecked || command.change == nil && screening[command.conversation] != nil else {
             return pass(command, given: given)
         }

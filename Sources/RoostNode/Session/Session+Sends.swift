@@ -149,8 +149,7 @@ extension Session {
     /// Gives a message its place in the session's order.
     func propose(_ send: SendCommand, given: MessageID?) {
         let (id, conversation, weight) = (send.id, send.conversation, send.weight)
-        var pipeline = pipelines[conversation] ?? SendPipeline(run: firstRun)
-        let order = pipeline.take(session: self.id)
+        let order = pipelines[conversation, default: SendPipeline(run: firstRun)].take(session: self.id)
         var send = send
         send.order = order
         let command = Command.send(send)
@@ -168,8 +167,7 @@ extension Session {
                 }
             }
         }
-        pipeline.began(counter: order.counter, call: call)
-        pipelines[conversation] = pipeline
+        pipelines[conversation]?.began(counter: order.counter, call: call)
         addPending(weight)
     }
 

@@ -137,9 +137,8 @@ actor Session: CoreActor {
     func flush() {
         marked = false
         guard let socket, !outbound.isEmpty else { return }
-        let frames = outbound
+        let frames = exchange(&outbound, with: [])
         let bytes = outboundBytes
-        outbound.removeAll(keepingCapacity: true)
         outboundBytes = 0
         socket.write(frames)
         if !socket.isWritable { stuckBytes += bytes }
@@ -232,7 +231,7 @@ actor Session: CoreActor {
     }
 
     private func writeMessage(_ n: UInt64, _ message: Message, _ tail: ByteBuffer) {
-        var frame = ByteBuffer()
+        var frame = ByteBufferAllocator().buffer(capacity: tail.readableBytes + 48)
         MessageFrame.write(n: n, isChange: message.change != nil, tail: tail, into: &frame)
         context.counters.delivered.increment()
         write(frame)
@@ -266,8 +265,7 @@ actor Session: CoreActor {
 
     private func performWindowActions() {
         while !windowActions.isEmpty {
-            let batch = windowActions
-            windowActions.removeAll(keepingCapacity: true)
+            let batch = exchange(&windowActions, with: [])
             for action in batch {
                 switch action {
                 case .advance(let conversation, let seq):

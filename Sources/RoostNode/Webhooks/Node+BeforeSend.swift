@@ -35,8 +35,8 @@ enum SendVerdict: Sendable, Equatable {
 
 extension SendCommand {
     /// Whether it must pass `Node.check`: it names files, or brings content that `before_send` must see.
-    func needsChecks(_ configuration: ClusterConfig) -> Bool {
-        (configuration.beforeSend != nil || details?.attachments.isEmpty == false)
+    func needsChecks(_ context: NodeContext) -> Bool {
+        (context.hasBeforeSend || details?.attachments.isEmpty == false)
             && (change == nil || change?.kind == .edit)
     }
 

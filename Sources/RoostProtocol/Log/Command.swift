@@ -4,7 +4,7 @@ public import RoostModel
 /// An operation in a partition's log. Every replica decides it the same way when it applies the log in order.
 ///
 /// Each command is one type that conforms to `StoredCommand`.
-public enum Command: Sendable, Equatable {
+public indirect enum Command: Sendable, Equatable {
     case send(SendCommand)
     case createAccount(AccountRecord)
     case changeAccount(ChangeAccountCommand)
@@ -166,8 +166,9 @@ extension Command {
 
     // Most commands are sends, so these avoid boxing them in an existential.
 
-    public var since: UInt16 { sending == nil ? type(of: stored).since : SendCommand.since }
-    public var needsIdentity: Bool { sending == nil && type(of: stored).needsIdentity }
+    private var isSend: Bool { if case .send = self { true } else { false } }
+    public var since: UInt16 { isSend ? SendCommand.since : type(of: stored).since }
+    public var needsIdentity: Bool { !isSend && type(of: stored).needsIdentity }
     public var isLimited: Bool { sending?.isLimited ?? stored.isLimited }
     /// The partition whose log takes it, among `count`; nil if it does not follow from the command.
     public func partition(count: Int) -> PartitionID? { (sending?.home ?? stored.home).among(count) }

@@ -45,7 +45,7 @@ public enum CommandResult: Sendable, Equatable {
     case sent(conversation: ConversationID, seq: UInt64, sentAt: Int64)
     /// The account was made by this command.
     case created(at: Int64)
-    case conversation(ConversationSnapshot)
+    indirect case conversation(ConversationSnapshot)
     /// Applied; nothing more to say.
     case done
     case rejected(Rejection)

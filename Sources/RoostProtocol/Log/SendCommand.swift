@@ -32,9 +32,9 @@ public struct SendCommand: Sendable, Equatable {
     /// One JSON value, as the sender wrote it.
     public var content: ByteBuffer
     public var order: SendOrder
-    public var details: MessageDetails?
+    @OutOfLine public var details: MessageDetails?
     /// Set if this changes another message. Changes are not part of the send order.
-    public var change: MessageChange?
+    @OutOfLine public var change: MessageChange?
     /// The `ContentHash` of type and content, once they are stripped.
     public var removedHash: UInt64?
     /// Set where `before_send` replaced the content, until that is removed: the `ContentHash` of what the client sent.

@@ -149,8 +149,10 @@ extension ByteBuffer: WireSource {
         guard length <= max else { throw .invalid(field) }
         let size = Int(length)
         guard size <= readableBytes else { throw .truncated }
-        let text = withUnsafeReadableBytes { bytes in
-            String(validating: UnsafeRawBufferPointer(rebasing: bytes[..<size]), as: UTF8.self)
+        let text = withUnsafeReadableBytes { bytes -> String? in
+            let utf8 = UnsafeRawBufferPointer(rebasing: bytes[..<size])
+            if utf8.allSatisfy({ $0 < 0x80 }) { return String(decoding: utf8, as: UTF8.self) }
+            return String(validating: utf8, as: UTF8.self)
         }
         guard let text else { throw .invalid(field) }
         moveReaderIndex(forwardBy: size)

@@ -27,6 +27,8 @@ final class PeerLaneHandler: ChannelInboundHandler {
     private var buffer = ByteBuffer()
     private var frames: [PeerFrame] = []
     private var readBytes = 0
+    /// `queuedBytes`, which is slow to ask for, plus all that was sent since it was last asked for.
+    private var queuedAtMost = 0
     private var link: PeerLink?
     private var deadline: Scheduled<Void>?
     /// When bytes came last.
@@ -53,6 +55,12 @@ final class PeerLaneHandler: ChannelInboundHandler {
 
     var queuedBytes: Int {
         (try? context?.channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
+    }
+
+    func hasRoom(for bytes: Int) -> Bool {
+        let room = links.limits.maxQueueBytes - bytes
+        if queuedAtMost > room / 2 { queuedAtMost = queuedBytes }
+        return queuedAtMost <= room
     }
 
     // MARK: The connection
@@ -198,9 +206,8 @@ final class PeerLaneHandler: ChannelInboundHandler {
 
     private func deliver() {
         guard case .open(let link) = phase else { return }
-        let batch = frames
+        let batch = exchange(&frames, with: [])
         let bytes = readBytes
-        frames.removeAll(keepingCapacity: true)
         readBytes = 0
         link.received(batch, bytes: bytes)
     }
@@ -295,6 +302,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
     // MARK: Writing
 
     func send(_ buffer: ByteBuffer) {
+        queuedAtMost += buffer.readableBytes
         context?.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
     }
 

@@ -74,7 +74,7 @@ final class PeerLink {
 
     func send(_ frames: [PeerFrame], lane: PeerLane) -> Bool {
         guard isUp, let handler = lanes[lane] else { return false }
-        var buffer = ByteBuffer()
+        var buffer = ByteBufferAllocator().buffer(capacity: 1_024)
         for frame in frames {
             guard PeerFrameCodec.encode(frame, into: &buffer) else {
                 // Drop it. Failing the link would not help, because the frame would be resent on the next one.
@@ -82,7 +82,7 @@ final class PeerLink {
                 continue
             }
         }
-        guard handler.queuedBytes + buffer.readableBytes <= links.limits.maxQueueBytes else { return false }
+        guard handler.hasRoom(for: buffer.readableBytes) else { return false }
         framesOut += UInt64(frames.count)
         bytesOut += UInt64(buffer.readableBytes)
         handler.send(buffer)

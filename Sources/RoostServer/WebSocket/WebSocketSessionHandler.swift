@@ -129,8 +129,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
     private func deliver(_ context: ChannelHandlerContext) {
         if case .attaching = state { return }
         guard !events.isEmpty else { return }
-        let batch = events
-        events.removeAll(keepingCapacity: true)
+        let batch = exchange(&events, with: [])
         isDelivering = true
         var texts: [ByteBuffer] = []
         for event in batch {

@@ -1,8 +1,9 @@
 import NIOCore
-@testable import RoostConsensus
 import RoostModel
 import RoostProtocol
 import Testing
+
+@testable import RoostConsensus
 
 @Suite struct RaftReplicationTests {
     private func append(
