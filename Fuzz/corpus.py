@@ -11,6 +11,7 @@ VECTORS = TEXT.parent.parent / "Tests/RoostProtocolTests/Vectors"
 READERS = {
     "frames.txt": "00",
     "handshake.txt": "02",
+    "client-frames.txt": "04",
     "commands.txt": "07",
     "results.txt": "08",
     "stamped-command.txt": "09",

@@ -32,9 +32,7 @@ extension Message {
         case .delete, .hide:
             (type, content, details) = ("deleted", ByteBuffer(string: "null"), nil)
             state = MessageState(isDeleted: true)
-        case .pin(let isPinned): state.isPinned = isPinned
-        case .reactions(let reactions): state.reactions = reactions.counts
-        case .members, .conversation: return
+        default: change.kind.apply(to: &state)
         }
         self.state = state == MessageState() ? nil : state
     }

@@ -66,7 +66,7 @@ final class ChangeWatch: @unchecked Sendable {
         case .react(let emoji):
             if reactions[place] == nil { reacted[place.conversation, default: []].append(place.seq) }
             reactions[place, default: Reactions()].sets[user] = Set(emoji)
-        case .pin: break
+        default: break
         }
     }
 
@@ -87,7 +87,7 @@ final class ChangeWatch: @unchecked Sendable {
             texts[place.conversation]?[place.seq]?.settledAt = time
             if !isKnown { texts[place.conversation]?[place.seq]?.isUnsure = true }
         case .react: if !isKnown { reactions[place, default: Reactions()].isUnsure = true }
-        case .pin: break
+        default: break
         }
     }
 

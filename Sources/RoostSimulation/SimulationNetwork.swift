@@ -356,7 +356,7 @@ package final class SimulationNetwork: @unchecked Sendable {
             undecodable += 1
             return
         }
-        if let newest = decoded.map(\.since).max(), newest > 1, newest > end.identity().speaks {
+        if let newest = decoded.map({ FrameTraits($0).since }).max(), newest > 1, newest > end.identity().speaks {
             undecodable += 1
             return self.end(pair, reason: "a frame of a later version")
         }

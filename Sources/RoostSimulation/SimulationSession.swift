@@ -178,25 +178,21 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
     package func watch(_ users: [UserID], id: MessageID) {
         watched.formUnion(users)
         lists[id] = users
-        var buffer = ByteBuffer()
-        ClientFrame.subscribe(ClientSubscription(id: id, users: users)).write(into: &buffer)
-        executor.perform { sendFrames([buffer]) }
+        executor.perform { sendFrames([ClientSubscription(id: id, users: users).text]) }
     }
 
-    package func say(_ frame: ClientFrame) {
-        var buffer = ByteBuffer()
-        frame.write(into: &buffer)
-        executor.perform { sendFrames([buffer]) }
+    package func say(_ frame: some TextFrame) {
+        executor.perform { sendFrames([frame.text]) }
     }
 
-    package func change(_ change: ClientChange) { say(.change(change)) }
-    package func markRead(_ conversation: ConversationID, _ seq: UInt64) { say(.read(conversation, seq: seq)) }
+    package func change(_ change: ClientChange) { say(change) }
+    package func markRead(_ conversation: ConversationID, _ seq: UInt64) { say(ClientRead(conversation, seq: seq)) }
 
     package func type(in conversation: ConversationID, _ isTyping: Bool = true) {
-        say(.typing(conversation, isTyping: isTyping))
+        say(ClientSignal(.typing(isTyping), in: conversation))
     }
 
-    package func renew(_ token: String, id: MessageID? = nil) { say(.token(ClientToken(id: id, token: token))) }
+    package func renew(_ token: String, id: MessageID? = nil) { say(ClientToken(id: id, token: token)) }
 
     /// Everything delivered so far.
     package func acknowledgeAll() {
@@ -211,11 +207,7 @@ package final class SimulationSession: SessionSocket, @unchecked Sendable {
     /// Frames that arrive in one read.
     package func send(_ list: [ClientSend]) {
         for send in list { if let id = send.id { unanswered[id] = (executor.now, gate.paused) } }
-        let buffers = list.map { send in
-            var buffer = ByteBuffer()
-            ClientFrame.send(send).write(into: &buffer)
-            return buffer
-        }
+        let buffers = list.map(\.text)
         executor.perform { sendFrames(buffers) }
     }
 

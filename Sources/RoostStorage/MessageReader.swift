@@ -3,25 +3,8 @@ import NIOCore
 import RoostModel
 import RoostProtocol
 
-/// The `kind` column of `message_changes`. The raw values are stored on disk.
-enum ChangeKind: Int64 {
-    case edit = 1
-    case delete = 2
-    case pin = 3
-    case reactions = 4
-    /// Members, name or avatar. The target is the event itself, and the value the whole change.
-    case conversation = 5
-
-    init(_ change: MessageChange) {
-        switch change.kind {
-        case .edit: self = .edit
-        case .delete, .hide: self = .delete
-        case .pin: self = .pin
-        case .reactions: self = .reactions
-        case .members, .conversation: self = .conversation
-        }
-    }
-}
+/// The `kind` column of `message_changes`.
+typealias ChangeKind = MessageChange.Kind.Tag
 
 /// A user's reactions in one column: no emoji has a space in it.
 enum ReactionText {
@@ -145,11 +128,15 @@ struct MessageReader {
 
     /// A change of the conversation itself; nil once retention has removed it.
     private func announcement(_ row: Row) throws -> Message? {
-        guard var value = try changes(of: row.bits(1))[.conversation]?.value else { return nil }
-        guard let change = try? MessageChange(decoding: &value) else {
-            throw StoreError.internalError("partition \(partition), message_changes: a change cannot be decoded")
+        // Its target is the event itself, which has no other changes.
+        guard let stored = try changes(of: row.bits(1)).values.first else { return nil }
+        return try Message(decode(stored.value), of: conversation, number: row.bits(5), sentAt: row.integer(3))
+    }
+
+    private func decode(_ value: ByteBuffer) throws -> MessageChange {
+        do { return try MessageChange.decoded(value) } catch {
+            throw StoreError.internalError("partition \(partition), message_changes: \(error)")
         }
-        return Message(change, of: conversation, number: try row.bits(5), sentAt: try row.integer(3))
     }
 
     /// The changes up to `end`. If the text was edited later, the old text is gone and the message appears deleted.
@@ -173,11 +160,8 @@ struct MessageReader {
                 (message.type, message.content) = (command.type, command.content)
                 (message.details, state.editedAt) = (command.details, time)
             }
-            state.isPinned = changes[.pin].map { $0.value.readableBytes > 0 } ?? false
-            if let counts = changes[.reactions]?.value {
-                do { state.reactions = try ReactionCount.decode(counts) } catch {
-                    throw StoreError.internalError("partition \(partition), message_changes: \(error)")
-                }
+            for stored in changes.values.sorted(by: { $0.seq < $1.seq }) {
+                try decode(stored.value).kind.apply(to: &state)
             }
             if let reader, !state.reactions.isEmpty { state.ownReactions = try reactions(of: reader, message.seq) }
         }
@@ -192,7 +176,7 @@ struct MessageReader {
         case .events(let reader): if change.target > query.after, change.author != reader { return true }
         }
         let changes = try changes(of: change.target)
-        let kind = ChangeKind(change)
+        let kind = change.kind.traits.tag
         if changes[kind]?.seq != seq { return true }
         guard kind != .delete else { return false }
         return try changes[.delete] != nil || expiry(of: change.target).map { $0 <= query.time } ?? false
@@ -206,7 +190,7 @@ struct MessageReader {
         var found: Changes = [:]
         while let row = try rows.next() {
             try row.check(table, of: partition)
-            guard let kind = ChangeKind(rawValue: try row.integer(2)) else { continue }
+            guard let kind = ChangeKind(rawValue: UInt8(clamping: try row.integer(2))) else { continue }
             found[kind] = (try row.bits(3), try row.buffer(4))
         }
         return found

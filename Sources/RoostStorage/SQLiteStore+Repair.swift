@@ -47,7 +47,7 @@ extension SQLiteStore {
             let changes = try reader.changes(of: seq)
             return changes[.edit] != nil || changes[.delete] != nil
         case .edit: return try reader.changes(of: send.change?.target ?? 0)[.edit]?.seq != seq
-        case .delete, .pin, .reactions, .hide, .members, .conversation: return false
+        default: return false
         }
     }
 

@@ -142,7 +142,7 @@ extension SQLiteStore {
         switch send.change?.kind {
         case nil, .edit: return [SearchIndex.change(target...target, in: key, text: JSONBody.text(of: send.content))]
         case .delete: return [SearchIndex.change(target...target, in: key)]
-        case .pin, .reactions, .hide, .members, .conversation: return []
+        default: return []
         }
     }
 

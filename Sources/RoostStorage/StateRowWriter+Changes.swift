@@ -9,7 +9,7 @@ extension StateRowWriter {
     mutating func write(_ row: ChangeRow, _ partition: PartitionID) throws {
         let key = try known(row.conversation, partition).key
         let target = row.change.target
-        var value = ByteBuffer()
+        var stored = row.change
         switch row.change.kind {
         case .edit:
             try stripText(of: target, in: row.conversation, key, partition)
@@ -18,16 +18,14 @@ extension StateRowWriter {
         case .delete:
             try stripText(of: target, in: row.conversation, key, partition)
             try forgetChanges(through: target, from: target, key)
-        case .pin(let isPinned):
-            if isPinned { value.writeInteger(1, as: UInt8.self) }
         case .reactions(let change):
             for set in change.users { try write(set, target: target, key) }
-            value = ReactionCount.encode(change.counts)
-        case .members, .conversation: value = row.change.encoded
+            stored.kind = .reactions(ReactionChange(users: [], counts: change.counts))
         // Stored in the member's settings.
         case .hide: return
+        default: break
         }
-        try db.insert(.messageChanges, key, target, ChangeKind(row.change).rawValue, row.seq, value)
+        try db.insert(.messageChanges, key, target, Int64(stored.kind.traits.tag.rawValue), row.seq, stored.encoded)
     }
 
     /// Strips the original message and its latest edit.
@@ -38,7 +36,7 @@ extension StateRowWriter {
         guard
             let edit = try db.firstInteger(
                 "SELECT seq FROM message_changes WHERE conversation = ? AND target = ? AND kind = ?", key, target,
-                ChangeKind.edit.rawValue
+                Int64(ChangeKind.edit.rawValue)
             ).map({ UInt64(bitPattern: $0) }), edit > 0
         else { return }
         try strip(SeqRange(after: edit - 1, through: edit), of: conversation, partition)

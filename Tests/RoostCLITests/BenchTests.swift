@@ -219,7 +219,7 @@ import Testing
         member.received(try message(4), 4)
         let frames = try next(&member)
         #expect(changes(frames).map(\.target) == [3, 4])
-        let marks = frames.compactMap { if case .read(_, let seq) = $0 { seq } else { nil } }
+        let marks = frames.compactMap { if case .read(let mark) = $0 { mark.seq } else { nil } }
         #expect(marks == [4])
         #expect(try next(&member).isEmpty)
         for change in changes(frames) { #expect(member.accepted(try #require(change.id))) }

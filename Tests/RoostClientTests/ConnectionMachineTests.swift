@@ -64,7 +64,7 @@ import Testing
         }
         harness.feed(.read(MachineHarness.conversation, 3))
         harness.open()
-        #expect(marks() == [.read(MachineHarness.conversation, seq: 3)])
+        #expect(marks() == [.read(ClientRead(MachineHarness.conversation, seq: 3))])
         for seq in [5, 7, 6] as [UInt64] {
             harness.feed(.read(MachineHarness.conversation, seq))
             #expect(marks() == [])
@@ -72,10 +72,10 @@ import Testing
         #expect(harness.machine.deadline == harness.now + 50)
         harness.now += 50
         harness.feed(.wake)
-        #expect(marks() == [.read(MachineHarness.conversation, seq: 7)])
+        #expect(marks() == [.read(ClientRead(MachineHarness.conversation, seq: 7))])
         harness.feed(.read(MachineHarness.conversation, 8))
         harness.feed(.stop)
-        #expect(marks() == [.read(MachineHarness.conversation, seq: 8)])
+        #expect(marks() == [.read(ClientRead(MachineHarness.conversation, seq: 8))])
     }
 
     @Test func tellsOfConversations() throws {

@@ -47,9 +47,9 @@ struct MachineHarness {
     var acks: [UInt64] {
         actions.compactMap { action in
             guard case .write(let frame) = action,
-                case .ack(let n)? = try? ClientFrame(parsing: frame, contentLimit: 100_000)
+                case .ack(let ack)? = try? ClientFrame(parsing: frame, contentLimit: 100_000)
             else { return nil }
-            return n
+            return ack.n
         }
     }
 
@@ -96,10 +96,12 @@ struct MachineHarness {
     static func id(_ number: UInt64) -> MessageID { MessageID(UUID128(high: 0x7000, low: 1 << 63 | number)) }
 
     mutating func send(_ number: UInt64, to target: ConversationID = conversation) {
-        var frame = ByteBuffer()
-        ClientFrame.send(ClientSend(id: Self.id(number), conversation: target, content: ByteBuffer(string: "1")))
-            .write(into: &frame)
-        feed(.send(OutgoingSend(id: Self.id(number), target: target.description, frame: frame)))
+        feed(
+            .send(
+                OutgoingSend(
+                    id: Self.id(number), target: target.description,
+                    frame: ClientSend(id: Self.id(number), conversation: target, content: ByteBuffer(string: "1")).text)
+            ))
     }
 
     mutating func accept(_ number: UInt64) {

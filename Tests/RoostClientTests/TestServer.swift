@@ -81,16 +81,15 @@ final class TestConnection: Sendable {
     }
 
     func nextAck() async -> UInt64? {
-        while let frame = await frame() { if case .ack(let n) = frame { return n } }
+        while let frame = await frame() { if case .ack(let ack) = frame { return ack.n } }
         return nil
     }
 
     func welcome(window: Int = 4) {
-        var text = ByteBuffer()
-        WelcomeFrame(
+        let text = WelcomeFrame(
             session: SessionID(1), node: "test", user: UserID(.zero), device: DeviceID(validated: "d"), heartbeat: 30,
             maxFrame: 65_536, window: window, nodes: []
-        ).write(into: &text)
+        ).text
         write(text)
     }
 
@@ -102,9 +101,7 @@ final class TestConnection: Sendable {
 
     func accept(_ send: ClientSend, seq: UInt64) {
         guard let id = send.id, let conversation = send.conversation else { return }
-        var text = ByteBuffer()
-        AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: 1).write(into: &text)
-        write(text)
+        write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: 1).text)
     }
 
     func write(_ text: ByteBuffer) {

@@ -1,5 +1,6 @@
 import NIOCore
-import RoostProtocol
+
+@testable import RoostProtocol
 
 /// A value's encoding in a buffer of its own.
 func encoded(_ encode: (inout ByteBuffer) -> Void) -> ByteBuffer {
@@ -29,4 +30,25 @@ func decodeFrame(_ wire: ByteBuffer) throws -> PeerFrame? {
     let decoded = try PeerFrameCodec.decode(&frame)
     guard wire.readableBytes == 0 else { throw PeerCodecError.trailingBytes }
     return decoded
+}
+
+extension PeerFrameCodec {
+    /// A frame of any kind, named after its case.
+    static func sample(from source: inout SampleSource) -> PeerFrame {
+        let frame = source.pick(PeerFrame.kinds).sample(using: &source)
+        source.kinds.insert(Mirror(reflecting: frame).children.first?.label ?? "\(frame)", at: 0)
+        return frame
+    }
+}
+
+extension ClientFrame {
+    /// The frame as a client writes it.
+    var text: ByteBuffer { (Mirror(reflecting: self).children.first?.value as? any TextFrame)?.text ?? ByteBuffer() }
+
+    /// An operation of any kind, named after its `op`.
+    static func sample(from source: inout SampleSource) -> ClientFrame {
+        let operation = source.pick(operations).sample(using: &source)
+        source.kinds = [operation.op]
+        return operation.frame
+    }
 }

@@ -9,7 +9,7 @@ struct ClientFrameTests {
     private static let id = "44444444-4444-7444-9444-444444444444"
     private static let conversation = "33333333-3333-4333-9333-333333333333"
 
-    private func parse(_ text: String, limit: Int = 1_000) throws(ClientFrameError) -> ClientFrame {
+    private func parse(_ text: String, limit: Int = 1_000) throws(FrameError) -> ClientFrame {
         // In the midst of a buffer: nothing may depend on where the frame begins.
         var buffer = ByteBuffer(string: "xx" + text)
         buffer.moveReaderIndex(forwardBy: 2)
@@ -47,7 +47,7 @@ struct ClientFrameTests {
         }
         #expect(found.details == MessageDetails(ttl: 86_400))
         for ttl in ["4", "31622401", "5.5", "-5", "\"5\"", "4294967301"] {
-            #expect(throws: ClientFrameError.self, "\(ttl)") { try send(ttl) }
+            #expect(throws: FrameError.self, "\(ttl)") { try send(ttl) }
         }
     }
 
@@ -82,9 +82,9 @@ struct ClientFrameTests {
 
     @Test("Acknowledgements")
     func ack() throws {
-        #expect(try parse(#"{"op":"ack","n":17}"#) == .ack(17))
-        #expect(try parse(#"{"n":0,"op":"\u0061ck"}"#) == .ack(0))
-        #expect(try parse(#"{"op":"ack","n":18446744073709551615}"#) == .ack(.max))
+        #expect(try parse(#"{"op":"ack","n":17}"#) == .ack(ClientAck(17)))
+        #expect(try parse(#"{"n":0,"op":"\u0061ck"}"#) == .ack(ClientAck(0)))
+        #expect(try parse(#"{"op":"ack","n":18446744073709551615}"#) == .ack(ClientAck(.max)))
     }
 
     @Test("Subscriptions")
@@ -94,10 +94,9 @@ struct ClientFrameTests {
             try parse(#"{"op":"subscribe","id":"\#(Self.id)","presence":["\#(user)", "\#(user.uppercased())" ]}"#)
                 == .subscribe(ClientSubscription(id: Samples.messageID, users: [Samples.user, Samples.user])))
         #expect(try parse(#"{"op":"subscribe","presence":[ ]}"#) == .subscribe(ClientSubscription(users: [])))
-        var written = ByteBuffer()
         let frame = ClientFrame.subscribe(
             ClientSubscription(id: Samples.messageID, users: [Samples.user, Samples.other]))
-        frame.write(into: &written)
+        let written = frame.text
         #expect(try ClientFrame(parsing: written, contentLimit: 0) == frame)
     }
 
@@ -105,20 +104,18 @@ struct ClientFrameTests {
         let conversation = Samples.conversation.description
         #expect(
             try parse(#"{"op":"typing","conversation_id":"\#(conversation)"}"#)
-                == .typing(Samples.conversation, isTyping: true))
+                == .signal(ClientSignal(.typing(true), in: Samples.conversation)))
         for isTyping in [true, false] {
-            var written = ByteBuffer()
-            let frame = ClientFrame.typing(Samples.conversation, isTyping: isTyping)
-            frame.write(into: &written)
+            let frame = ClientSignal(.typing(isTyping), in: Samples.conversation).frame
+            let written = frame.text
             #expect(try ClientFrame(parsing: written, contentLimit: 0) == frame)
         }
     }
 
     @Test func ping() throws {
-        var written = ByteBuffer()
-        ClientFrame.ping.write(into: &written)
+        let written = ClientPing().text
         #expect(String(buffer: written) == #"{"op":"ping"}"#)
-        #expect(try ClientFrame(parsing: written, contentLimit: 0) == .ping)
+        #expect(try ClientFrame(parsing: written, contentLimit: 0) == .ping(ClientPing()))
     }
 
     private static let refused: [(text: String, code: ErrorCode, field: String)] = [
@@ -169,7 +166,7 @@ struct ClientFrameTests {
     @Test("Refusals have their code and name the member")
     func refusals() {
         for (text, code, field) in Self.refused {
-            let error = #expect(throws: ClientFrameError.self, "\(text)") { try parse(text) }
+            let error = #expect(throws: FrameError.self, "\(text)") { try parse(text) }
             #expect(error?.code == code, "\(text)")
             #expect(error?.detail.contains(field) == true, "\(text): \(error?.detail ?? "")")
             #expect(error?.id == nil)
@@ -182,7 +179,7 @@ struct ClientFrameTests {
             #""to_user":"z""#, #""op":"shout""#, #""op":3"#, #""content":1"#, #""type":3"#, #""content":1,"content":1"#,
             #""op":"ack""#,
         ] {
-            let error = #expect(throws: ClientFrameError.self) { try parse("{\(rest),\"id\":\"\(Self.id)\"}") }
+            let error = #expect(throws: FrameError.self) { try parse("{\(rest),\"id\":\"\(Self.id)\"}") }
             #expect(error?.id == Samples.messageID, "\(rest)")
         }
     }
@@ -191,7 +188,7 @@ struct ClientFrameTests {
     func limit() throws {
         let text = #"{"id":"\#(Self.id)","to_user":"z","content":"12345678"}"#
         #expect(throws: Never.self) { try parse(text, limit: 10) }
-        let error = #expect(throws: ClientFrameError.self) { try parse(text, limit: 9) }
+        let error = #expect(throws: FrameError.self) { try parse(text, limit: 9) }
         #expect(error?.code == .tooLarge)
         #expect(error?.id == Samples.messageID)
     }
@@ -204,8 +201,8 @@ struct ClientFrameTests {
                 id: nil, conversation: nil, toUser: "Zo\"ë\n", type: "no\\te", content: ByteBuffer(string: "{\"a\": 1}")
             ),
         ]
-        for frame in sends.map(ClientFrame.send) + [.ack(0), .ack(.max)] {
-            let text = encoded { frame.write(into: &$0) }
+        for frame in sends.map(ClientFrame.send) + [.ack(ClientAck(0)), .ack(ClientAck(.max))] {
+            let text = frame.text
             #expect(try ClientFrame(parsing: text, contentLimit: 100) == frame)
         }
     }
@@ -221,7 +218,7 @@ struct ClientFrameTests {
             for _ in 0...values.below(2) { changed[values.below(changed.count)] = UInt8(values.below(256)) }
             let buffer = ByteBuffer(bytes: changed)
             guard let frame = try? ClientFrame(parsing: buffer, contentLimit: 1_000) else { continue }
-            let again = encoded { frame.write(into: &$0) }
+            let again = frame.text
             let read = try? ClientFrame(parsing: again, contentLimit: 1_000)
             #expect(read == frame)
         }

@@ -15,10 +15,10 @@ import Testing
 
     @Test(arguments: ["", " ", "[]", "7", "{", #"{"a"}"#, #"{"a":1,}"#, #"{"a":1}{"#, #"{"a":"\ud800"}"#, "nul"])
     func whatIsNoObjectIsRefused(_ text: String) {
-        #expect(throws: JSONBody.Flaw.self) { try JSONBody.duplicate(in: ByteBuffer(string: text)) }
+        #expect(throws: FrameError.self) { try JSONBody.duplicate(in: ByteBuffer(string: text)) }
     }
 
     @Test func bytesThatAreNotUTF8AreRefused() {
-        #expect(throws: JSONBody.Flaw.self) { try JSONBody.duplicate(in: ByteBuffer(bytes: [0x7b, 0xff, 0x7d])) }
+        #expect(throws: FrameError.self) { try JSONBody.duplicate(in: ByteBuffer(bytes: [0x7b, 0xff, 0x7d])) }
     }
 }

@@ -92,8 +92,7 @@ struct JSONScannerTests {
                 buffer.writeString("}")
             }
             let read = try json.withUnsafeReadableBytes { bytes in
-                let object = try JSONObject(bytes, keys: ["n"])
-                return object[0].flatMap(object.string)
+                try JSONObject(bytes)["n"]?.string
             }
             #expect(read == text)
         }
@@ -104,16 +103,15 @@ struct JSONScannerTests {
     func keys() throws {
         let text = #"{"\u006e":1,"x":2,"nn":4,"\ud83d\ude00":5}"#
         try Array(text.utf8).withUnsafeBytes { bytes in
-            let object = try JSONObject(bytes, keys: ["n", "x", "missing", "😀"])
-            #expect(object[0].flatMap(object.unsigned) == 1)
-            #expect(object[1].flatMap(object.unsigned) == 2)
-            #expect(object[2] == nil)
-            #expect(object[3].flatMap(object.unsigned) == 5)
-            #expect(object.duplicate == nil)
+            let object = try JSONObject(bytes)
+            #expect(try object.required("n") == 1)
+            #expect(try object.required("x") == 2)
+            #expect(object["missing"] == nil)
+            #expect(try object.required("😀") == 5)
         }
         Array(#"{"x":2,"n":1,"\u006e":1}"#.utf8).withUnsafeBytes { bytes in
-            let object = try? JSONObject(bytes, keys: ["x", "n"])
-            #expect(object?.duplicate == 1)
+            let object = try? JSONObject(bytes)
+            _ = #expect(throws: FrameError.duplicate("n")) { try object?.seq("n") }
         }
     }
 
@@ -142,8 +140,7 @@ struct JSONScannerTests {
 
     private func readSeconds(_ text: String) -> Int64? {
         Array("{\"t\":\(text)}".utf8).withUnsafeBytes { bytes in
-            guard let object = try? JSONObject(bytes, keys: ["t"]) else { return nil }
-            return object[0].flatMap(object.microseconds)
+            try? JSONObject(bytes)["t"]?.microseconds
         }
     }
 
@@ -151,8 +148,7 @@ struct JSONScannerTests {
     func numbers() {
         func read(_ text: String) -> UInt64? {
             Array("{\"n\":\(text)}".utf8).withUnsafeBytes { bytes in
-                guard let object = try? JSONObject(bytes, keys: ["n"]) else { return nil }
-                return object[0].flatMap(object.unsigned)
+                try? JSONObject(bytes)["n"]?.unsigned
             }
         }
         for number in [0, 9, 10, 99, 100, 65_535, UInt64(1) << 53, .max - 1, .max] {

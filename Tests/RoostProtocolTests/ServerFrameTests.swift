@@ -15,7 +15,7 @@ struct ServerFrameTests {
         """
 
     private func text(_ write: (inout ByteBuffer) -> Void) -> String { String(buffer: encoded(write)) }
-    private func parse(_ text: String) throws(ServerFrameError) -> ServerFrame {
+    private func parse(_ text: String) throws(FrameError) -> ServerFrame {
         var buffer = ByteBuffer(string: "x" + text)
         buffer.moveReaderIndex(forwardBy: 1)
         return try ServerFrame(parsing: buffer)
@@ -33,9 +33,9 @@ struct ServerFrameTests {
 
     @Test("A message on its own")
     func jsonMessage() throws {
-        let json = encoded { JSONMessage.write(Samples.message, into: &$0) }
+        let json = JSONText { $0.value(Samples.message) }.bytes
         #expect(String(buffer: json) == "{\(Self.members)}")
-        #expect(try JSONMessage.parse(json) == Samples.message)
+        #expect(try JSONObject.read(json, Message.init(_:)) == Samples.message)
     }
 
     @Test("Content comes out as it went in")
@@ -58,7 +58,7 @@ struct ServerFrameTests {
         let welcome = WelcomeFrame(
             session: SessionID(0xab), node: "node-1", user: Samples.user, device: Samples.device, heartbeat: 30,
             maxFrame: 65_536, window: 256, nodes: ["http://a:8001", "https://b.example"])
-        let frame = text { welcome.write(into: &$0) }
+        let frame = String(buffer: welcome.text)
         #expect(
             frame == """
                 {"op":"welcome","session":"00000000000000ab","node_id":"node-1","user_id":"\(Self.user)",\
@@ -70,15 +70,15 @@ struct ServerFrameTests {
 
     @Test("caught_up, accepted, skipped")
     func others() throws {
-        #expect(text { CaughtUpFrame().write(into: &$0) } == #"{"op":"caught_up"}"#)
-        let incomplete = text { CaughtUpFrame(incomplete: true).write(into: &$0) }
+        #expect(String(buffer: CaughtUpFrame().text) == #"{"op":"caught_up"}"#)
+        let incomplete = String(buffer: CaughtUpFrame(incomplete: true).text)
         #expect(incomplete == #"{"op":"caught_up","incomplete":true}"#)
         #expect(try parse(#"{"op":"caught_up"}"#) == .caughtUp(incomplete: false))
         #expect(try parse(incomplete) == .caughtUp(incomplete: true))
 
         let accepted = AcceptedFrame(
             id: Samples.messageID, conversation: Samples.conversation, seq: 7, sentAt: Samples.stamp)
-        let acceptedText = text { accepted.write(into: &$0) }
+        let acceptedText = String(buffer: accepted.text)
         #expect(
             acceptedText == """
                 {"op":"accepted","id":"\(Self.id)","conversation_id":"\(Self.conversation)","seq":7,\
@@ -87,7 +87,7 @@ struct ServerFrameTests {
         #expect(try parse(acceptedText) == .accepted(accepted))
 
         let skipped = SkippedFrame(conversation: Samples.conversation, from: 1, to: 20)
-        let skippedText = text { skipped.write(into: &$0) }
+        let skippedText = String(buffer: skipped.text)
         #expect(skippedText == #"{"op":"skipped","conversation_id":"\#(Self.conversation)","from":1,"to":20}"#)
         #expect(try parse(skippedText) == .skipped(skipped))
     }
@@ -95,7 +95,7 @@ struct ServerFrameTests {
     @Test("presence, subscribed")
     func presence() throws {
         func round(_ frame: PresenceFrame) throws -> String {
-            let written = text { frame.write(into: &$0) }
+            let written = String(buffer: frame.text)
             #expect(try parse(written) == .presence(frame))
             return written
         }
@@ -109,16 +109,16 @@ struct ServerFrameTests {
             try round(PresenceFrame(user: Samples.user, status: .offline(lastSeen: Samples.stamp)))
                 == #"{"op":"presence","user_id":"\#(Self.user)","status":"offline","last_seen":1700000000.123456}"#)
 
-        #expect(text { SubscribedFrame().write(into: &$0) } == #"{"op":"subscribed"}"#)
+        #expect(String(buffer: SubscribedFrame().text) == #"{"op":"subscribed"}"#)
         let partly = SubscribedFrame(id: Samples.messageID, refused: [Samples.user])
-        let written = text { partly.write(into: &$0) }
+        let written = String(buffer: partly.text)
         #expect(written == #"{"op":"subscribed","id":"\#(Self.id)","refused":["\#(Self.user)"]}"#)
         #expect(try parse(written) == .subscribed(partly))
     }
 
     @Test func typing() throws {
         let frame = TypingFrame(conversation: Samples.conversation, users: [Samples.user])
-        let written = text { frame.write(into: &$0) }
+        let written = String(buffer: frame.text)
         let conversation = Samples.conversation.description
         #expect(
             written == #"{"op":"typing","conversation_id":"\#(conversation)","user_ids":["\#(Self.user)"],"count":1}"#)
@@ -131,19 +131,19 @@ struct ServerFrameTests {
         let conversation = Samples.conversation
         let json = ByteBuffer(string: #"{"type":"group", "id":"\#(conversation)"}"#)
         #expect(
-            try parse(text { ConversationFrame.write(conversation, json, into: &$0) })
+            try parse(String(buffer: ConversationFrame(conversation, json).text))
                 == .conversation(conversation, json))
         #expect(
-            try parse(text { ConversationFrame.write(conversation, nil, into: &$0) })
+            try parse(String(buffer: ConversationFrame(conversation, nil).text))
                 == .conversation(conversation, nil))
-        #expect(throws: ServerFrameError.self) { try parse(#"{"op":"conversation","conversation":{"type":"group"}}"#) }
+        #expect(throws: FrameError.self) { try parse(#"{"op":"conversation","conversation":{"type":"group"}}"#) }
     }
 
     @Test("Errors of every code", arguments: ErrorCode.allCases)
     func errors(code: ErrorCode) throws {
-        let frame = ErrorFrame(
+        let frame = ServerError(
             code: code, detail: "a \"b\"", retryAfterMilliseconds: code.retryable ? 250 : nil, id: Samples.messageID)
-        let written = text { frame.write(into: &$0) }
+        let written = String(buffer: frame.text)
         let retry = code.retryable ? "true,\"retry_after_ms\":250" : "false"
         #expect(
             written == """
@@ -179,7 +179,7 @@ struct ServerFrameTests {
             #"{"op":"skipped","conversation_id":"33333333-3333-4333-9333-333333333333","from":-1,"to":2}"#,
         ])
     func broken(text: String) {
-        #expect(throws: ServerFrameError.self) { try parse(text) }
+        #expect(throws: FrameError.self) { try parse(text) }
     }
 
     @Test("Random messages come back as they were")
@@ -191,8 +191,8 @@ struct ServerFrameTests {
             (message.details, message.change, message.state) = (nil, nil, nil)
             let text: String = values.sample()
             message.content = encoded { $0.writeJSON(string: text) }
-            let json = encoded { JSONMessage.write(message, into: &$0) }
-            #expect(try JSONMessage.parse(json) == message)
+            let json = JSONText { $0.value(message) }.bytes
+            #expect(try JSONObject.read(json, Message.init(_:)) == message)
         }
     }
 }

@@ -50,6 +50,12 @@ struct VectorTests {
         }
     }
 
+    @Test func clientFrames() throws {
+        try check("client-frames.txt", ClientFrame.sample, { $1.writeImmutableBuffer($0.text) }) {
+            try $0.readSlice(length: $0.readableBytes).map { try ClientFrame(parsing: $0, contentLimit: 1_000) }
+        }
+    }
+
     @Test func answers() throws {
         try check("answers.txt", { $0.sample() }, { $0.encode(into: &$1) }) { try $0.readWhole(TaggedAnswer.self) }
     }

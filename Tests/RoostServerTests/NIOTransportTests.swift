@@ -33,7 +33,7 @@ import Testing
             #expect(try await a.peer.events.next() == up("b", store: 2, epoch: 20))
             #expect(try await b.peer.events.next() == up("a", store: 1, epoch: 10))
             let probe = PeerFrame.swim(SwimMessage(body: .ping(sequence: 7)))
-            let propose = PeerFrame.revoked([UserID(foldedUsername: "x")])
+            let propose = PeerFrame.revoked(RevokedUsers([UserID(foldedUsername: "x")]))
             #expect(try await a.send([probe, probe], to: "b", lane: .control))
             #expect(try await b.peer.events.next() == .received([probe, probe], "a"))
             #expect(try await b.send([propose], to: "a", lane: .bulk))
@@ -87,7 +87,7 @@ import Testing
             node, on: group, peers: ["b": b.address], cluster: cluster, clusterID: clusterID)
         while try await a.info().first?.lastError?.contains(reason) != true { try Task.checkCancellation() }
         #expect(try await b.info().first?.connected == false)
-        #expect(try await !a.send([.linkPing(token: 1)], to: "b", lane: .bulk))
+        #expect(try await !a.send([.linkPing(LinkPing(1))], to: "b", lane: .bulk))
         await a.transport.stop()
         await b.transport.stop()
         try await group.shutdownGracefully()
@@ -123,7 +123,7 @@ import Testing
             let stranger = try await TestConnection.connect(port: b.port)
             try await stranger.send(ByteBuffer(bytes: bytes))
             #expect(await stranger.readToEnd().readableBytes == 0)
-            let frame = PeerFrame.revoked([])
+            let frame = PeerFrame.revoked(RevokedUsers([]))
             #expect(try await a.send([frame], to: "b", lane: .bulk))
             #expect(try await b.peer.events.next() == .received([frame], "a"))
         }
@@ -152,8 +152,8 @@ import Testing
         try await pair(limits: limits) { a, b, _ in
             _ = try await (a.peer.events.next(), b.peer.events.next())
             let user = UserID(foldedUsername: "x")
-            let frame = PeerFrame.revoked(Array(repeating: user, count: 100))
-            let small = PeerFrame.revoked([user])
+            let frame = PeerFrame.revoked(RevokedUsers(Array(repeating: user, count: 100)))
+            let small = PeerFrame.revoked(RevokedUsers([user]))
             let refused = try await a.send([small, frame], to: "b", lane: .bulk)
             let taken = try await a.send([small], to: "b", lane: .bulk)
             #expect(!refused && taken)

@@ -111,7 +111,7 @@ import Testing
         let phone = try world.device("ada", "phone")
         #expect(
             phone.session?.welcome?.nodes == ["http://127.0.0.1:8001", "https://chat.example", "http://127.0.0.1:8003"])
-        phone.session?.say(.ping)
+        phone.session?.say(ClientPing())
         #expect(world.run(1_000) { phone.session?.frames.last == .unknown(op: "pong") })
     }
 

@@ -36,19 +36,19 @@ import Testing
     }
 
     @Test func everyFrameIsDescribed() throws {
-        let cases = try lines(with: "case \"", in: "RoostProtocol/Client/ClientFrame.swift")
-        let parsed = Set(cases.matches(of: /"(\w+)"[,:]/).map { String($0.1) })
-        let writers = try lines(with: "\"op", in: "RoostProtocol", "RoostNode")
-        var written = writers.matches(of: /"op\\?":\\?"(\w+)/).map { String($0.1) }
-        // The Swift client writes its frames in the same files.
-        for op in parsed { if let index = written.firstIndex(of: op) { written.remove(at: index) } }
+        let lists = try lines(with: "static var ops", in: "RoostProtocol/Client")
+        let parsed = lists.matches(of: /"(\w+)"/).map { String($0.1) }
+        let writers =
+            try lines(with: "var op:", in: "RoostProtocol") + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
+        let written = writers.matches(of: /(?:"op\\?":\\?|var op: String \{ )"(\w+)/).map { String($0.1) }
         let described = try object("asyncapi.json", "channels", "session", "messages").keys
         compare(Set(parsed.map { "client.\($0)" } + written.map { "server.\($0)" }), Set(described))
     }
 
     @Test func everyFieldOfAFrameIsNamed() throws {
         let described = Set(try SourceTree.text("Web/reference/asyncapi.json").split(separator: "\""))
-        let written = Set(try lines(with: #"\":"#, in: "RoostProtocol/Client").matches(of: /\\"(\w+)\\":/).map { $0.1 })
+        let written = Set(
+            try lines(with: "field(", in: "RoostProtocol/Client").matches(of: /field\("(\w+)"/).map { $0.1 })
         #expect(written.count > 40)
         #expect(written.subtracting(described).isEmpty)
     }

@@ -48,9 +48,7 @@ struct BenchChanges {
             guard let change = open[id]?.change else { continue }
             open[id]?.isInFlight = true
             inFlight += 1
-            var frame = ByteBuffer()
-            ClientFrame.change(change).write(into: &frame)
-            frames.append(frame)
+            frames.append(change.text)
         }
     }
 
@@ -61,7 +59,7 @@ struct BenchChanges {
         switch change.kind {
         case .edit, .delete: texts[place] = change.kind
         case .react(let emoji): reactions[place] = emoji
-        case .pin: break
+        default: break
         }
         return change
     }

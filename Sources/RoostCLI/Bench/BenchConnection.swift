@@ -166,9 +166,7 @@ final class BenchConnection: @unchecked Sendable {
                 caughtUp = true
                 wasReady = true
                 backoff.succeeded()
-            case .welcome, .skipped, .presence, .subscribed, .tokenExpiring, .tokenAccepted, .typing, .receipts,
-                .conversation, .unknown:
-                break
+            default: break
             }
         }
         acknowledge(now: now, force: false)
@@ -228,9 +226,7 @@ final class BenchConnection: @unchecked Sendable {
         }
         ackedNumber = deliveredNumber
         ackDue = .max
-        var frame = ByteBuffer()
-        ClientFrame.ack(ackedNumber).write(into: &frame)
-        write([frame], to: channel, now: now)
+        write([ClientAck(ackedNumber).text], to: channel, now: now)
     }
 
     private func write(_ frames: [ByteBuffer], to channel: any Channel, now: UInt64) {

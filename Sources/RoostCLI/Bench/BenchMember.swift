@@ -80,9 +80,7 @@ struct BenchMember {
     /// What is to be written now.
     mutating func next(now: UInt64, into frames: inout [ByteBuffer]) {
         for conversation in untold {
-            var frame = ByteBuffer()
-            ClientFrame.read(conversation, seq: marks[conversation] ?? 0).write(into: &frame)
-            frames.append(frame)
+            frames.append(ClientRead(conversation, seq: marks[conversation] ?? 0).text)
         }
         untold.removeAll(keepingCapacity: true)
         changes.next(now: now, into: &frames)

@@ -103,11 +103,7 @@ struct BenchSender {
         content.reserveCapacity(settings.size + 64)
         BenchContent(run: settings.run, sender: number, counter: counter, dueAt: send.dueAt)
             .write(size: settings.size, into: &content)
-        var frame = ByteBuffer()
-        frame.reserveCapacity(settings.size + 256)
         let id = BenchKey(run: settings.run, sender: number, counter: counter).id
-        ClientFrame.send(ClientSend(id: id, conversation: settings.conversations[number], content: content))
-            .write(into: &frame)
-        frames.append(frame)
+        frames.append(ClientSend(id: id, conversation: settings.conversations[number], content: content).text)
     }
 }

@@ -88,6 +88,6 @@ enum TerminalLine: Equatable {
             }
         }
         if isMentioned("all") { return [.everybody] }
-        return members.filter { isMentioned($0.value) }.keys.sorted().prefix(ClientFrame.maxMentions).map { $0 }
+        return members.filter { isMentioned($0.value) }.keys.sorted().prefix(ClientSend.maxMentions).map { $0 }
     }
 }

@@ -117,10 +117,8 @@ package struct ConnectionMachine: Sendable {
             }
         case .renewed(let token):
             guard isOpen else { return }
-            var frame = ByteBuffer()
             let id = MessageID(.version7(milliseconds: now, using: &random))
-            ClientFrame.token(ClientToken(id: id, token: token)).write(into: &frame)
-            actions.append(.write(frame))
+            actions.append(.write(ClientToken(id: id, token: token).text))
         case .connected:
             guard phase == .dialing else { return }
             phase = .open(since: now, welcomed: false)

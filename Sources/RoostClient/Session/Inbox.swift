@@ -103,9 +103,7 @@ struct Inbox: Sendable {
         ackDue = nil
         guard acknowledgeable > acknowledged else { return }
         acknowledged = acknowledgeable
-        var frame = ByteBuffer()
-        ClientFrame.ack(acknowledged).write(into: &frame)
-        actions.append(.write(frame))
+        actions.append(.write(ClientAck(acknowledged).text))
     }
 
     /// A conversation not remembered has nothing waiting: it was forgotten when all of it was consumed.

@@ -35,9 +35,7 @@ struct PresenceSubscription: Sendable {
         let id = MessageID(.version4(using: &random))
         self.id = id
         retryAt = nil
-        var frame = ByteBuffer()
-        ClientFrame.subscribe(ClientSubscription(id: id, users: users)).write(into: &frame)
-        actions.append(.write(frame))
+        actions.append(.write(ClientSubscription(id: id, users: users).text))
     }
 
     /// Keeps the known state of users who stay on the list. Nil for an answer to an older list.

@@ -23,9 +23,7 @@ struct ReadMarks: Sendable {
 
     mutating func flush(into actions: inout [ConnectionMachine.Action]) {
         for (conversation, seq) in waiting.sorted(by: { $0.key < $1.key }) {
-            var frame = ByteBuffer()
-            ClientFrame.read(conversation, seq: seq).write(into: &frame)
-            actions.append(.write(frame))
+            actions.append(.write(ClientRead(conversation, seq: seq).text))
         }
         waiting = [:]
         due = nil

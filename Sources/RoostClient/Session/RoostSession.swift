@@ -84,7 +84,7 @@ public actor RoostSession {
         case .user(let user): send.toUser = user.description
         case .username(let name): send.toUser = name
         }
-        return submit(.send(send), id: id, target: send.target)
+        return submit(send, id: id, target: send.target)
     }
 
     /// Queues an edit, deletion, reaction or pin. Like a message, it is resent until it is answered.
@@ -94,19 +94,17 @@ public actor RoostSession {
         id: MessageID = ClientIDs.message()
     ) -> SendTicket {
         let change = ClientChange(id: id, conversation: conversation, target: seq, kind: change)
-        return submit(.change(change), id: id, target: conversation.description)
+        return submit(change, id: id, target: conversation.description)
     }
 
-    private func submit(_ frame: ClientFrame, id: MessageID, target: String) -> SendTicket {
+    private func submit(_ frame: some TextFrame, id: MessageID, target: String) -> SendTicket {
         let promise = eventLoop.makePromise(of: Accepted.self)
         guard promises[id] == nil else {
             promise.fail(RoostError(.idReused, "a send with this id is already waiting for its answer"))
             return SendTicket(id: id, future: promise.futureResult)
         }
         promises[id] = promise
-        var text = ByteBuffer()
-        frame.write(into: &text)
-        feed(.send(OutgoingSend(id: id, target: target, frame: text)))
+        feed(.send(OutgoingSend(id: id, target: target, frame: frame.text)))
         return SendTicket(id: id, future: promise.futureResult)
     }
 
@@ -116,18 +114,14 @@ public actor RoostSession {
     /// Tells the other members that the user is typing. To be repeated every 4 s; a message ends it.
     public func signalTyping(in conversation: ConversationID, _ isTyping: Bool = true) {
         guard machine.isOpen else { return }
-        var frame = ByteBuffer()
-        ClientFrame.typing(conversation, isTyping: isTyping).write(into: &frame)
-        connection?.write([frame])
+        connection?.write([ClientSignal(.typing(isTyping), in: conversation).text])
     }
 
     /// Sets the conversation that is on screen. Large groups send read counts only to sessions that show them. Call it
     /// again after a reconnect.
     public func focus(on conversation: ConversationID?) {
         guard machine.isOpen else { return }
-        var frame = ByteBuffer()
-        ClientFrame.focus(conversation).write(into: &frame)
-        connection?.write([frame])
+        connection?.write([ClientFocus(conversation).text])
     }
 
     /// A frame as a user typed it. A message or a change is taken over as by `submit`; anything else goes out as it is,
@@ -137,7 +131,7 @@ public actor RoostSession {
         case .send(var send)?:
             let id = send.id ?? ClientIDs.message()
             send.id = id
-            return submit(.send(send), id: id, target: send.target)
+            return submit(send, id: id, target: send.target)
         case .change(let change)?:
             return submit(
                 change.kind, of: change.target, in: change.conversation, id: change.id ?? ClientIDs.message())

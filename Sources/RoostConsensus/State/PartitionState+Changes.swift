@@ -64,20 +64,14 @@ extension PartitionState {
         guard let message, message.change == nil, message.state?.isDeleted != true || change.kind == .hide,
             conversation.members.canRead(command.sender, change.target)
         else { return .unknownMessage }
-        let isManaged = !conversation.isDirect
         // A blocked user must not reach the other through edits or reactions either.
         if conversation.isDirect, change.kind != .hide,
             conversation.members.isShown(change.target, toWhoBlocked: command.sender)
         {
             return .notAllowed
         }
-        switch change.kind {
-        case .edit: return message.sender == command.sender ? nil : .notAllowed
-        case .delete: return message.sender == command.sender || isManaged && role != .member ? nil : .notAllowed
-        case .pin: return conversation.type != .channel || role != .member ? nil : .notAllowed
-        case .reactions, .hide: return nil
-        case .members, .conversation: return .invalid
-        }
+        let isAuthor = message.sender == command.sender
+        return change.kind.isAllowed(for: role, in: conversation.type, isAuthor: isAuthor) ? nil : .notAllowed
     }
 
     /// The original answer to a change that is being retried.

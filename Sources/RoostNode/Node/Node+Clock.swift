@@ -21,7 +21,7 @@ extension Node {
     /// Runs once a second. Sends the time to peers, and logs when this clock goes wrong or recovers.
     func watchClocks() {
         let wall = context.clock.wall()
-        for peer in peers.keys.sorted() where peer != me { send(control: .clock(wall: wall), to: peer) }
+        for peer in peers.keys.sorted() where peer != me { send(control: .clock(WallClock(wall)), to: peer) }
         let skew = clockSkew
         context.clockCorrection.store(abs(skew) > clocks.bound ? skew : 0, ordering: .relaxed)
         // Hysteresis, so that a clock near the limit does not flood the log.

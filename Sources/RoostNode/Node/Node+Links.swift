@@ -52,7 +52,7 @@ extension Node {
             level: isBack ? .notice : .info,
             "\(link.node): link up", metadata: ["epoch": "\(link.epoch)", "store": "\(link.store)"])
         // Send the time first, before any proposal needs a stamp.
-        send(control: .clock(wall: context.clock.wall()), to: link.node)
+        send(control: .clock(WallClock(context.clock.wall())), to: link.node)
         tellRing(to: link)
         var actions: [Founding.Action] = []
         founding.linkUp(link, into: &actions)
@@ -131,12 +131,14 @@ extension Node {
     }
     func send(acks: AckBatch, to node: NodeID) { toPeer(node) { $0.acks.append(acks) } }
     func send(stream frame: PeerFrame, to node: NodeID) {
-        guard frame.since <= spoken else { return }
-        toPeer(node, onLink: !frame.mayBeRelayed) { $0.add(stream: frame) }
+        let traits = FrameTraits(frame)
+        guard traits.since <= spoken else { return }
+        toPeer(node, onLink: !traits.mayBeRelayed) { $0.add(stream: frame) }
     }
     func send(control frame: PeerFrame, to node: NodeID) {
-        guard frame.since <= spoken else { return }
-        toPeer(node, onLink: !frame.mayBeRelayed) { $0.control.append(frame) }
+        let traits = FrameTraits(frame)
+        guard traits.since <= spoken else { return }
+        toPeer(node, onLink: !traits.mayBeRelayed) { $0.control.append(frame) }
     }
 
     // MARK: Receiving
@@ -193,14 +195,12 @@ extension Node {
             for status in list { received(status, from: node) }
         case .acks(let batches):
             for batch in batches { partitions[batch.partition]?.onCore { $0.acknowledge(batch.cursors) } }
-        case .revoked(let list):
-            for user in list { endSessions(of: user) }
+        case .revoked(let revoked):
+            for user in revoked.users { endSessions(of: user) }
         case .tokensRevoked(let list):
             for revoked in list { judgeSessions(by: revoked) }
         case .signals(let signals): received(signals)
-        case .typing(let news): received(news)
-        case .receipts(let news): received(news)
-        case .conversationNews(let news): received(news)
+        case .news(let news): received(news)
         case .swim(let message):
             tellSwim(.received(message, from: node))
         case .presence(let message):
@@ -215,14 +215,14 @@ extension Node {
             received(message, from: node)
         case .ring(let message):
             received(message, from: node)
-        case .reaches(let nodes):
-            received(reaches: nodes, from: node)
+        case .reaches(let reach):
+            received(reaches: reach.nodes, from: node)
         case .draining:
             draining(node)
         case .relayed(let relayed):
             received(relayed, from: node)
         case .clock(let wall):
-            clocks.heard(wall, from: node, now: context.clock.now())
+            clocks.heard(wall.microseconds, from: node, now: context.clock.now())
         case .linkPing, .linkPong: break  // The transport's own.
         case .later: break
         }

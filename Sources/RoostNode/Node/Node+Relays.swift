@@ -13,7 +13,7 @@ extension Node {
     /// A link of this node came or went.
     func linksChanged() {
         let up = peers.keys.filter { $0 != me && isUp($0) }.sorted()
-        for node in up { send(control: .reaches(up), to: node) }
+        for node in up { send(control: .reaches(Reach(up)), to: node) }
         for node in neighbours.keys where !up.contains(node) { neighbours[node]?.reaches = [] }
         chooseRelays()
     }
@@ -53,7 +53,7 @@ extension Node {
             var wire = ByteBuffer()
             guard PeerFrameCodec.encode(frame, into: &wire) else { continue }
             while let body = try? PeerFrameCodec.nextFrame(from: &wire) {
-                send(stream: .relayed(RelayedFrame(origin: me, target: peer.id, frame: body)), to: relay)
+                send(stream: .relayed(RelayedFrame(origin: me, target: peer.id, payload: body)), to: relay)
             }
         }
     }
@@ -64,9 +64,9 @@ extension Node {
             if relayed.origin == node, isUp(relayed.target) { send(stream: .relayed(relayed), to: relayed.target) }
             return
         }
-        var body = relayed.frame
+        var body = relayed.payload
         guard relayed.origin != me, peers[relayed.origin] != nil, let frame = try? PeerFrameCodec.decode(&body),
-            frame.mayBeRelayed
+            FrameTraits(frame).mayBeRelayed
         else { return }
         receive([frame], from: relayed.origin)
     }

@@ -187,7 +187,7 @@ extension Node {
     func revokedHere(_ user: UserID, announce: Bool) {
         endSessions(of: user)
         guard announce else { return }
-        for peer in peers.keys.sorted() where peer != me { send(stream: .revoked([user]), to: peer) }
+        for peer in peers.keys.sorted() where peer != me { send(stream: .revoked(RevokedUsers([user])), to: peer) }
     }
 
     /// Called when an applied entry revokes some of a user's tokens.

@@ -92,7 +92,7 @@ extension Partition {
             change.kind = .reactions(Self.gather(accepted, with: sets))
         case .delete where !message.attachments.isEmpty:
             command.details = MessageDetails(attachments: message.attachments.map { Attachment(file: $0.file) })
-        case .delete, .pin, .hide, .members, .conversation: break
+        default: break
         }
         command.change = change
         var encoded = ByteBuffer()

@@ -65,7 +65,7 @@ extension Partition {
             outcome: .opened(term: raft.term, position: stream.position, index: state.appliedIndex, unread: unread))
         node.onCore { [revoked, tokens] in
             $0.send(stream: .opened([reply]), to: opening.origin)
-            if !revoked.isEmpty { $0.send(stream: .revoked(revoked), to: opening.origin) }
+            if !revoked.isEmpty { $0.send(stream: .revoked(RevokedUsers(revoked)), to: opening.origin) }
             if !tokens.isEmpty { $0.send(stream: .tokensRevoked(tokens), to: opening.origin) }
         }
         return rest

@@ -19,24 +19,25 @@ extension Partition {
         return slots
     }
 
-    private func tell(_ listeners: [NodeID: [UInt32]], _ frame: (_ slots: [UInt32]) -> PeerFrame) {
+    private func tell(_ listeners: [NodeID: [UInt32]], _ news: SessionNews.Kind, in conversation: ConversationID) {
         for (target, slots) in listeners.sorted(by: { $0.key < $1.key }) {
-            let frame = frame(slots)
+            let frame = PeerFrame.news([SessionNews(news, in: conversation, for: slots)])
             node.onCore { $0.send(signal: frame, to: target) }
         }
     }
 
-    func signal(_ signal: TypingSignal) {
-        // A user who has blocked the other does not reveal their typing.
-        guard isLeader, state.isMember(signal.user, of: signal.conversation),
-            state.changesEnd(for: signal.user, in: signal.conversation) == .max
+    func signal(_ signal: ClientSignal, from user: UserID) {
+        // A user who has blocked the other does not reveal what they are doing.
+        guard isLeader, state.isMember(user, of: signal.conversation),
+            state.changesEnd(for: user, in: signal.conversation) == .max
         else { return }
         let listeners = listeners(state.receivers(of: signal.conversation))
-        guard mayDeliver(of: signal.user, to: listeners.values.reduce(0) { $0 + $1.count }),
-            let users = typing.note(
-                signal.user, isTyping: signal.isTyping, in: signal.conversation, now: context.clock.now())
-        else { return }
-        tell(listeners) { .typing([TypingNews(conversation: signal.conversation, users: users, slots: $0)]) }
+        guard mayDeliver(of: user, to: listeners.values.reduce(0) { $0 + $1.count }) else { return }
+        switch signal.kind {
+        case .typing(let isTyping):
+            let users = typing.note(user, isTyping: isTyping, in: signal.conversation, now: context.clock.now())
+            if let users { tell(listeners, .typing(users), in: signal.conversation) }
+        }
     }
 
     /// Groups up to this size get receipts per member. Larger ones get counts.
@@ -60,7 +61,7 @@ extension Partition {
                 let marks = state.marks(of: conversation, isLarge ? members : users.sorted(), for: viewer)
                 let frame = ReceiptsFrame(
                     conversation: conversation, isLarge ? .count(ReceiptCount(of: marks)) : .marks(marks))
-                self.tell(listeners) { .receipts([ReceiptNews(frame: frame, slots: $0)]) }
+                self.tell(listeners, .text(frame.text, needsFocus: isLarge), in: conversation)
             }
             tell(members.filter { !state.hidesReceipts($0) }, as: nil)
             // Users who hide their receipts see only their own read mark.
@@ -80,46 +81,28 @@ extension Partition {
 
     /// Notifies the users that the conversation has changed.
     func tellNews(of conversation: ConversationID, to users: [UserID]) {
-        tell(listeners(users)) { .conversationNews([ConversationNews(conversation: conversation, slots: $0)]) }
+        tell(listeners(users), .changed, in: conversation)
     }
 }
 
 extension Node {
     /// Sends the signal to the conversation's leader. Drops it if there is no leader.
-    func signal(_ signal: TypingSignal) {
+    func signal(_ signal: ClientSignal, from user: UserID) {
         let partition = PartitionID(of: signal.conversation.uuid, count: partitionCount)
         guard let leader = leader(of: partition) else { return }
-        send(signal: .signals([signal]), to: leader)
+        send(signal: .signals([UserSignal(signal, from: user)]), to: leader)
     }
 
-    func received(_ signals: [TypingSignal]) {
-        for signal in signals {
-            let partition = PartitionID(of: signal.conversation.uuid, count: partitionCount)
-            partitions[partition]?.onCore { $0.signal(signal) }
+    func received(_ signals: [UserSignal]) {
+        for item in signals {
+            let partition = PartitionID(of: item.signal.conversation.uuid, count: partitionCount)
+            partitions[partition]?.onCore { $0.signal(item.signal, from: item.user) }
         }
     }
 
-    func received(_ news: [TypingNews]) {
+    func received(_ news: [SessionNews]) {
         for news in news {
             for slot in news.slots { sessions[slot]?.session.onCore { $0.tell(news) } }
-        }
-    }
-
-    func received(_ news: [ReceiptNews]) {
-        for news in news {
-            var frame = ByteBuffer()
-            news.frame.write(into: &frame)
-            var shown: ConversationID?
-            if case .count = news.frame.receipts { shown = news.frame.conversation }
-            for slot in news.slots {
-                sessions[slot]?.session.onCore { [frame, shown] in $0.tellSignal(frame, whileIn: shown) }
-            }
-        }
-    }
-
-    func received(_ news: [ConversationNews]) {
-        for news in news {
-            for slot in news.slots { sessions[slot]?.session.onCore { $0.tellNews(of: news.conversation) } }
         }
     }
 

@@ -5,31 +5,16 @@ import RoostProtocol
 extension Session {
     /// Changes need no place in the send order: a client that knows the seq has seen the message committed.
     func handle(_ change: ClientChange) {
-        var (type, content) = ("", ByteBuffer())
-        let kind: MessageChange.Kind
-        switch change.kind {
-        case .edit(let newType, let newContent):
-            (type, content) = (newType, newContent)
-            kind = .edit
-        case .delete: kind = .delete
-        case .pin(let isPinned): kind = .pin(isPinned)
-        case .react(let emoji):
-            kind = .reactions(ReactionChange(users: [UserReactions(user: request.user, emoji: emoji)]))
-        }
+        let command = change.command(id: change.id ?? makeMessageID(), from: request.user, on: request.device)
         guard pendingSends < context.configuration.limits.maxPendingSends * 2 else {
             return refuse(.rateLimited, Self.rateDetail, id: change.id, retryAfter: 500)
         }
-        if let wait = takeMessage(of: content.readableBytes) {
+        if let wait = takeMessage(of: command.content.readableBytes) {
             guard !losesPatience() else { return }
             return refuse(
                 .rateLimited, "the user sends more messages or bytes a second than allowed", id: change.id,
                 retryAfter: UInt32(clamping: wait))
         }
-        let id = change.id ?? makeMessageID()
-        let command = SendCommand(
-            conversation: change.conversation, peer: nil, sender: request.user, device: request.device, id: id,
-            type: type, content: content, order: .none,
-            change: MessageChange(target: change.target, author: request.user, kind: kind))
         submit(command, given: change.id)
     }
 

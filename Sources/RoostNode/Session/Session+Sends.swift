@@ -7,22 +7,22 @@ import RoostProtocol
 extension Session {
     func handle(_ frame: ByteBuffer) {
         context.counters.framesReceived.increment()
-        do throws(ClientFrameError) {
+        do throws(FrameError) {
             let frame = try ClientFrame(
                 parsing: frame, contentLimit: context.configuration.limits.maxContent, userID: context.userID)
             noteActivity(frame)
             switch frame {
-            case .ack(let n):
-                if !acknowledge(n) {
-                    refuse(.invalidField, "n: \(n) is above the last delivery sent, \(window.lastNumber)", id: nil)
+            case .ack(let ack):
+                if !acknowledge(ack.n) {
+                    refuse(.invalidField, "n: \(ack.n) is above the last delivery sent, \(window.lastNumber)", id: nil)
                 }
             case .send(let send): handle(send)
             case .subscribe(let subscription): subscribe(subscription)
             case .token(let token): renew(token)
-            case .typing(let conversation, let isTyping): signalTyping(in: conversation, isTyping: isTyping)
+            case .signal(let signal): handle(signal)
             case .change(let change): handle(change)
-            case .focus(let conversation): focus = conversation
-            case .read(let conversation, let seq): markRead(conversation, seq)
+            case .focus(let shown): focus = shown.conversation
+            case .read(let mark): markRead(mark.conversation, mark.seq)
             case .ping: write(ByteBuffer(staticString: #"{"op":"pong"}"#))
             }
         } catch {
@@ -264,7 +264,7 @@ extension Session {
     }
 
     func refuse(_ code: ErrorCode, _ detail: String, id: MessageID?, retryAfter: UInt32? = nil) {
-        write(ErrorFrame(code: code, detail: detail, retryAfterMilliseconds: retryAfter, id: id))
+        write(ServerError(code: code, detail: detail, retryAfterMilliseconds: retryAfter, id: id))
     }
 }
 

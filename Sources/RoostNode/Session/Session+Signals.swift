@@ -29,17 +29,16 @@ extension Session {
     private static let signalRate = RateLimit(perSecond: 4, atOnce: 8)
 
     /// Never answered, even if it is dropped.
-    func signalTyping(in conversation: ConversationID, isTyping: Bool) {
+    func handle(_ signal: ClientSignal) {
         guard signals.take(Self.signalRate, now: context.clock.now()) == nil else { return }
-        let signal = TypingSignal(conversation: conversation, user: request.user, isTyping: isTyping)
-        node.onCore { $0.signal(signal) }
+        node.onCore { $0.signal(signal, from: self.request.user) }
     }
 
     /// Pushes to the user's other devices wait while they are busy here. What a client sends by itself does not count, or
     /// an idle desktop would delay every push.
     func noteActivity(_ frame: ClientFrame) {
         switch frame {
-        case .send, .change, .typing, .read: break
+        case .send, .change, .signal, .read: break
         default: return
         }
         let now = context.clock.now()
@@ -48,26 +47,23 @@ extension Session {
         node.onCore { $0.push.activity.note(self.request.user, self.request.device, now: now) }
     }
 
-    func tell(_ news: TypingNews) {
-        guard request.signals, let socket, socket.isWritable else { return }
-        let others = news.users.filter { $0 != request.user }
-        // Send an empty list only if the last one was not empty.
-        guard !others.isEmpty || typists.contains(news.conversation) else { return }
-        if others.isEmpty { typists.remove(news.conversation) } else { typists.insert(news.conversation) }
-        write(TypingFrame(conversation: news.conversation, users: others))
-    }
-
-    /// - Parameters:
-    ///   - frame: encoded once for all receivers here.
-    ///   - shown: only while the client shows this conversation.
-    func tellSignal(_ frame: ByteBuffer, whileIn shown: ConversationID?) {
-        if request.signals, shown == nil || shown == focus, let socket, socket.isWritable { write(frame) }
-    }
-
-    func tellNews(of conversation: ConversationID) {
-        guard request.signals, request.describe != nil, socket != nil else { return }
-        news.add(conversation)
-        describeNext()
+    func tell(_ told: SessionNews) {
+        guard request.signals, let socket else { return }
+        let conversation = told.conversation
+        switch told.kind {
+        case .text(let text, let needsFocus):
+            if socket.isWritable, !needsFocus || focus == conversation { write(text) }
+        case .typing(let users):
+            let others = users.filter { $0 != request.user }
+            // Send an empty list only if the last one was not empty.
+            guard socket.isWritable, !others.isEmpty || typists.contains(conversation) else { return }
+            if others.isEmpty { typists.remove(conversation) } else { typists.insert(conversation) }
+            write(TypingFrame(conversation: conversation, users: others))
+        case .changed:
+            guard request.describe != nil else { return }
+            news.add(conversation)
+            describeNext()
+        }
     }
 
     private func describeNext() {
@@ -79,11 +75,7 @@ extension Session {
 
     private func described(_ conversation: ConversationID, _ description: ConversationDescription?) {
         news.done()
-        if let description, socket != nil {
-            var frame = ByteBuffer()
-            ConversationFrame.write(conversation, description.json, into: &frame)
-            write(frame)
-        }
+        if let description, socket != nil { write(ConversationFrame(conversation, description.json)) }
         describeNext()
     }
 }

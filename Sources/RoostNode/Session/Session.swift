@@ -113,11 +113,7 @@ actor Session: CoreActor {
 
     // MARK: Writing
 
-    func write(_ frame: some TextFrame) {
-        var buffer = ByteBuffer()
-        frame.write(into: &buffer)
-        write(buffer)
-    }
+    func write(_ frame: some TextFrame) { write(frame.text) }
 
     func write(_ frame: ByteBuffer) {
         guard socket != nil else { return }

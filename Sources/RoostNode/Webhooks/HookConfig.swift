@@ -56,22 +56,3 @@ package struct EventFilter: Sendable, Equatable {
         }
     }
 }
-
-/// The events that come from the log.
-enum EventType: String, CaseIterable {
-    case messageCreated = "message.created"
-    case messageEdited = "message.edited"
-    case messageDeleted = "message.deleted"
-    case messagePinned = "message.pinned"
-    case messageReactions = "message.reactions"
-    case messageSkipped = "message.skipped"
-    case memberAdded = "member.added"
-    case memberRemoved = "member.removed"
-    case memberRole = "member.role"
-    case conversationCreated = "conversation.created"
-    case conversationUpdated = "conversation.updated"
-    case userCreated = "user.created"
-    case userUpdated = "user.updated"
-    case userDeleted = "user.deleted"
-    case reportCreated = "report.created"
-}

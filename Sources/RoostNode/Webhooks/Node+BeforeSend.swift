@@ -17,7 +17,7 @@ enum SendVerdict: Sendable, Equatable {
         let response = try result.get()
         guard response.isSuccess else { throw WebhookFailure("the endpoint answered \(response.status)") }
         do { _ = try JSONBody.duplicate(in: response.body) } catch {
-            throw WebhookFailure("the answer is not a JSON object: \(error.reason)")
+            throw WebhookFailure("the answer is not a JSON object: \(error.detail)")
         }
         func text(_ field: String) -> String? { JSONBody.raw(field, in: response.body).flatMap(JSONBody.text) }
         switch text("action") {
@@ -124,8 +124,7 @@ extension Node {
     private static func question(about send: SendCommand, _ preview: SendPreview) -> ByteBuffer {
         var json = JSONText()
         json.object {
-            $0.key("message")
-            $0.raw { JSONMessage.write(unsent: send, into: &$0) }
+            $0.field("message", send)
             $0.key("sender")
             $0.object {
                 $0.field("id", send.sender.description)

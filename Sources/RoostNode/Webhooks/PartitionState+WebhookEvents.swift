@@ -4,6 +4,25 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
+/// The events that come from the log.
+enum EventType: String, CaseIterable {
+    case messageCreated = "message.created"
+    case messageEdited = "message.edited"
+    case messageDeleted = "message.deleted"
+    case messagePinned = "message.pinned"
+    case messageReactions = "message.reactions"
+    case messageSkipped = "message.skipped"
+    case memberAdded = "member.added"
+    case memberRemoved = "member.removed"
+    case memberRole = "member.role"
+    case conversationCreated = "conversation.created"
+    case conversationUpdated = "conversation.updated"
+    case userCreated = "user.created"
+    case userUpdated = "user.updated"
+    case userDeleted = "user.deleted"
+    case reportCreated = "report.created"
+}
+
 extension PartitionState {
     /// What applications are told about an event of the log. Nil if its command was refused.
     func webhookEvent(for event: LogEvent) -> WebhookEvent? {
@@ -19,7 +38,7 @@ extension PartitionState {
         switch event.kind {
         case .message(let message):
             guard let type = Self.eventType(of: message) else { return nil }
-            return (type, JSONText { $0.raw { JSONMessage.write(message, into: &$0) } })
+            return (type, JSONText { $0.value(message) })
         case .removed(let conversation):
             return Self.event(.messageSkipped) {
                 $0.field("conversation_id", conversation.description)

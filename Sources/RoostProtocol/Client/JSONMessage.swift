@@ -1,174 +1,124 @@
-public import NIOCore
-public import RoostModel
+internal import NIOCore
+package import RoostModel
 
-/// Writes a message as JSON, with the same fields over HTTP as in a `message` or `changed` frame.
-public enum JSONMessage {
-    public static func write(_ message: Message, into buffer: inout ByteBuffer) {
-        buffer.writeInteger(UInt8(ascii: "{"))
-        writeFields(of: message, into: &buffer)
-        buffer.writeInteger(UInt8(ascii: "}"))
+/// A message has the same fields over HTTP as in a `message` or `changed` frame.
+extension Message: JSONRecord {
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", id)
+        json.field("conversation_id", conversation)
+        json.field("seq", seq)
+        if let change {
+            if change.target != seq { json.field("target", change.target) }
+            json.field("sender_id", sender)
+            json.field("sent_at", microseconds: sentAt)
+            return change.kind.writeFields(of: self, to: &json)
+        }
+        if number > 0 { json.field("number", number) }
+        json.field("sender_id", sender)
+        json.field("origin_device_id", originDevice)
+        json.field("type", type)
+        json.field("content", content)
+        json.field("sent_at", microseconds: sentAt)
+        details?.writeFields(to: &json)
+        if let expiresAt { json.field("expires_at", microseconds: expiresAt) }
+        state?.writeFields(to: &json)
     }
 
-    /// A message or an edit that is not in the log yet, and so has no seq and no time.
-    public static func write(unsent send: SendCommand, into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"id\":")
-        buffer.writeJSON(id: send.id)
-        buffer.writeStaticString(",\"conversation_id\":")
-        buffer.writeJSON(id: send.conversation)
-        buffer.writeStaticString(",\"sender_id\":")
-        buffer.writeJSON(id: send.sender)
-        if let change = send.change {
-            buffer.writeStaticString(",\"kind\":\"edit\",\"target\":")
-            buffer.writeJSON(number: change.target)
-        }
-        buffer.writeStaticString(",\"type\":")
-        buffer.writeJSON(string: send.type)
-        buffer.writeStaticString(",\"content\":")
-        buffer.writeImmutableBuffer(send.content)
-        if let details = send.details { write(details, into: &buffer) }
-        buffer.writeInteger(UInt8(ascii: "}"))
+    init(_ json: JSONObject) throws(FrameError) {
+        let (details, state) = try (MessageDetails(json), MessageState(json))
+        try self.init(
+            id: json.required("id"), conversation: json.required("conversation_id"), seq: json.required("seq"),
+            number: json.optional("number") ?? 0, sender: json.required("sender_id"),
+            originDevice: json.required("origin_device_id"), type: json.required("type"),
+            content: json.required("content"), sentAt: json.time("sent_at"), details: details.isEmpty ? nil : details,
+            state: state == MessageState() ? nil : state)
     }
 
-    static func writeFields(of message: Message, into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("\"id\":")
-        buffer.writeJSON(id: message.id)
-        buffer.writeStaticString(",\"conversation_id\":")
-        buffer.writeJSON(id: message.conversation)
-        buffer.writeStaticString(",\"seq\":")
-        buffer.writeJSON(number: message.seq)
-        if let change = message.change { return write(change, of: message, into: &buffer) }
-        if message.number > 0 {
-            buffer.writeStaticString(",\"number\":")
-            buffer.writeJSON(number: message.number)
+    /// A `changed` frame does not say who wrote the target, or which device changed it.
+    init(change json: JSONObject) throws(FrameError) {
+        let kind = try MessageChange.Kind(json)
+        try self.init(
+            id: json.required("id"), conversation: json.required("conversation_id"), seq: json.required("seq"),
+            sender: json.required("sender_id"), originDevice: .reader, type: kind == .edit ? json.required("type") : "",
+            content: kind == .edit ? json.required("content") : ByteBuffer(), sentAt: json.time("sent_at"))
+        change = MessageChange(target: try json.optional("target") ?? seq, author: sender, kind: kind)
+    }
+}
+
+/// A message or an edit that is not in the log yet, and so has no seq and no time.
+extension SendCommand: JSONRecord {
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", id)
+        json.field("conversation_id", conversation)
+        json.field("sender_id", sender)
+        if let change {
+            json.field("kind", "edit")
+            json.field("target", change.target)
         }
-        buffer.writeStaticString(",\"sender_id\":")
-        buffer.writeJSON(id: message.sender)
-        buffer.writeStaticString(",\"origin_device_id\":")
-        buffer.writeJSON(string: message.originDevice.text)
-        writeContent(of: message, into: &buffer)
-        buffer.writeStaticString(",\"sent_at\":")
-        buffer.writeJSON(secondsOf: message.sentAt)
-        if let details = message.details { write(details, into: &buffer) }
-        if let time = message.expiresAt {
-            buffer.writeStaticString(",\"expires_at\":")
-            buffer.writeJSON(secondsOf: time)
-        }
-        if let state = message.state { write(state, into: &buffer) }
+        json.field("type", type)
+        json.field("content", content)
+        details?.writeFields(to: &json)
+    }
+}
+
+extension MessageDetails {
+    func writeFields(to json: inout JSONText) {
+        json.field("reply_to", ifPresent: replyTo)
+        if !mentions.isEmpty { json.field("mentions", mentions.map { $0 == .everybody ? "all" : $0.description }) }
+        if !attachments.isEmpty { json.field("attachments", attachments) }
+        if isSilent { json.field("silent", true) }
+        json.field("meta", ifPresent: meta)
     }
 
-    private static func writeContent(of message: Message, into buffer: inout ByteBuffer) {
-        buffer.writeStaticString(",\"type\":")
-        buffer.writeJSON(string: message.type)
-        buffer.writeStaticString(",\"content\":")
-        buffer.writeImmutableBuffer(message.content)
+    fileprivate init(_ json: JSONObject) throws(FrameError) {
+        let mentions = try json.optional("mentions", "an array of user ids") {
+            $0.elements { $0.string == "all" ? UserID.everybody : UserID(json: $0) }
+        }
+        try self.init(
+            replyTo: json.optional("reply_to"), mentions: mentions ?? [], isSilent: json.optional("silent") ?? false,
+            meta: json.optional("meta"), attachments: json.optional("attachments") ?? [])
+        if let end = try json.optional("expires_at", "a time", \.microseconds) {
+            let lifetime = Double(end) - Double(try json.time("sent_at"))
+            ttl = UInt32(exactly: (lifetime / 1_000_000).rounded())
+        }
+    }
+}
+
+extension Attachment: JSONRecord, NestedRecord {
+    package func writeFields(to json: inout JSONText) {
+        json.field("file_id", file)
+        guard !name.isEmpty else { return }
+        json.field("name", name)
+        json.field("type", type)
+        json.field("size", size)
+        json.field("width", ifPresent: width)
+        json.field("height", ifPresent: height)
+        json.field("preview", ifPresent: preview)
     }
 
-    private static func write(_ change: MessageChange, of message: Message, into buffer: inout ByteBuffer) {
-        if change.target != message.seq {
-            buffer.writeStaticString(",\"target\":")
-            buffer.writeJSON(number: change.target)
-        }
-        buffer.writeStaticString(",\"sender_id\":")
-        buffer.writeJSON(id: message.sender)
-        buffer.writeStaticString(",\"sent_at\":")
-        buffer.writeJSON(secondsOf: message.sentAt)
-        switch change.kind {
-        case .edit:
-            buffer.writeStaticString(",\"kind\":\"edit\"")
-            writeContent(of: message, into: &buffer)
-        case .delete: buffer.writeStaticString(",\"kind\":\"delete\"")
-        case .hide: buffer.writeStaticString(",\"kind\":\"delete\",\"for\":\"me\"")
-        case .members(let members): write(members, into: &buffer)
-        case .conversation(let name, let avatar):
-            buffer.writeStaticString(",\"kind\":\"conversation\",\"name\":")
-            if let name { buffer.writeJSON(string: name) } else { buffer.writeStaticString("null") }
-            buffer.writeStaticString(",\"avatar\":")
-            if let avatar { buffer.writeJSON(string: avatar) } else { buffer.writeStaticString("null") }
-        case .pin(let isPinned):
-            buffer.writeStaticString(",\"kind\":\"pin\"")
-            buffer.writeStaticString(isPinned ? ",\"pinned\":true" : ",\"pinned\":false")
-        case .reactions(let reactions):
-            buffer.writeStaticString(",\"kind\":\"reactions\",\"counts\":")
-            write(reactions.counts, into: &buffer)
-            buffer.writeStaticString(",\"users\":[")
-            for (index, set) in reactions.users.enumerated() {
-                buffer.writeStaticString(index > 0 ? ",{\"user_id\":" : "{\"user_id\":")
-                buffer.writeJSON(id: set.user)
-                buffer.writeStaticString(",\"emoji\":")
-                buffer.writeJSON(strings: set.emoji)
-                buffer.writeInteger(UInt8(ascii: "}"))
+    /// Only `file_id` has to be valid: the server ignores what else a sender says about a file.
+    init(_ json: JSONObject) throws(FrameError) {
+        self.init(
+            file: try json.required("file_id"), name: json["name"]?.string ?? "", type: json["type"]?.string ?? "",
+            size: json["size"]?.unsigned ?? 0, width: try? json.optional("width"), height: try? json.optional("height"),
+            preview: json["preview"]?.string)
+    }
+}
+
+extension MembersChange {
+    func writeFields(to json: inout JSONText) {
+        json.field("added", added)
+        json.field("removed", removed)
+        json.object("roles") { for change in roles { $0.field(change.user.description, change.role.name) } }
+    }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        let roles = try json.required("roles", "an object of roles by user id") {
+            $0.entries { id, value -> RoleChange? in
+                guard let user = UserID(id), let role = MemberRole(name: value.string ?? "") else { return nil }
+                return RoleChange(user: user, role: role)
             }
-            buffer.writeInteger(UInt8(ascii: "]"))
         }
-    }
-
-    private static func write(_ members: MembersChange, into buffer: inout ByteBuffer) {
-        buffer.writeStaticString(",\"kind\":\"members\",\"added\":")
-        buffer.writeJSON(strings: members.added.map(\.description))
-        buffer.writeStaticString(",\"removed\":")
-        buffer.writeJSON(strings: members.removed.map(\.description))
-        buffer.writeStaticString(",\"roles\":{")
-        for (index, change) in members.roles.enumerated() {
-            if index > 0 { buffer.writeInteger(UInt8(ascii: ",")) }
-            buffer.writeJSON(id: change.user)
-            buffer.writeInteger(UInt8(ascii: ":"))
-            buffer.writeJSON(string: change.role.name)
-        }
-        buffer.writeInteger(UInt8(ascii: "}"))
-    }
-
-    /// Each field with the comma before it.
-    static func write(_ details: MessageDetails, into buffer: inout ByteBuffer) {
-        if let seq = details.replyTo {
-            buffer.writeStaticString(",\"reply_to\":")
-            buffer.writeJSON(number: seq)
-        }
-        if !details.mentions.isEmpty {
-            buffer.writeStaticString(",\"mentions\":")
-            buffer.writeJSON(strings: details.mentions.map { $0 == .everybody ? "all" : $0.description })
-        }
-        for (index, attachment) in details.attachments.enumerated() {
-            buffer.writeStaticString(index == 0 ? ",\"attachments\":[{" : ",{")
-            attachment.writeFields(into: &buffer)
-            buffer.writeStaticString(index == details.attachments.count - 1 ? "}]" : "}")
-        }
-        if details.isSilent { buffer.writeStaticString(",\"silent\":true") }
-        if let meta = details.meta {
-            buffer.writeStaticString(",\"meta\":")
-            buffer.writeImmutableBuffer(meta)
-        }
-    }
-
-    private static func write(_ state: MessageState, into buffer: inout ByteBuffer) {
-        if let time = state.editedAt {
-            buffer.writeStaticString(",\"edited_at\":")
-            buffer.writeJSON(secondsOf: time)
-        }
-        if state.isDeleted { buffer.writeStaticString(",\"deleted\":true") }
-        if state.isPinned { buffer.writeStaticString(",\"pinned\":true") }
-        if !state.reactions.isEmpty {
-            buffer.writeStaticString(",\"reactions\":")
-            write(state.reactions, into: &buffer)
-        }
-        if !state.ownReactions.isEmpty {
-            buffer.writeStaticString(",\"my_reactions\":")
-            buffer.writeJSON(strings: state.ownReactions)
-        }
-    }
-
-    private static func write(_ counts: [ReactionCount], into buffer: inout ByteBuffer) {
-        buffer.writeInteger(UInt8(ascii: "{"))
-        for (index, item) in counts.enumerated() {
-            if index > 0 { buffer.writeInteger(UInt8(ascii: ",")) }
-            buffer.writeJSON(string: item.emoji)
-            buffer.writeInteger(UInt8(ascii: ":"))
-            buffer.writeJSON(number: UInt64(item.count))
-        }
-        buffer.writeInteger(UInt8(ascii: "}"))
-    }
-
-    /// About how long the object is, in bytes: what to reserve.
-    static func estimate(_ message: Message) -> Int {
-        304 + message.type.utf8.count + message.originDevice.text.utf8.count + message.content.readableBytes
+        try self.init(added: json.required("added"), removed: json.required("removed"), roles: roles)
     }
 }

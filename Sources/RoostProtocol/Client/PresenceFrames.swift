@@ -1,8 +1,7 @@
-public import NIOCore
 public import RoostModel
 
 /// The users whose presence a client wants. A new list replaces the old one.
-public struct ClientSubscription: Sendable, Equatable {
+public struct ClientSubscription: ClientOperation, Sendable, Equatable {
     /// Comes back in an error about it.
     public var id: MessageID?
     public var users: [UserID]
@@ -11,16 +10,28 @@ public struct ClientSubscription: Sendable, Equatable {
         self.users = users
     }
 
-    /// All but the closing brace.
-    func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"subscribe\"")
-        if let id {
-            buffer.writeStaticString(",\"id\":")
-            buffer.writeJSON(id: id)
+    static var ops: [String] { ["subscribe"] }
+    var frame: ClientFrame { .subscribe(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        id = json.readableID
+        // Each name has to be normalised and hashed, so there may be only a few.
+        var names = 0
+        users = try json.required("presence", "an array of user ids and up to \(ClientSend.maxMentions) names") {
+            $0.elements { element -> UserID? in
+                if let user = UserID(json: element) { return user }
+                names += 1
+                return names <= ClientSend.maxMentions ? element.string.flatMap(input.userID) : nil
+            }
         }
-        buffer.writeStaticString(",\"presence\":")
-        buffer.writeJSON(ids: users)
     }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", ifPresent: id)
+        json.field("presence", users)
+    }
+
+    static func sample(using source: inout SampleSource) -> Self { Self(id: source.sample(), users: source.sample()) }
 }
 
 /// Confirms a subscription. Users who were already on the list are not reported again.
@@ -34,28 +45,15 @@ public struct SubscribedFrame: TextFrame, Sendable, Equatable {
         self.refused = refused
     }
 
-    public func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"subscribed\"")
-        if let id {
-            buffer.writeStaticString(",\"id\":")
-            buffer.writeJSON(id: id)
-        }
-        if !refused.isEmpty {
-            buffer.writeStaticString(",\"refused\":")
-            buffer.writeJSON(ids: refused)
-        }
-        buffer.writeInteger(UInt8(ascii: "}"))
-    }
-}
+    package var op: String { "subscribed" }
 
-extension ByteBuffer {
-    mutating func writeJSON(ids: [UserID]) {
-        writeInteger(UInt8(ascii: "["))
-        for (index, id) in ids.enumerated() {
-            if index > 0 { writeInteger(UInt8(ascii: ",")) }
-            writeJSON(id: id)
-        }
-        writeInteger(UInt8(ascii: "]"))
+    init(_ json: JSONObject) throws(FrameError) {
+        try self.init(id: json.optional("id"), refused: json.optional("refused") ?? [])
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", ifPresent: id)
+        if !refused.isEmpty { json.field("refused", refused) }
     }
 }
 
@@ -68,18 +66,20 @@ public struct PresenceFrame: TextFrame, Sendable, Equatable {
         self.status = status
     }
 
-    public func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"presence\",\"user_id\":")
-        buffer.writeJSON(id: user)
-        switch status {
-        case .online: buffer.writeStaticString(",\"status\":\"online\"")
-        case .offline(let lastSeen):
-            buffer.writeStaticString(",\"status\":\"offline\"")
-            if let lastSeen {
-                buffer.writeStaticString(",\"last_seen\":")
-                buffer.writeJSON(secondsOf: lastSeen)
-            }
+    package var op: String { "presence" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        user = try json.required("user_id")
+        switch try json.required("status") as String {
+        case "online": status = .online
+        case "offline": status = .offline(lastSeen: try json.optional("last_seen", "a time", \.microseconds))
+        default: throw .invalid("status", "online or offline")
         }
-        buffer.writeInteger(UInt8(ascii: "}"))
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("user_id", user)
+        json.field("status", status == .online ? "online" : "offline")
+        if case .offline(let lastSeen?) = status { json.field("last_seen", microseconds: lastSeen) }
     }
 }

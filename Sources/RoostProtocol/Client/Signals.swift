@@ -1,32 +1,61 @@
-public import NIOCore
+package import NIOCore
 public import RoostModel
 
-/// What a client is doing just now. Never stored, and the first to be left out where there is no room.
-public struct TypingSignal: Sendable, Equatable, WireRecord {
-    public var conversation: ConversationID
-    public var user: UserID
-    public var isTyping: Bool
-    public init(conversation: ConversationID, user: UserID, isTyping: Bool) {
-        self.conversation = conversation
-        self.user = user
-        self.isTyping = isTyping
+/// What a client is doing right now. It is never stored or answered, and is dropped first under load.
+public struct ClientSignal: ClientOperation, Sendable, Equatable, WireRecord {
+    public enum Kind: Sendable, Equatable {
+        case typing(Bool)
     }
 
-    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.isTyping) }, Self.init) }
+    public var kind: Kind
+    public var conversation: ConversationID
+    public init(_ kind: Kind, in conversation: ConversationID) {
+        self.kind = kind
+        self.conversation = conversation
+    }
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.kind, $0.conversation) }, Self.init(_:in:)) }
+    static var ops: [String] { ["typing"] }
+    var frame: ClientFrame { .signal(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        conversation = try json.required("conversation_id")
+        kind = .typing(try json.optional("on") ?? true)
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("conversation_id", conversation)
+        switch kind {
+        case .typing(let isTyping): json.field("on", isTyping)
+        }
+    }
+
+    static func sample(using source: inout SampleSource) -> Self { source.sample() }
 }
 
-/// Everybody who is typing in a conversation, for some sessions of a node.
-public struct TypingNews: Sendable, Equatable, WireRecord {
-    public var conversation: ConversationID
-    public var users: [UserID]
-    public var slots: [UInt32]
-    public init(conversation: ConversationID, users: [UserID], slots: [UInt32]) {
-        self.conversation = conversation
-        self.users = users
-        self.slots = slots
+extension ClientSignal.Kind: WireValue {
+    private enum Tag: UInt8, WireTag {
+        case typing = 1
     }
 
-    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.users, $0.slots) }, Self.init) }
+    /// The version of the peer protocol that introduced it.
+    var since: UInt16 {
+        switch self {
+        case .typing: 1
+        }
+    }
+
+    func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .typing(let isTyping): buffer.write(Tag.typing, isTyping)
+        }
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("signal", as: Tag.self) {
+        case .typing: self = .typing(try buffer.read())
+        }
+    }
 }
 
 /// Who is typing, for one session. Its own user is omitted.
@@ -43,144 +72,41 @@ public struct TypingFrame: TextFrame, Sendable, Equatable {
         self.count = count ?? users.count
     }
 
-    public func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"typing\",\"conversation_id\":")
-        buffer.writeJSON(id: conversation)
-        buffer.writeStaticString(",\"user_ids\":")
-        buffer.writeJSON(ids: users)
-        buffer.writeStaticString(",\"count\":")
-        buffer.writeJSON(number: UInt64(max(0, count)))
-        buffer.writeInteger(UInt8(ascii: "}"))
+    package var op: String { "typing" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        conversation = try json.required("conversation_id")
+        users = try json.required("user_ids")
+        count = try json.required("count")
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("conversation_id", conversation)
+        json.field("user_ids", users)
+        json.field("count", count)
     }
 }
 
-/// How far a member has got in a conversation.
-public struct MemberMark: Sendable, Equatable, WireRecord {
-    public var user: UserID
-    /// Acknowledged by one of their devices.
-    public var delivered: UInt64
-    public var read: UInt64
-    public init(user: UserID, delivered: UInt64, read: UInt64) {
-        self.user = user
-        self.delivered = delivered
-        self.read = read
-    }
-
-    static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.delivered, $0.read) }, Self.init) }
-}
-
-/// How many members have received and read a message.
-public struct ReceiptCount: Sendable, Equatable, WireRecord {
-    public var seq: UInt64
-    public var delivered: UInt64
-    public var read: UInt64
-    public init(seq: UInt64, delivered: UInt64, read: UInt64) {
-        self.seq = seq
-        self.delivered = delivered
-        self.read = read
-    }
-
-    /// Counts for the newest message that anybody has read.
-    public init(of marks: [MemberMark]) {
-        let newest = marks.lazy.map(\.read).max() ?? 0
-        self.init(
-            seq: newest, delivered: UInt64(marks.count { $0.delivered >= newest || $0.read >= newest }),
-            read: UInt64(marks.count { $0.read >= newest }))
-    }
-
-    static var fields: some WireFields<Self> { FieldList({ ($0.seq, $0.delivered, $0.read) }, Self.init) }
-}
-
-/// Members have received or read more than before.
-public struct ReceiptsFrame: Sendable, Equatable, WireRecord {
-    public enum Receipts: Sendable, Equatable {
-        case marks([MemberMark])
-        /// In large groups.
-        case count(ReceiptCount)
-    }
-
-    public var conversation: ConversationID
-    public var receipts: Receipts
-    public init(conversation: ConversationID, _ receipts: Receipts) {
+/// A conversation has changed.
+package struct ConversationFrame: TextFrame {
+    var conversation: ConversationID
+    /// The same JSON as over HTTP; nil if the user has left.
+    var description: ByteBuffer?
+    package init(_ conversation: ConversationID, _ description: ByteBuffer?) {
         self.conversation = conversation
-        self.receipts = receipts
+        self.description = description
     }
 
-    public func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"receipts\",\"conversation_id\":")
-        buffer.writeJSON(id: conversation)
-        let marks: [MemberMark]
-        switch receipts {
-        case .marks(let all): marks = all
-        case .count(let count):
-            buffer.writeStaticString(",\"seq\":")
-            buffer.writeJSON(number: count.seq)
-            buffer.writeStaticString(",\"delivered\":")
-            buffer.writeJSON(number: count.delivered)
-            buffer.writeStaticString(",\"read\":")
-            buffer.writeJSON(number: count.read)
-            buffer.writeInteger(UInt8(ascii: "}"))
-            return
-        }
-        buffer.writeStaticString(",\"marks\":[")
-        for (index, mark) in marks.enumerated() {
-            buffer.writeStaticString(index > 0 ? ",{\"user_id\":" : "{\"user_id\":")
-            buffer.writeJSON(id: mark.user)
-            buffer.writeStaticString(",\"delivered\":")
-            buffer.writeJSON(number: mark.delivered)
-            buffer.writeStaticString(",\"read\":")
-            buffer.writeJSON(number: mark.read)
-            buffer.writeInteger(UInt8(ascii: "}"))
-        }
-        buffer.writeStaticString("]}")
+    package var op: String { "conversation" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        conversation = try json.required("conversation", "an object with an id") { try? $0.object?.optional("id") }
+        if try json.optional("left") != true { description = try json.optional("conversation") }
     }
 
-    /// A count, or marks.
-    static var fields: some WireFields<Self> {
-        FieldList({ frame -> (ConversationID, ReceiptCount?, [MemberMark]) in
-            switch frame.receipts {
-            case .marks(let marks): (frame.conversation, nil, marks)
-            case .count(let count): (frame.conversation, count, [])
-            }
-        }) { Self(conversation: $0, $1.map { .count($0) } ?? .marks($2)) }
-    }
-}
-
-/// Receipts for some sessions of a node.
-public struct ReceiptNews: Sendable, Equatable, WireRecord {
-    public var frame: ReceiptsFrame
-    public var slots: [UInt32]
-    public init(frame: ReceiptsFrame, slots: [UInt32]) {
-        self.frame = frame
-        self.slots = slots
-    }
-
-    static var fields: some WireFields<Self> { FieldList({ ($0.frame, $0.slots) }, Self.init) }
-}
-
-/// A conversation has changed for some sessions: they are told how it is now.
-public struct ConversationNews: Sendable, Equatable, WireRecord {
-    public var conversation: ConversationID
-    public var slots: [UInt32]
-    public init(conversation: ConversationID, slots: [UInt32]) {
-        self.conversation = conversation
-        self.slots = slots
-    }
-
-    static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.slots) }, Self.init) }
-}
-
-public enum ConversationFrame {
-    /// - Parameter json: the conversation as over HTTP; nil if the user has left it.
-    public static func write(_ conversation: ConversationID, _ json: ByteBuffer?, into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"conversation\",\"conversation\":")
-        guard let json else {
-            buffer.writeStaticString("{\"id\":")
-            buffer.writeJSON(id: conversation)
-            buffer.writeStaticString("},\"left\":true}")
-            return
-        }
-        buffer.writeImmutableBuffer(json)
-        buffer.writeInteger(UInt8(ascii: "}"))
+    package func writeFields(to json: inout JSONText) {
+        if let description { return json.field("conversation", description) }
+        json.object("conversation") { $0.field("id", conversation) }
+        json.field("left", true)
     }
 }

@@ -1,8 +1,7 @@
-public import NIOCore
 public import RoostModel
 
 /// A new token for a session whose own is about to expire; of the same user.
-public struct ClientToken: Sendable, Equatable {
+public struct ClientToken: ClientOperation, Sendable, Equatable {
     /// Bytes of a token.
     public static let maxLength = 4_096
 
@@ -14,16 +13,22 @@ public struct ClientToken: Sendable, Equatable {
         self.token = token
     }
 
-    /// All but the closing brace.
-    func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"token\"")
-        if let id {
-            buffer.writeStaticString(",\"id\":")
-            buffer.writeJSON(id: id)
+    static var ops: [String] { ["token"] }
+    var frame: ClientFrame { .token(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        id = json.readableID
+        token = try json.required("token", "a string of at most \(Self.maxLength) bytes") {
+            $0.string(upTo: Self.maxLength)
         }
-        buffer.writeStaticString(",\"token\":")
-        buffer.writeJSON(string: token)
     }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", ifPresent: id)
+        json.field("token", token)
+    }
+
+    static func sample(using source: inout SampleSource) -> Self { Self(id: source.sample(), token: source.word()) }
 }
 
 /// The session ends with its token, at `expiresAt`, unless the client sends another.
@@ -37,12 +42,16 @@ public struct TokenExpiringFrame: TextFrame, Sendable, Equatable {
         self.expiresIn = expiresIn
     }
 
-    public func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"token_expiring\",\"expires_at\":")
-        buffer.writeJSON(number: UInt64(max(0, expiresAt)))
-        buffer.writeStaticString(",\"expires_in_ms\":")
-        buffer.writeJSON(number: expiresIn)
-        buffer.writeInteger(UInt8(ascii: "}"))
+    package var op: String { "token_expiring" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        expiresAt = try json.required("expires_at")
+        expiresIn = try json.required("expires_in_ms")
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("expires_at", expiresAt)
+        json.field("expires_in_ms", expiresIn)
     }
 }
 
@@ -56,13 +65,15 @@ public struct TokenAcceptedFrame: TextFrame, Sendable, Equatable {
         self.id = id
     }
 
-    public func write(into buffer: inout ByteBuffer) {
-        buffer.writeStaticString("{\"op\":\"token_accepted\",\"expires_at\":")
-        buffer.writeJSON(number: UInt64(max(0, expiresAt)))
-        if let id {
-            buffer.writeStaticString(",\"id\":")
-            buffer.writeJSON(id: id)
-        }
-        buffer.writeInteger(UInt8(ascii: "}"))
+    package var op: String { "token_accepted" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        expiresAt = try json.required("expires_at")
+        id = try json.optional("id")
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("expires_at", expiresAt)
+        json.field("id", ifPresent: id)
     }
 }

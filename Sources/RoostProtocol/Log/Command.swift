@@ -167,7 +167,9 @@ extension Command {
     // Most commands are sends, so these avoid boxing them in an existential.
 
     private var isSend: Bool { if case .send = self { true } else { false } }
-    public var since: UInt16 { isSend ? SendCommand.since : type(of: stored).since }
+    public var since: UInt16 {
+        if case .send(let send) = self { send.change?.kind.traits.since ?? 1 } else { type(of: stored).since }
+    }
     public var needsIdentity: Bool { !isSend && type(of: stored).needsIdentity }
     public var isLimited: Bool { sending?.isLimited ?? stored.isLimited }
     /// The partition whose log takes it, among `count`; nil if it does not follow from the command.

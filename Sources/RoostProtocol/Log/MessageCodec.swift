@@ -1,4 +1,4 @@
-public import NIOCore
+internal import NIOCore
 public import RoostModel
 
 extension Message: WireValue {
@@ -78,33 +78,37 @@ extension MessageChange: WireRecord, BinaryCodable {
 
 extension MessageChange.Kind: WireValue {
     /// Stored on disk: never reuse a number.
-    private enum Tag: UInt8 {
+    package enum Tag: UInt8, Sendable {
         case edit = 1
         case delete = 2
         case pin = 3
-        case unpin = 4
         case reactions = 5
         case hide = 6
         case members = 7
         case conversation = 8
     }
 
-    func encode(into buffer: inout ByteBuffer) {
+    /// Its number, and the version of the peer protocol that introduced it.
+    package var traits: (tag: Tag, since: UInt16) {
         switch self {
-        case .edit: buffer.writeByte(Tag.edit.rawValue)
-        case .delete: buffer.writeByte(Tag.delete.rawValue)
-        case .pin(let isPinned): buffer.writeByte((isPinned ? Tag.pin : .unpin).rawValue)
-        case .reactions(let change):
-            buffer.writeByte(Tag.reactions.rawValue)
-            change.encode(into: &buffer)
-        case .hide: buffer.writeByte(Tag.hide.rawValue)
-        case .members(let change):
-            buffer.writeByte(Tag.members.rawValue)
-            change.encode(into: &buffer)
-        case .conversation(let name, let avatar):
-            buffer.writeByte(Tag.conversation.rawValue)
-            name.encode(into: &buffer)
-            avatar.encode(into: &buffer)
+        case .edit: (.edit, 1)
+        case .delete: (.delete, 1)
+        case .pin: (.pin, 1)
+        case .reactions: (.reactions, 1)
+        case .hide: (.hide, 1)
+        case .members: (.members, 1)
+        case .conversation: (.conversation, 1)
+        }
+    }
+
+    func encode(into buffer: inout ByteBuffer) {
+        buffer.writeByte(traits.tag.rawValue)
+        switch self {
+        case .edit, .delete, .hide: break
+        case .pin(let isPinned): buffer.write(isPinned)
+        case .reactions(let change): buffer.write(change)
+        case .members(let change): buffer.write(change)
+        case .conversation(let name, let avatar): buffer.write(name, avatar)
         }
     }
 
@@ -112,8 +116,7 @@ extension MessageChange.Kind: WireValue {
         switch try buffer.readTag("change", as: Tag.self) {
         case .edit: self = .edit
         case .delete: self = .delete
-        case .pin: self = .pin(true)
-        case .unpin: self = .pin(false)
+        case .pin: self = .pin(try buffer.read())
         case .reactions: self = .reactions(try buffer.read())
         case .hide: self = .hide
         case .members: self = .members(try buffer.read())
@@ -142,17 +145,6 @@ extension UserReactions: WireRecord {
 extension ReactionCount: WireRecord {
     static var fields: some WireFields<Self> { FieldList({ ($0.emoji, $0.count) }, Self.init) }
 
-    /// As a column of a table.
-    public static func encode(_ counts: [ReactionCount]) -> ByteBuffer {
-        var buffer = ByteBuffer()
-        if !counts.isEmpty { buffer.writeArray(counts) }
-        return buffer
-    }
-
-    public static func decode(_ buffer: ByteBuffer) throws(PeerCodecError) -> [ReactionCount] {
-        var buffer = buffer
-        return buffer.readableBytes == 0 ? [] : try buffer.readWhole()
-    }
 }
 
 extension MessageState: WireRecord {

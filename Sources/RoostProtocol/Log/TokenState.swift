@@ -140,7 +140,7 @@ public enum TokenRevocation: Sendable, Equatable {
 }
 
 /// What a node has to know to end sessions of a user.
-public struct UserRevocations: Sendable, Equatable, WireRecord {
+public struct UserRevocations: FrameItem, Sendable, Equatable, WireRecord {
     public var user: UserID
     public var revocations: TokenRevocations
     public init(user: UserID, revocations: TokenRevocations) {
@@ -148,6 +148,8 @@ public struct UserRevocations: Sendable, Equatable, WireRecord {
         self.revocations = revocations
     }
 
+    static var tag: UInt8 { 0x48 }
+    static func frame(_ items: [Self]) -> PeerFrame { .tokensRevoked(items) }
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocations) }, Self.init) }
 }
 

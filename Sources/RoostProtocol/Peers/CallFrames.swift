@@ -21,7 +21,10 @@ public struct Proposal: Sendable, Equatable {
     }
 }
 
-extension Proposal: WireValue {
+extension Proposal: FrameItem {
+    static var tag: UInt8 { 0x30 }
+    static func frame(_ items: [Self]) -> PeerFrame { .propose(items) }
+
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeVarint(id)
         partition.encode(into: &buffer)
@@ -50,7 +53,10 @@ public struct ProposalResult: Sendable, Equatable {
     }
 }
 
-extension ProposalResult: WireValue {
+extension ProposalResult: FrameItem {
+    static var tag: UInt8 { 0x31 }
+    static func frame(_ items: [Self]) -> PeerFrame { .proposalResults(items) }
+
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeVarint(id)
         switch outcome {
@@ -72,7 +78,7 @@ extension ProposalResult: WireValue {
     }
 }
 
-public struct ReadCall: Sendable, Equatable, WireRecord {
+public struct ReadCall: FrameItem, Sendable, Equatable, WireRecord {
     public var id: UInt64
     public var partition: PartitionID
     public var request: ReadRequest
@@ -82,6 +88,8 @@ public struct ReadCall: Sendable, Equatable, WireRecord {
         self.request = request
     }
 
+    static var tag: UInt8 { 0x32 }
+    static func frame(_ items: [Self]) -> PeerFrame { .read(items) }
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partition, $0.request) }, Self.init) }
 }
 
@@ -103,7 +111,10 @@ public struct ReadReply: Sendable, Equatable {
     }
 }
 
-extension ReadReply: WireValue {
+extension ReadReply: FrameItem {
+    static var tag: UInt8 { 0x33 }
+    static func frame(_ items: [Self]) -> PeerFrame { .readReplies(items) }
+
     func encode(into buffer: inout ByteBuffer) {
         buffer.writeVarint(id)
         switch outcome {

@@ -71,7 +71,10 @@ public enum FoundingMessage: Sendable, Equatable {
     case founded(FoundingRecord)
 }
 
-extension FoundingMessage: WireValue {
+extension FoundingMessage: FrameBody {
+    static var tag: UInt8 { 0x12 }
+    var frame: PeerFrame { .founding(self) }
+
     private enum Tag: UInt8, WireTag {
         case propose = 1
         case promise = 2

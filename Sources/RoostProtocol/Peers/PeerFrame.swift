@@ -1,26 +1,19 @@
-public import NIOCore
-public import RoostModel
-
-/// What travels on an established link between two nodes. Each frame is one length-prefixed unit on the wire.
+/// What travels on an established link between two nodes. Each frame is one type that conforms to `FrameBody`, or a
+/// list of a type that conforms to `FrameItem`.
 public enum PeerFrame: Sendable, Equatable {
     // Lane `control`.
     case swim(SwimMessage)
     case presence(PresenceMessage)
     case founding(FoundingMessage)
-    /// Measures the round trip; `token` comes back unchanged.
-    case linkPing(token: UInt64)
-    case linkPong(token: UInt64)
-    /// What the sender's wall clock shows, microseconds since 1970.
-    case clock(wall: Int64)
-    /// The nodes that the sender can relay to. Sent whenever its links change.
-    case reaches([NodeID])
-    /// The sender drains: it takes no leadership until this link ends.
+    case linkPing(LinkPing)
+    case linkPong(LinkPong)
+    case clock(WallClock)
+    case reaches(Reach)
     case draining
     case ring(RingMessage)
     /// `.rows` travels on lane `bulk`.
     case repair(RepairMessage)
-
-    // Raft: appends on lane `bulk`, all else on `control`.
+    /// Appends travel on lane `bulk`.
     case raft([RaftEnvelope])
 
     // Lane `bulk`.
@@ -34,53 +27,70 @@ public enum PeerFrame: Sendable, Equatable {
     case deliver([DeliverBatch])
     case streamStatus([StreamStatus])
     case acks([AckBatch])
-    /// To the leader of their conversations.
-    case signals([TypingSignal])
-    case typing([TypingNews])
-    case receipts([ReceiptNews])
-    case conversationNews([ConversationNews])
-    /// Sessions of the user end with 4401.
-    case revoked([UserID])
-    /// Sessions whose tokens these refuse end with 4401.
+    case signals([UserSignal])
+    case news([SessionNews])
+    case revoked(RevokedUsers)
+    /// Sessions with one of these tokens end with 4401.
     case tokensRevoked([UserRevocations])
     case relayed(RelayedFrame)
-    /// A frame from a future version. See `LaterCommand`.
     case later
 
-    /// The protocol version that introduced it. It is sent only once every node speaks that version.
-    public var since: UInt16 { if case .later = self { PeerFrameCodec.later } else { 1 } }
+    static let kinds: [any DeclaredFrame.Type] = [
+        SwimMessage.self, PresenceMessage.self, FoundingMessage.self, LinkPing.self, LinkPong.self, WallClock.self,
+        Reach.self, Draining.self, RingMessage.self, RepairMessage.self, RaftEnvelope.self, Proposal.self,
+        ProposalResult.self, ReadCall.self, ReadReply.self, OpenRequest.self, OpenReply.self, SubscriptionEnd.self,
+        DeliverBatch.self, StreamStatus.self, AckBatch.self, UserSignal.self, SessionNews.self, RevokedUsers.self,
+        UserRevocations.self, RelayedFrame.self, LaterFrame.self,
+    ]
 
-    /// Whether a third node may forward it. Frames that depend on the state of a link stay on that link.
-    public var mayBeRelayed: Bool {
+    func accept(_ visitor: inout some FrameVisitor) {
         switch self {
-        case .swim, .founding, .linkPing, .linkPong, .raft, .reaches, .draining, .clock, .repair, .ring, .relayed,
-            .later:
-            false
-        case .presence, .propose, .proposalResults, .read, .readReplies, .open, .opened, .unsubscribe, .deliver,
-            .streamStatus, .acks, .revoked, .tokensRevoked, .signals, .typing, .receipts, .conversationNews:
-            true
+        case .swim(let body): visitor.visit(body)
+        case .presence(let body): visitor.visit(body)
+        case .founding(let body): visitor.visit(body)
+        case .linkPing(let body): visitor.visit(body)
+        case .linkPong(let body): visitor.visit(body)
+        case .clock(let body): visitor.visit(body)
+        case .reaches(let body): visitor.visit(body)
+        case .draining: visitor.visit(Draining())
+        case .ring(let body): visitor.visit(body)
+        case .repair(let body): visitor.visit(body)
+        case .raft(let items): visitor.visit(items)
+        case .propose(let items): visitor.visit(items)
+        case .proposalResults(let items): visitor.visit(items)
+        case .read(let items): visitor.visit(items)
+        case .readReplies(let items): visitor.visit(items)
+        case .open(let body): visitor.visit(body)
+        case .opened(let items): visitor.visit(items)
+        case .unsubscribe(let items): visitor.visit(items)
+        case .deliver(let items): visitor.visit(items)
+        case .streamStatus(let items): visitor.visit(items)
+        case .acks(let items): visitor.visit(items)
+        case .signals(let items): visitor.visit(items)
+        case .news(let items): visitor.visit(items)
+        case .revoked(let body): visitor.visit(body)
+        case .tokensRevoked(let items): visitor.visit(items)
+        case .relayed(let body): visitor.visit(body)
+        case .later: visitor.visit(LaterFrame())
         }
     }
 }
 
-/// A frame between two nodes that have lost their link, by way of one that has links with both.
-public struct RelayedFrame: Sendable, Equatable {
-    public var origin: NodeID
-    public var target: NodeID
-    /// Type and body of the frame, without its length.
-    public var frame: ByteBuffer
-    public init(origin: NodeID, target: NodeID, frame: ByteBuffer) {
-        self.origin = origin
-        self.target = target
-        self.frame = frame
-    }
+/// Gets a frame's content with its static type, so that nothing is boxed and the codecs are specialised.
+protocol FrameVisitor {
+    mutating func visit<Body: FrameBody>(_ body: Body)
+    mutating func visit<Item: FrameItem>(_ items: [Item])
 }
 
-extension RelayedFrame: WireValue {
-    func encode(into buffer: inout ByteBuffer) { buffer.write(origin, target, frame) }
+/// What `DeclaredFrame` says about sending one frame.
+public struct FrameTraits: FrameVisitor {
+    public private(set) var since: UInt16 = 1
+    public private(set) var mayBeRelayed = false
 
-    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        // Decoded or passed on before the turn ends.
-        self.init(origin: try buffer.readNode(), target: try buffer.readNode(), frame: try buffer.readSharedBlob())
+    public init(_ frame: PeerFrame) { frame.accept(&self) }
+
+    mutating func visit<Body: FrameBody>(_ body: Body) { (since, mayBeRelayed) = (body.since, Body.mayBeRelayed) }
+    mutating func visit<Item: FrameItem>(_ items: [Item]) {
+        (since, mayBeRelayed) = (items.reduce(1) { max($0, $1.since) }, Item.mayBeRelayed)
     }
 }

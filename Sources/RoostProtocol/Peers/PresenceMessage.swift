@@ -47,7 +47,11 @@ public enum PresenceMessage: Sendable, Equatable {
         node: NodeID, epoch: Epoch, version: UInt64, chunk: UInt32, chunks: UInt32, entries: [PresenceEntry])
 }
 
-extension PresenceMessage: WireValue {
+extension PresenceMessage: FrameBody {
+    static var tag: UInt8 { 0x11 }
+    static var mayBeRelayed: Bool { true }
+    var frame: PeerFrame { .presence(self) }
+
     private enum Tag: UInt8, WireTag {
         case delta = 1
         case request = 2

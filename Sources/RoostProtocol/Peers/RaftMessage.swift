@@ -112,7 +112,11 @@ public struct RaftEnvelope: Sendable, Equatable {
     }
 }
 
-extension RaftEnvelope: WireValue {
+extension RaftEnvelope: FrameItem {
+    static var tag: UInt8 { 0x20 }
+    static var mayBeRelayed: Bool { false }
+    static func frame(_ items: [Self]) -> PeerFrame { .raft(items) }
+
     func encode(into buffer: inout ByteBuffer) {
         partition.encode(into: &buffer)
         buffer.writeInteger(fromStore.value)

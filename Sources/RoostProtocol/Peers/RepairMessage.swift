@@ -14,7 +14,14 @@ public enum RepairMessage: Sendable, Equatable {
     case regressed(partition: PartitionID, term: UInt64, store: StoreID, confirmed: UInt64)
 }
 
-extension RepairMessage: WireValue {
+extension RepairMessage: FrameBody {
+    static var tag: UInt8 { 0x18 }
+    var frame: PeerFrame { .repair(self) }
+    var parts: [PeerFrame] {
+        guard case .rows(let partition, let rows) = self else { return [] }
+        return rows.halves.map { Self.rows(partition: partition, rows: $0).frame }
+    }
+
     private enum Tag: UInt8, WireTag {
         case ask = 1
         case rows = 2

@@ -13,7 +13,10 @@ public enum RingMessage: Sendable, Equatable {
     case wasRemoved(partition: PartitionID, store: StoreID)
 }
 
-extension RingMessage: WireValue {
+extension RingMessage: FrameBody {
+    static var tag: UInt8 { 0x19 }
+    var frame: PeerFrame { .ring(self) }
+
     private enum Tag: UInt8, WireTag {
         case version = 1
         case record = 2

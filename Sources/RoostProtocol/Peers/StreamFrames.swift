@@ -35,7 +35,7 @@ public struct SubscribedSession: Sendable, Equatable, WireRecord {
 }
 
 /// "Stream to these sessions what the partitions you lead commit, and tell what they have unread."
-public struct OpenRequest: Sendable, Equatable, WireRecord {
+public struct OpenRequest: FrameBody, Sendable, Equatable, WireRecord {
     /// Comes back in the reply.
     public var id: UInt64
     public var partitions: [PartitionID]
@@ -49,6 +49,9 @@ public struct OpenRequest: Sendable, Equatable, WireRecord {
         self.reset = reset
     }
 
+    static var tag: UInt8 { 0x40 }
+    static var mayBeRelayed: Bool { true }
+    var frame: PeerFrame { .open(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partitions, $0.sessions, $0.reset) }, Self.init) }
 }
 
@@ -85,7 +88,7 @@ extension UnreadConversation: WireValue {
 }
 
 /// One partition's answer to an open; an empty `unread` counts.
-public struct OpenReply: Sendable, Equatable, WireRecord {
+public struct OpenReply: FrameItem, Sendable, Equatable, WireRecord {
     public enum Outcome: Sendable, Equatable {
         /// As of `index`; what is committed after it comes by the stream of `term`, whose last position is `position`.
         case opened(term: UInt64, position: UInt64, index: UInt64, unread: [UnreadConversation])
@@ -102,6 +105,8 @@ public struct OpenReply: Sendable, Equatable, WireRecord {
         self.outcome = outcome
     }
 
+    static var tag: UInt8 { 0x41 }
+    static func frame(_ items: [Self]) -> PeerFrame { .opened(items) }
     static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.partition, $0.slots, $0.outcome) }, Self.init) }
 }
 
@@ -125,7 +130,7 @@ extension OpenReply.Outcome: WireValue {
 }
 
 /// A session is gone from its node.
-public struct SubscriptionEnd: Sendable, Equatable, WireRecord {
+public struct SubscriptionEnd: FrameItem, Sendable, Equatable, WireRecord {
     public var slot: UInt32
     public var session: SessionID
     public init(slot: UInt32, session: SessionID) {
@@ -133,6 +138,8 @@ public struct SubscriptionEnd: Sendable, Equatable, WireRecord {
         self.session = session
     }
 
+    static var tag: UInt8 { 0x42 }
+    static func frame(_ items: [Self]) -> PeerFrame { .unsubscribe(items) }
     static var fields: some WireFields<Self> { FieldList({ ($0.slot, $0.session) }, Self.init) }
 }
 
@@ -195,7 +202,10 @@ public struct DeliverBatch: Sendable, Equatable {
     }
 }
 
-extension DeliverBatch: WireValue {
+extension DeliverBatch: FrameItem {
+    static var tag: UInt8 { 0x43 }
+    static func frame(_ items: [Self]) -> PeerFrame { .deliver(items) }
+
     func encode(into buffer: inout ByteBuffer) {
         partition.encode(into: &buffer)
         buffer.writeVarint(term)
@@ -225,7 +235,10 @@ public struct StreamStatus: Sendable, Equatable {
     }
 }
 
-extension StreamStatus: WireValue {
+extension StreamStatus: FrameItem {
+    static var tag: UInt8 { 0x44 }
+    static func frame(_ items: [Self]) -> PeerFrame { .streamStatus(items) }
+
     func encode(into buffer: inout ByteBuffer) { buffer.write(partition, term, position, WireWord(digest)) }
 
     init(reading buffer: inout some WireSource) throws(PeerCodecError) {
@@ -235,7 +248,7 @@ extension StreamStatus: WireValue {
     }
 }
 
-public struct AckBatch: Sendable, Equatable, WireRecord {
+public struct AckBatch: FrameItem, Sendable, Equatable, WireRecord {
     public var partition: PartitionID
     public var cursors: [CursorAdvance]
     public init(partition: PartitionID, cursors: [CursorAdvance]) {
@@ -243,5 +256,7 @@ public struct AckBatch: Sendable, Equatable, WireRecord {
         self.cursors = cursors
     }
 
+    static var tag: UInt8 { 0x45 }
+    static func frame(_ items: [Self]) -> PeerFrame { .acks(items) }
     static var fields: some WireFields<Self> { FieldList({ ($0.partition, $0.cursors) }, Self.init) }
 }

@@ -59,7 +59,7 @@ public struct PresenceDigest: Sendable, Equatable, WireRecord {
 }
 
 /// SWIM's messages (Das, Gupta, Motivala 2002), with Lifeguard's nack (Dadgar, Phillips, Currey 2017).
-public struct SwimMessage: Sendable, Equatable, WireRecord {
+public struct SwimMessage: FrameBody, Sendable, Equatable, WireRecord {
     public enum Body: Sendable, Equatable {
         case ping(sequence: UInt32)
         /// `target`: whose liveness is confirmed; the sender itself, or the node it probed for somebody.
@@ -81,6 +81,8 @@ public struct SwimMessage: Sendable, Equatable, WireRecord {
         self.digests = digests
     }
 
+    static var tag: UInt8 { 0x10 }
+    var frame: PeerFrame { .swim(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.body, $0.rumours, $0.digests) }, Self.init) }
 }
 

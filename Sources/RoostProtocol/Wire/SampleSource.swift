@@ -8,7 +8,7 @@ struct SampleSource: WireSource {
     /// Values in a list; nil for up to three.
     var listLength: Int?
     /// The tags that were drawn, outermost first. They name the sample.
-    private(set) var kinds: [String] = []
+    var kinds: [String] = []
 
     init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
 
@@ -62,4 +62,10 @@ struct SampleSource: WireSource {
     mutating func readDevice() -> DeviceID { DeviceID(validated: name(64)) }
     mutating func readNode() -> NodeID { NodeID(name(20)) }
     mutating func readCount() -> Int { listLength ?? below(4) }
+
+    // Values that are valid in a client's frame.
+    mutating func seq() -> UInt64 { .random(in: Message.seqs, using: &generator) }
+    mutating func word() -> String { "w" + readText("word", max: 60) }
+    mutating func json() -> ByteBuffer { JSONText { $0.value(word()) }.bytes }
+    mutating func pick<Value>(_ values: [Value]) -> Value { values[below(values.count)] }
 }

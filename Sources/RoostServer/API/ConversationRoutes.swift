@@ -198,7 +198,7 @@ extension NodeService {
 
 extension JSONText {
     mutating func message(_ message: Message) {
-        raw { JSONMessage.write(message, into: &$0) }
+        value(message)
     }
 }
 

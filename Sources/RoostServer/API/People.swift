@@ -47,7 +47,7 @@ extension JSONText {
             $0.field("type", conversation.type.name)
             $0.field("name", conversation.name)
             $0.field("avatar", conversation.avatar)
-            if conversation.ttl > 0 { $0.field("ttl", Int(conversation.ttl)) } else { $0.field("ttl", nil) }
+            $0.field("ttl", conversation.ttl > 0 ? conversation.ttl : nil)
             $0.field("created_at", Timestamps.rfc3339(conversation.createdAt))
             $0.field("last_seq", conversation.lastSeq)
             $0.field("member_count", Int(conversation.memberCount))
@@ -61,8 +61,7 @@ extension JSONText {
             $0.field("read_seq", reading.readSeq)
             $0.field("unread", reading.unread)
             $0.field("mentions", reading.mentions)
-            $0.key("last_message")
-            if let message = reading.lastMessage { $0.message(message) } else { $0.value(nil) }
+            $0.field("last_message", reading.lastMessage)
         }
     }
 

@@ -115,13 +115,10 @@ extension JSONText {
             $0.field("node_id", replica.node.name)
             $0.field("role", replica.isVoter ? "voter" : "learner")
             $0.field("answered", replica.holds != nil)
-            $0.key("holds")
-            if let holds = replica.holds { $0.value(holds) } else { $0.value(nil) }
+            $0.field("holds", replica.holds)
             $0.field("synced_at", microseconds: replica.syncedAt)
-            $0.key("applied")
-            if let applied = replica.applied { $0.value(applied) } else { $0.value(nil) }
-            $0.key("last_index")
-            if let index = replica.lastIndex { $0.value(index) } else { $0.value(nil) }
+            $0.field("applied", replica.applied)
+            $0.field("last_index", replica.lastIndex)
         }
     }
 
@@ -130,8 +127,7 @@ extension JSONText {
             $0.field("user_id", fate.user.description)
             $0.field("device_id", fate.device.text)
             $0.field("acknowledged", fate.acknowledged)
-            $0.key("cursor")
-            if let cursor = fate.cursor { $0.value(cursor) } else { $0.value(nil) }
+            $0.field("cursor", fate.cursor)
             $0.field("online", fate.session != nil)
             $0.field("node_id", fate.session?.node.name)
             $0.field("session", fate.session?.session.description)

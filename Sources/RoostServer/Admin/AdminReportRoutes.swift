@@ -35,8 +35,7 @@ struct AdminReportRoutes {
                 json.field("reason", row.0.reason)
                 json.field("reported_at", Timestamps.rfc3339(row.0.reportedAt))
                 // Null where it was removed meanwhile.
-                json.key("message")
-                if let message = row.1 { json.message(message) } else { json.value(nil) }
+                json.field("message", row.1)
             }
         }
     }

@@ -90,12 +90,11 @@ struct AdminUserRoutes {
                     if let pending {
                         $0.value(pending.reduce(0) { $0 + ($1.device == record.device ? $1.count : 0) })
                     } else {
-                        $0.value(nil)
+                        $0.raw("null")
                     }
                 }
             }
-            $0.key("conversations")
-            if let conversations { $0.value(conversations) } else { $0.value(nil) }
+            $0.field("conversations", conversations)
         }
     }
 

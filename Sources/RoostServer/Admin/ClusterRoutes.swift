@@ -165,8 +165,7 @@ extension JSONText {
         object {
             $0.field("node_id", replica.node.name)
             $0.field("role", replica.isVoter ? "voter" : "learner")
-            $0.key("match_index")
-            if asLeader, let match = replica.matchIndex { $0.value(match) } else { $0.value(nil) }
+            $0.field("match_index", asLeader ? replica.matchIndex : nil)
         }
     }
 

@@ -144,6 +144,6 @@ extension JSONText {
 
     /// Writes null for infinity and NaN.
     private mutating func number(_ number: Double) {
-        if number.isFinite { raw(PrometheusText.number(number)) } else { value(nil) }
+        if number.isFinite { raw(PrometheusText.number(number)) } else { raw("null") }
     }
 }

@@ -94,7 +94,7 @@ struct FileRoutes {
         let url = try await FileTicket(purpose: .download, file: file, user: user).url(for: request, at: node)
         var response = Response.json { json in
             json.object {
-                $0.raw { attachment.writeFields(into: &$0) }
+                attachment.writeFields(to: &$0)
                 $0.field("url", url)
                 $0.field("expires_in", FileTicket.Purpose.download.seconds)
             }

@@ -24,9 +24,8 @@ extension Request {
         guard bytes.readableBytes > 0 else { return nil }
         do {
             if let name = try JSONBody.duplicate(in: bytes) { throw Problem.invalid("duplicate field \(name)") }
-        } catch let flaw as JSONBody.Flaw {
-            throw Problem(
-                .badRequest, "invalid_json", "the body is not a JSON object: byte \(flaw.offset): \(flaw.reason)")
+        } catch let flaw as FrameError {
+            throw Problem(.badRequest, "invalid_json", "the body is not a JSON object: \(flaw.detail)")
         }
         do {
             return try JSONDecoder().decode(type, from: Data(bytes.readableBytesView))

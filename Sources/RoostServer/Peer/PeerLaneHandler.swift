@@ -214,12 +214,12 @@ final class PeerLaneHandler: ChannelInboundHandler {
 
     private func take(_ frame: PeerFrame, _ link: PeerLink) {
         switch frame {
-        case .linkPing(let token):
+        case .linkPing(let ping):
             var answer = ByteBuffer()
-            PeerFrameCodec.encode(.linkPong(token: token), into: &answer)
+            PeerFrameCodec.encode(.linkPong(LinkPong(ping.token)), into: &answer)
             send(answer)
-        case .linkPong(let token):
-            let sent = NIODeadline.uptimeNanoseconds(token)
+        case .linkPong(let pong):
+            let sent = NIODeadline.uptimeNanoseconds(pong.token)
             if sent <= .now() { link.measured(roundTrip: .now() - sent) }
         default: frames.append(frame)
         }
@@ -308,7 +308,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
 
     func ping(_ now: NIODeadline) {
         var buffer = ByteBuffer()
-        PeerFrameCodec.encode(.linkPing(token: now.uptimeNanoseconds), into: &buffer)
+        PeerFrameCodec.encode(.linkPing(LinkPing(now.uptimeNanoseconds)), into: &buffer)
         send(buffer)
     }
 

@@ -80,8 +80,7 @@ struct PushPayloads: Sendable {
             message.content = JSONText { $0.value(start) }.bytes
             (message.type, message.details, message.state) = (cut(message.type), nil, nil)
         }
-        json.key("message")
-        json.message(message)
+        json.field("message", message)
     }
 }
 

@@ -66,7 +66,7 @@ struct ServerMessageRoutes {
 
     private func message(in body: ByteBuffer) throws(Problem) -> ClientSend {
         do {
-            return try ClientFrame.send(
+            return try ClientSend(
                 parsing: body, contentLimit: node.configuration.limits.maxContent, userID: UsernameRules.userID(of:))
         } catch {
             throw Problem(error.code == .tooLarge ? .payloadTooLarge : .badRequest, error.code.rawValue, error.detail)

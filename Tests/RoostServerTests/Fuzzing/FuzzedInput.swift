@@ -130,12 +130,11 @@ enum FuzzedInput {
         } catch {
             isJSON = false
         }
-        do throws(ClientFrameError) {
+        do throws(FrameError) {
             let frame = try ClientFrame(parsing: text, contentLimit: contentLimit)
             guard isJSON else { return "\(frame) was no JSON" }
-            var written = ByteBuffer()
-            frame.write(into: &written)
-            let again = try ClientFrame(parsing: written, contentLimit: contentLimit)
+            let operation = Mirror(reflecting: frame).children.first?.value as? any TextFrame
+            let again = try ClientFrame(parsing: operation?.text ?? ByteBuffer(), contentLimit: contentLimit)
             return again == frame ? nil : "\(frame) is written as \(again)"
         } catch {
             guard (error.code == .invalidJSON) != isJSON else { return "JSON or not? \(error)" }
@@ -168,7 +167,6 @@ enum FuzzedInput {
 
     private static func serverFrame(_ text: ByteBuffer) -> String? {
         _ = try? ServerFrame(parsing: text)
-        _ = try? JSONMessage.parse(text)
         return nil
     }
 }

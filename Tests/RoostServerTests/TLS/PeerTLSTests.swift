@@ -43,7 +43,7 @@ import Testing
         #expect(try await a.send([Self.probe], to: "b", lane: .control))
         #expect(try await b.peer.events.next() == .received([Self.probe], "a"))
         // More than one record of TLS.
-        let long = PeerFrame.revoked((0..<5_000).map { UserID(foldedUsername: "user-\($0)") })
+        let long = PeerFrame.revoked(RevokedUsers((0..<5_000).map { UserID(foldedUsername: "user-\($0)") }))
         #expect(try await b.send([long], to: "a", lane: .bulk))
         #expect(try await a.peer.events.next() == .received([long], "b"))
     }

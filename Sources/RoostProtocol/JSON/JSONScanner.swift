@@ -24,11 +24,12 @@ struct JSONScanner {
     static let maxNumberLength = 255
 
     let bytes: UnsafeRawBufferPointer
-    private(set) var at = 0
+    private(set) var at: Int
 
-    init(_ bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
-
-    mutating func skip(to offset: Int) { at = offset }
+    init(_ bytes: UnsafeRawBufferPointer, at start: Int = 0) {
+        self.bytes = bytes
+        at = start
+    }
 
     /// The only value of the text.
     static func check(_ bytes: UnsafeRawBufferPointer) throws(JSONError) -> JSONSpan {
@@ -184,12 +185,12 @@ struct JSONScanner {
         }
     }
 
-    private mutating func skipSpace() {
+    mutating func skipSpace() {
         while let byte = peek(), byte == 0x20 || byte == 0x0a || byte == 0x0d || byte == 0x09 { at += 1 }
     }
 
     @inline(__always)
-    private func peek() -> UInt8? { at < bytes.count ? bytes[at] : nil }
+    func peek() -> UInt8? { at < bytes.count ? bytes[at] : nil }
 
     @inline(__always)
     private mutating func take(_ byte: UInt8) -> Bool {

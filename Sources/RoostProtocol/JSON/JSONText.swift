@@ -1,13 +1,12 @@
 package import NIOCore
 
 /// Writes JSON (RFC 8259) into a buffer, in the order it is told.
-package struct JSONText: Sendable {
-    package private(set) var bytes: ByteBuffer
+package struct JSONText: Sendable, JSONWritable {
+    package internal(set) var bytes: ByteBuffer
     private var needsComma = false
 
     package init(capacity: Int = 256) {
-        bytes = ByteBuffer()
-        bytes.reserveCapacity(capacity)
+        bytes = ByteBufferAllocator().buffer(capacity: capacity)
     }
 
     package init(_ write: (inout JSONText) -> Void) {
@@ -60,30 +59,15 @@ package struct JSONText: Sendable {
     }
 
     package mutating func key(_ key: String) {
-        separate()
-        bytes.writeJSON(string: key)
-        bytes.writeInteger(UInt8(ascii: ":"))
+        bytes.writeJSON(string: key, prefix: needsComma ? UInt8(ascii: ",") : nil, suffix: UInt8(ascii: ":"))
         needsComma = false
     }
 
-    package mutating func value(_ value: String?) {
-        separate()
-        if let value { bytes.writeJSON(string: value) } else { bytes.writeStaticString("null") }
-        needsComma = true
-    }
-
-    package mutating func value(_ value: Int) { raw(String(value)) }
-    package mutating func value(_ value: UInt64) { raw { $0.writeJSON(number: value) } }
-    package mutating func value(_ value: Bool) { raw(value ? "true" : "false") }
+    package mutating func value(_ value: some JSONWritable) { value.writeJSON(to: &self) }
+    package func writeJSON(to json: inout JSONText) { json.value(bytes) }
 
     /// Anything that is JSON already.
-    package mutating func raw(_ text: String) {
-        separate()
-        bytes.writeString(text)
-        needsComma = true
-    }
-
-    package mutating func value(_ text: JSONText) { raw { $0.writeImmutableBuffer(text.bytes) } }
+    package mutating func raw(_ text: String) { raw { $0.writeString(text) } }
 
     /// A value written by `write`, which must be JSON.
     package mutating func raw(_ write: (inout ByteBuffer) -> Void) {
@@ -92,26 +76,20 @@ package struct JSONText: Sendable {
         needsComma = true
     }
 
-    package mutating func field(_ name: String, _ text: String?) {
+    /// Nil is written as `null`.
+    package mutating func field(_ name: String, _ content: some JSONWritable) {
         key(name)
-        value(text)
+        value(content)
     }
-    package mutating func field(_ name: String, _ number: Int) {
-        key(name)
-        value(number)
+
+    package mutating func field(_ name: String, ifPresent content: (some JSONWritable)?) {
+        if let content { field(name, content) }
     }
-    package mutating func field(_ name: String, _ number: UInt64) {
-        key(name)
-        value(number)
-    }
-    package mutating func field(_ name: String, _ flag: Bool) {
-        key(name)
-        value(flag)
-    }
+
     /// Microseconds as seconds.
     package mutating func field(_ name: String, microseconds: Int64?) {
         key(name)
-        if let microseconds { raw { $0.writeJSON(secondsOf: microseconds) } } else { value(nil) }
+        if let microseconds { raw { $0.writeJSON(secondsOf: microseconds) } } else { raw("null") }
     }
 
     private mutating func separate() {

@@ -3,32 +3,43 @@ public import RoostModel
 
 /// JSON written straight into a buffer.
 extension ByteBuffer {
-    /// A string with its quotes. Escaped is only what RFC 8259 demands.
-    public mutating func writeJSON(string text: String) {
-        writeInteger(UInt8(ascii: "\""))
-        if text.utf8.allSatisfy({ $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }) {
-            writeString(text)
-        } else {
-            for byte in text.utf8 { writeEscaped(byte) }
+    /// A string with its quotes, escaped only as RFC 8259 demands. A key and its punctuation take a single write.
+    public mutating func writeJSON(string text: String, prefix: UInt8? = nil, suffix: UInt8? = nil) {
+        var text = text
+        text.withUTF8 { utf8 in
+            let longest = utf8.reduce(4) { $0 + (Self.needsEscape($1) ? 6 : 1) }
+            _ = writeWithUnsafeMutableBytes(minimumWritableBytes: longest) { bytes in
+                var length = 0
+                func put(_ byte: UInt8) {
+                    bytes[length] = byte
+                    length += 1
+                }
+                if let prefix { put(prefix) }
+                put(UInt8(ascii: "\""))
+                for byte in utf8 {
+                    if Self.needsEscape(byte) { Self.escape(byte).utf8.forEach(put) } else { put(byte) }
+                }
+                put(UInt8(ascii: "\""))
+                if let suffix { put(suffix) }
+                return length
+            }
         }
-        writeInteger(UInt8(ascii: "\""))
     }
 
-    private mutating func writeEscaped(_ byte: UInt8) {
+    private static func needsEscape(_ byte: UInt8) -> Bool {
+        byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
+    }
+
+    private static func escape(_ byte: UInt8) -> String {
         switch byte {
-        case UInt8(ascii: "\""): writeStaticString("\\\"")
-        case UInt8(ascii: "\\"): writeStaticString("\\\\")
-        case 0x08: writeStaticString("\\b")
-        case 0x09: writeStaticString("\\t")
-        case 0x0a: writeStaticString("\\n")
-        case 0x0c: writeStaticString("\\f")
-        case 0x0d: writeStaticString("\\r")
-        case 0..<0x20:
-            writeStaticString("\\u00")
-            writeInteger(byte < 0x10 ? UInt8(ascii: "0") : UInt8(ascii: "1"))
-            let low = byte & 0xf
-            writeInteger(low < 10 ? UInt8(ascii: "0") + low : UInt8(ascii: "a") + low - 10)
-        default: writeInteger(byte)
+        case UInt8(ascii: "\""): #"\""#
+        case UInt8(ascii: "\\"): #"\\"#
+        case 0x08: #"\b"#
+        case 0x09: #"\t"#
+        case 0x0a: #"\n"#
+        case 0x0c: #"\f"#
+        case 0x0d: #"\r"#
+        default: (byte < 0x10 ? #"\u000"# : #"\u00"#) + String(byte, radix: 16)
         }
     }
 
@@ -63,15 +74,6 @@ extension ByteBuffer {
             }
             return 7
         }
-    }
-
-    public mutating func writeJSON(strings: [String]) {
-        writeInteger(UInt8(ascii: "["))
-        for (index, text) in strings.enumerated() {
-            if index > 0 { writeInteger(UInt8(ascii: ",")) }
-            writeJSON(string: text)
-        }
-        writeInteger(UInt8(ascii: "]"))
     }
 
     /// The lower-case form in quotes.

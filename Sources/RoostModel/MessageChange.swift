@@ -1,0 +1,131 @@
+/// A change of a message, or of the conversation itself.
+public struct MessageChange: Sendable, Equatable {
+    public enum Kind: Sendable, Equatable {
+        /// Type and content of the event replace the message's.
+        case edit
+        /// For everybody, and permanently.
+        case delete
+        case pin(Bool)
+        case reactions(ReactionChange)
+        /// The sender of the event has deleted the message for themselves. Nobody else is told.
+        case hide
+        case members(MembersChange)
+        /// Both values as they are from now on.
+        case conversation(name: String?, avatar: String?)
+    }
+    /// The seq of the message. A change of the conversation has its own seq here.
+    public var target: UInt64
+    /// The target's sender. The leader looks it up, so that applying needs no database read.
+    public var author: UserID
+    public var kind: Kind
+    public init(target: UInt64, author: UserID, kind: Kind) {
+        self.target = target
+        self.author = author
+        self.kind = kind
+    }
+}
+
+extension MessageChange.Kind {
+    /// Whether a member may make this change to a message that they can read.
+    package func isAllowed(for role: MemberRole, in type: ConversationType, isAuthor: Bool) -> Bool {
+        switch self {
+        case .edit: isAuthor
+        case .delete: isAuthor || (type == .group || type == .channel) && role != .member
+        case .pin: type != .channel || role != .member
+        case .reactions, .hide: true
+        // These follow from commands of their own.
+        case .members, .conversation: false
+        }
+    }
+
+    /// Annotates a message. Only the latest change of each kind is stored, so it must not depend on earlier ones.
+    package func apply(to state: inout MessageState) {
+        switch self {
+        case .pin(let isPinned): state.isPinned = isPinned
+        case .reactions(let change): state.reactions = change.counts
+        // These replace the content, or are not about a message.
+        case .edit, .delete, .hide, .members, .conversation: break
+        }
+    }
+}
+
+/// Who joined, left or got another role in one step. Each list is sorted by user.
+public struct MembersChange: Sendable, Equatable {
+    public var added: [UserID]
+    public var removed: [UserID]
+    public var roles: [RoleChange]
+    public init(added: [UserID] = [], removed: [UserID] = [], roles: [RoleChange] = []) {
+        self.added = added
+        self.removed = removed
+        self.roles = roles
+    }
+
+    public var users: [UserID] { added + removed + roles.map(\.user) }
+}
+
+public struct RoleChange: Sendable, Equatable {
+    public var user: UserID
+    public var role: MemberRole
+    public init(user: UserID, role: MemberRole) {
+        self.user = user
+        self.role = role
+    }
+}
+
+/// Some users' new reactions to a message, and the resulting totals.
+public struct ReactionChange: Sendable, Equatable {
+    public var users: [UserReactions]
+    public var counts: [ReactionCount]
+    public init(users: [UserReactions], counts: [ReactionCount] = []) {
+        self.users = users
+        self.counts = counts
+    }
+}
+
+/// All of one user's reactions to a message; none where they took them back.
+public struct UserReactions: Sendable, Equatable {
+    public var user: UserID
+    public var emoji: [String]
+    public init(user: UserID, emoji: [String]) {
+        self.user = user
+        self.emoji = emoji
+    }
+}
+
+public struct ReactionCount: Sendable, Equatable {
+    public var emoji: String
+    public var count: UInt32
+    public init(emoji: String, count: UInt32) {
+        self.emoji = emoji
+        self.count = count
+    }
+
+    /// The most frequent first.
+    public static func of(_ sets: [UserReactions]) -> [ReactionCount] {
+        var counts: [String: UInt32] = [:]
+        for set in sets { for emoji in set.emoji { counts[emoji, default: 0] += 1 } }
+        return counts.map { ReactionCount(emoji: $0.key, count: $0.value) }
+            .sorted { ($1.count, $0.emoji) < ($0.count, $1.emoji) }
+    }
+}
+
+/// What changes have made of a message.
+public struct MessageState: Sendable, Equatable {
+    /// Microseconds since 1970.
+    public var editedAt: Int64?
+    public var isDeleted: Bool
+    public var isPinned: Bool
+    public var reactions: [ReactionCount]
+    /// The reactions of the user who reads the message.
+    public var ownReactions: [String]
+    public init(
+        editedAt: Int64? = nil, isDeleted: Bool = false, isPinned: Bool = false, reactions: [ReactionCount] = [],
+        ownReactions: [String] = []
+    ) {
+        self.editedAt = editedAt
+        self.isDeleted = isDeleted
+        self.isPinned = isPinned
+        self.reactions = reactions
+        self.ownReactions = ownReactions
+    }
+}

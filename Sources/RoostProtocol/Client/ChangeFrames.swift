@@ -1,0 +1,150 @@
+public import NIOCore
+public import RoostModel
+
+/// A change of a message that a client asks for.
+public struct ClientChange: ClientOperation, Sendable, Equatable {
+    public enum Kind: Sendable, Equatable {
+        /// The content is a slice of the frame.
+        case edit(type: String, content: ByteBuffer)
+        case delete
+        /// All of the user's reactions.
+        case react([String])
+        case pin(Bool)
+    }
+    /// Nil: the server makes one.
+    public var id: MessageID?
+    public var conversation: ConversationID
+    /// The seq of the message.
+    public var target: UInt64
+    public var kind: Kind
+    public init(id: MessageID?, conversation: ConversationID, target: UInt64, kind: Kind) {
+        self.id = id
+        self.conversation = conversation
+        self.target = target
+        self.kind = kind
+    }
+
+    /// The event to propose. The leader fills in what depends on the stored message.
+    package func command(id: MessageID, from user: UserID, on device: DeviceID) -> SendCommand {
+        let change: MessageChange.Kind =
+            switch kind {
+            case .edit: .edit
+            case .delete: .delete
+            case .react(let emoji): .reactions(ReactionChange(users: [UserReactions(user: user, emoji: emoji)]))
+            case .pin(let isPinned): .pin(isPinned)
+            }
+        var command = SendCommand(change, of: target, in: conversation, by: user, id: id)
+        command.device = device
+        if case .edit(let type, let content) = kind { (command.type, command.content) = (type, content) }
+        return command
+    }
+
+    package var op: String {
+        switch kind {
+        case .edit: "edit"
+        case .delete: "delete"
+        case .react: "react"
+        case .pin: "pin"
+        }
+    }
+
+    static var ops: [String] { ["edit", "delete", "react", "pin"] }
+    var frame: ClientFrame { .change(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        id = try json.optional("id")
+        conversation = try json.required("conversation_id")
+        target = try json.seq("seq")
+        switch input.op {
+        case "edit": kind = try .edit(type: input.type(in: json), content: input.content(in: json))
+        case "delete": kind = .delete
+        case "react": kind = .react(try UserReactions.emoji(in: json))
+        case "pin": kind = .pin(try json.optional("pinned") ?? true)
+        default: throw .invalid("op", "a change")
+        }
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", ifPresent: id)
+        json.field("conversation_id", conversation)
+        json.field("seq", target)
+        switch kind {
+        case .edit(let type, let content):
+            json.field("type", type)
+            json.field("content", content)
+        case .delete: break
+        case .react(let emoji): json.field("emoji", emoji)
+        case .pin(let isPinned): json.field("pinned", isPinned)
+        }
+    }
+
+    static func sample(using source: inout SampleSource) -> Self {
+        let kinds: [Kind] = [
+            .edit(type: source.word(), content: source.json()), .delete, .react([]), .react(["👍"]),
+            .pin(source.sample()),
+        ]
+        return Self(id: source.sample(), conversation: source.sample(), target: source.seq(), kind: source.pick(kinds))
+    }
+}
+
+/// The part of a `changed` frame that depends on the kind.
+extension MessageChange.Kind {
+    func writeFields(of event: Message, to json: inout JSONText) {
+        switch self {
+        case .edit:
+            json.field("kind", "edit")
+            json.field("type", event.type)
+            json.field("content", event.content)
+        case .delete, .hide:
+            json.field("kind", "delete")
+            if self == .hide { json.field("for", "me") }
+        case .pin(let isPinned):
+            json.field("kind", "pin")
+            json.field("pinned", isPinned)
+        case .reactions(let reactions):
+            json.field("kind", "reactions")
+            json.field("counts", reactions.counts)
+            json.field("users", reactions.users)
+        case .members(let members):
+            json.field("kind", "members")
+            members.writeFields(to: &json)
+        case .conversation(let name, let avatar):
+            json.field("kind", "conversation")
+            json.field("name", name)
+            json.field("avatar", avatar)
+        }
+    }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        switch try json.required("kind") as String {
+        case "edit": self = .edit
+        case "delete": self = json["for"] == nil ? .delete : .hide
+        case "pin": self = .pin(try json.required("pinned"))
+        case "reactions":
+            let counts = try json.required("counts", "an object of counts", \.counts)
+            self = .reactions(ReactionChange(users: try json.required("users"), counts: counts))
+        case "members": self = .members(try MembersChange(json))
+        case "conversation": self = .conversation(name: json["name"]?.string, avatar: json["avatar"]?.string)
+        default: throw .invalid("kind", "a known kind of change")
+        }
+    }
+}
+
+/// The fields that changes add to a message.
+extension MessageState {
+    func writeFields(to json: inout JSONText) {
+        if let editedAt { json.field("edited_at", microseconds: editedAt) }
+        if isDeleted { json.field("deleted", true) }
+        if isPinned { json.field("pinned", true) }
+        if !reactions.isEmpty { json.field("reactions", reactions) }
+        if !ownReactions.isEmpty { json.field("my_reactions", ownReactions) }
+    }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        try self.init(
+            editedAt: json.optional("edited_at", "a time", \.microseconds),
+            isDeleted: json.optional("deleted") ?? false, isPinned: json.optional("pinned") ?? false,
+            reactions: json.optional("reactions", "an object of counts", \.counts) ?? [],
+            ownReactions: json.optional("my_reactions") ?? [])
+    }
+}

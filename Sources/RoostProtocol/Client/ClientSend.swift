@@ -1,0 +1,121 @@
+public import NIOCore
+public import RoostModel
+
+/// What a client asks to be sent. At least one of `conversation` and `toUser` is set.
+public struct ClientSend: ClientOperation, Sendable, Equatable {
+    /// Nil: the server makes one.
+    public var id: MessageID?
+    public var conversation: ConversationID?
+    /// A user's id or name, as written.
+    public var toUser: String?
+    /// 1 to 64 bytes of UTF-8.
+    public var type: String
+    /// One JSON value, byte for byte; a slice of the frame.
+    public var content: ByteBuffer
+    public var details: MessageDetails?
+    public init(
+        id: MessageID?, conversation: ConversationID?, toUser: String? = nil, type: String = "text",
+        content: ByteBuffer, details: MessageDetails? = nil
+    ) {
+        self.id = id
+        self.conversation = conversation
+        self.toUser = toUser
+        self.type = type
+        self.content = content
+        self.details = details
+    }
+
+    /// Longest `to_user`, in bytes.
+    public static let maxUserText = 1024
+    public static let maxMentions = 50
+    /// Longest `meta`, in bytes.
+    public static let maxMeta = 1024
+
+    /// Reads the body of an HTTP call, which may say in other ways where the message goes.
+    public init(parsing text: ByteBuffer, contentLimit: Int, userID: @escaping (String) -> UserID?) throws(FrameError) {
+        let input = ClientInput(text: text, contentLimit: contentLimit, userID: userID, needsTarget: false)
+        self = try JSONObject.read(text) { json throws(FrameError) in try Self(json, input) }
+    }
+
+    static var ops: [String] { ["send"] }
+    var frame: ClientFrame { .send(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        id = try json.optional("id")
+        conversation = try json.optional("conversation_id")
+        let hasAlias = json["toUser"] != nil
+        if hasAlias, json["to_user"] != nil { throw .duplicate("to_user") }
+        toUser = try json.optional(hasAlias ? "toUser" : "to_user", "a user's id or name") {
+            $0.string(upTo: Self.maxUserText)
+        }
+        type = try input.type(in: json)
+        if input.needsTarget, conversation == nil, toUser == nil { throw .missing("conversation_id or to_user") }
+        content = try input.content(in: json)
+        details = try input.details(in: json)
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", ifPresent: id)
+        json.field("conversation_id", ifPresent: conversation)
+        json.field("to_user", ifPresent: toUser)
+        json.field("type", type)
+        json.field("content", content)
+        details?.writeFields(to: &json)
+        json.field("ttl", ifPresent: details?.ttl)
+    }
+
+    static func sample(using source: inout SampleSource) -> Self {
+        let details = MessageDetails(
+            replyTo: source.seq(), mentions: source.sample(), isSilent: source.sample(), ttl: 60,
+            attachments: [Attachment(file: source.sample())])
+        return Self(
+            id: source.sample(), conversation: source.sample(), toUser: source.word(), type: source.word(),
+            content: source.json(), details: source.sample() ? details : nil)
+    }
+}
+
+extension ClientInput {
+    func type(in json: JSONObject) throws(FrameError) -> String {
+        let limit = WireBounds.messageType
+        return try json.optional("type", "a string of 1 to \(limit) bytes") { $0.string(upTo: limit) } ?? "text"
+    }
+
+    func content(in json: JSONObject) throws(FrameError) -> ByteBuffer {
+        let content = try json.required("content", "JSON") { $0.slice(of: text) }
+        guard content.readableBytes <= contentLimit else {
+            throw FrameError(code: .tooLarge, detail: "content is longer than \(contentLimit) bytes")
+        }
+        return content
+    }
+
+    fileprivate func details(in json: JSONObject) throws(FrameError) -> MessageDetails? {
+        let (ttls, maxFiles) = (MessageDetails.allowedTTL, Attachment.maxPerMessage)
+        let details = try MessageDetails(
+            replyTo: json.optional("reply_to", "the seq of a message", \.seq),
+            mentions: json.optional(
+                "mentions", "an array of up to \(ClientSend.maxMentions) user ids or names, or \"all\"", mentions)
+                ?? [],
+            isSilent: json.optional("silent") ?? false,
+            meta: json.optional("meta", "an object of up to \(ClientSend.maxMeta) bytes") {
+                $0.span.kind == .object && $0.span.range.count <= ClientSend.maxMeta ? ByteBuffer(json: $0) : nil
+            },
+            ttl: json.optional("ttl", "a whole number of seconds from \(ttls.lowerBound) to \(ttls.upperBound)") {
+                UInt32(json: $0).flatMap { ttls.contains($0) ? $0 : nil }
+            },
+            attachments: json.optional("attachments", "an array of up to \(maxFiles) objects with a file_id") {
+                guard let given = [Attachment](json: $0), given.count <= maxFiles else { return nil }
+                return given.map { Attachment(file: $0.file) }
+            } ?? [])
+        return details.isEmpty ? nil : details
+    }
+
+    private func mentions(_ list: JSONNode) -> [UserID]? {
+        guard let names = [String](json: list), names.count <= ClientSend.maxMentions else { return nil }
+        var users: [UserID] = []
+        for name in names {
+            guard let user = name == "all" ? UserID.everybody : UserID(name) ?? userID(name) else { return nil }
+            if !users.contains(user) { users.append(user) }
+        }
+        return users
+    }
+}

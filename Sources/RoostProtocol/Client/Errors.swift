@@ -1,0 +1,86 @@
+public import RoostModel
+
+/// Codes of `error` frames. Raw values are on the wire.
+public enum ErrorCode: String, Sendable, Hashable, CaseIterable {
+    case invalidJSON = "invalid_json"
+    case missingField = "missing_field"
+    case unknownOp = "unknown_op"
+    case invalidField = "invalid_field"
+    case unknownConversation = "unknown_conversation"
+    case unknownUser = "unknown_user"
+    case unknownFile = "unknown_file"
+    case notMember = "not_member"
+    case notAllowed = "not_allowed"
+    case rejected = "rejected"
+    case idReused = "id_reused"
+    case tooLarge = "too_large"
+    case unknownMessage = "unknown_message"
+    case rateLimited = "rate_limited"
+    case unavailable = "unavailable"
+
+    /// The outcome is unknown, and sending again with the id is safe.
+    public var retryable: Bool { self == .rateLimited || self == .unavailable }
+}
+
+/// Why a frame or other JSON object cannot be read. A session continues after it.
+public struct FrameError: Error, Sendable, Equatable {
+    public var code: ErrorCode
+    /// Names the field that is wrong.
+    public var detail: String
+    /// The frame's own id, if it could be read.
+    public var id: MessageID?
+
+    static func missing(_ field: StaticString) -> Self { Self(code: .missingField, detail: "\(field) is missing") }
+    static func duplicate(_ field: StaticString) -> Self {
+        Self(code: .invalidField, detail: "duplicate field \(field)")
+    }
+    static func invalid(_ field: StaticString, _ expected: String) -> Self {
+        Self(code: .invalidField, detail: "\(field) must be \(expected)")
+    }
+}
+
+/// An `error` frame. A newer server may have codes that this library does not know.
+public struct ServerError: TextFrame, Error, Sendable, Equatable {
+    /// Nil for a code not known here; `codeText` has it as written.
+    public var code: ErrorCode? { ErrorCode(rawValue: codeText) }
+    public var codeText: String
+    public var detail: String
+    public var retryable: Bool
+    /// How long to wait before retrying. The server varies it to spread out clients.
+    public var retryAfterMilliseconds: UInt32?
+    /// Nil: answers the oldest frame that had none.
+    public var id: MessageID?
+    public init(
+        codeText: String, detail: String, retryable: Bool, retryAfterMilliseconds: UInt32? = nil, id: MessageID? = nil
+    ) {
+        self.codeText = codeText
+        self.detail = detail
+        self.retryable = retryable
+        self.retryAfterMilliseconds = retryAfterMilliseconds
+        self.id = id
+    }
+
+    public init(code: ErrorCode, detail: String, retryAfterMilliseconds: UInt32? = nil, id: MessageID? = nil) {
+        self.init(
+            codeText: code.rawValue, detail: detail, retryable: code.retryable,
+            retryAfterMilliseconds: retryAfterMilliseconds, id: id)
+    }
+
+    package var op: String { "error" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        codeText = try json.required("code")
+        detail = try json.optional("detail") ?? ""
+        retryable = try json.optional("retryable") ?? false
+        retryAfterMilliseconds = try json.optional("retry_after_ms")
+        id = try json.optional("id")
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("code", codeText)
+        json.field("detail", detail)
+        json.field("retryable", retryable)
+        json.field("retry_after_ms", ifPresent: retryAfterMilliseconds)
+        json.field("id", ifPresent: id)
+    }
+}

@@ -1,0 +1,143 @@
+public import NIOCore
+public import RoostModel
+
+/// What a session is, told as its first frame.
+public struct WelcomeFrame: TextFrame, Sendable, Equatable {
+    public var session: SessionID
+    public var node: NodeID
+    public var user: UserID
+    public var device: DeviceID
+    /// Seconds between the server's pings.
+    public var heartbeat: Int
+    /// Longest frame a client may send, in bytes.
+    public var maxFrame: Int
+    /// Most messages on the way to the client without acknowledgement.
+    public var window: Int
+    /// Addresses of all nodes, where the client may connect as well.
+    public var nodes: [String]
+    public init(
+        session: SessionID, node: NodeID, user: UserID, device: DeviceID, heartbeat: Int, maxFrame: Int, window: Int,
+        nodes: [String]
+    ) {
+        self.session = session
+        self.node = node
+        self.user = user
+        self.device = device
+        self.heartbeat = heartbeat
+        self.maxFrame = maxFrame
+        self.window = window
+        self.nodes = nodes
+    }
+
+    package var op: String { "welcome" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        session = SessionID(try json.required("session", "hexadecimal") { UInt64($0.string ?? "", radix: 16) })
+        node = NodeID(try json.required("node_id") as String)
+        user = try json.required("user_id")
+        device = try json.required("device_id")
+        heartbeat = try json.required("heartbeat")
+        maxFrame = try json.required("max_frame")
+        window = try json.required("window")
+        nodes = try json.required("nodes")
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("session", session.description)
+        json.field("node_id", node.name)
+        json.field("user_id", user)
+        json.field("device_id", device)
+        json.field("heartbeat", heartbeat)
+        json.field("max_frame", maxFrame)
+        json.field("window", window)
+        json.field("nodes", nodes)
+    }
+}
+
+/// What was unread when the session opened is written; `incomplete` where a partition had no leader in time.
+public struct CaughtUpFrame: TextFrame, Sendable, Equatable {
+    public var incomplete: Bool
+    public init(incomplete: Bool = false) { self.incomplete = incomplete }
+
+    package var op: String { "caught_up" }
+    package func writeFields(to json: inout JSONText) { if incomplete { json.field("incomplete", true) } }
+}
+
+/// A message, or a change of one, on its way to sessions: `message` or `changed`. All but the number is the same for all of
+/// them, so it is encoded once.
+public enum MessageFrame {
+    /// What follows the number, for any number of receivers.
+    public static func encodeTail(_ message: Message) -> ByteBuffer {
+        let names = message.type.utf8.count + message.originDevice.text.utf8.count
+        var tail = JSONText(capacity: 304 + names + message.content.readableBytes)
+        message.writeFields(to: &tail)
+        tail.bytes.writeInteger(UInt8(ascii: "}"))
+        return tail.bytes
+    }
+
+    /// A whole frame for one session.
+    public static func write(n: UInt64, isChange: Bool = false, tail: ByteBuffer, into buffer: inout ByteBuffer) {
+        buffer.reserveCapacity(minimumWritableBytes: tail.readableBytes + 48)
+        buffer.writeStaticString(isChange ? "{\"op\":\"changed\",\"n\":" : "{\"op\":\"message\",\"n\":")
+        buffer.writeJSON(number: n)
+        buffer.writeInteger(UInt8(ascii: ","))
+        buffer.writeImmutableBuffer(tail)
+    }
+}
+
+/// A send is committed.
+public struct AcceptedFrame: TextFrame, Sendable, Equatable {
+    public var id: MessageID
+    public var conversation: ConversationID
+    public var seq: UInt64
+    /// Hybrid logical clock, microseconds since 1970.
+    public var sentAt: Int64
+    public init(id: MessageID, conversation: ConversationID, seq: UInt64, sentAt: Int64) {
+        self.id = id
+        self.conversation = conversation
+        self.seq = seq
+        self.sentAt = sentAt
+    }
+
+    package var op: String { "accepted" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        id = try json.required("id")
+        conversation = try json.required("conversation_id")
+        seq = try json.required("seq")
+        sentAt = try json.time("sent_at")
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", id)
+        json.field("conversation_id", conversation)
+        json.field("seq", seq)
+        json.field("sent_at", microseconds: sentAt)
+    }
+}
+
+/// Messages that retention took before this device had them: seq `from` to `to`, both included.
+public struct SkippedFrame: TextFrame, Sendable, Equatable {
+    public var conversation: ConversationID
+    public var from: UInt64
+    public var to: UInt64
+    public init(conversation: ConversationID, from: UInt64, to: UInt64) {
+        self.conversation = conversation
+        self.from = from
+        self.to = to
+    }
+
+    package var op: String { "skipped" }
+
+    init(_ json: JSONObject) throws(FrameError) {
+        conversation = try json.required("conversation_id")
+        from = try json.required("from")
+        to = try json.required("to")
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("conversation_id", conversation)
+        json.field("from", from)
+        json.field("to", to)
+    }
+}

@@ -1,0 +1,65 @@
+public import RoostModel
+
+/// The client has received everything up to delivery number `n`.
+public struct ClientAck: ClientOperation, Sendable, Equatable {
+    public var n: UInt64
+    public init(_ n: UInt64) { self.n = n }
+
+    static var ops: [String] { ["ack"] }
+    var frame: ClientFrame { .ack(self) }
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) { n = try json.required("n") }
+    package func writeFields(to json: inout JSONText) { json.field("n", n) }
+    static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
+}
+
+/// The user has read a conversation up to `seq`.
+public struct ClientRead: ClientOperation, Sendable, Equatable {
+    public var conversation: ConversationID
+    public var seq: UInt64
+    public init(_ conversation: ConversationID, seq: UInt64) {
+        self.conversation = conversation
+        self.seq = seq
+    }
+
+    static var ops: [String] { ["read"] }
+    var frame: ClientFrame { .read(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        try self.init(json.required("conversation_id"), seq: json.seq("seq"))
+    }
+
+    package func writeFields(to json: inout JSONText) {
+        json.field("conversation_id", conversation)
+        json.field("seq", seq)
+    }
+
+    static func sample(using source: inout SampleSource) -> Self { Self(source.sample(), seq: source.seq()) }
+}
+
+/// The conversation that the client has on screen, if any.
+public struct ClientFocus: ClientOperation, Sendable, Equatable {
+    public var conversation: ConversationID?
+    public init(_ conversation: ConversationID?) { self.conversation = conversation }
+
+    static var ops: [String] { ["focus"] }
+    var frame: ClientFrame { .focus(self) }
+
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
+        if json["conversation_id"]?.span.kind != .null { conversation = try json.optional("conversation_id") }
+    }
+
+    package func writeFields(to json: inout JSONText) { json.field("conversation_id", conversation) }
+
+    static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
+}
+
+/// Answered by `pong`. Browsers need it, because they cannot see WebSocket pings.
+public struct ClientPing: ClientOperation, Sendable, Equatable {
+    public init() {}
+
+    static var ops: [String] { ["ping"] }
+    var frame: ClientFrame { .ping(self) }
+    init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {}
+    package func writeFields(to json: inout JSONText) {}
+    static func sample(using source: inout SampleSource) -> Self { Self() }
+}
