@@ -118,8 +118,8 @@ import Testing
 }
 
 @Suite struct BenchSenderTests {
-    private func settings(rate: Double? = nil, messages: UInt64? = nil, window: Int = 4) -> BenchSettings {
-        let plan = BenchPlan(pairs: 1, groups: 0, groupSize: 2, idle: 0, senders: [0], receivers: [0], idleServers: [0])
+    private func settings(rate: Double? = nil, messages: UInt64? = nil, window: Int = 4, pairs: Int = 1) -> BenchSettings {
+        let plan = BenchPlan(pairs: pairs, groups: 0, groupSize: 2, idle: 0, senders: [0], receivers: [0], idleServers: [0])
         return BenchSettings(
             run: 5, size: 100, window: window, ratePerSender: rate, messagesPerSender: messages, servers: [],
             plan: plan,
@@ -152,6 +152,13 @@ import Testing
         #expect(try next(&sender, now: 9_000_000).isEmpty)
         let sends = try next(&sender, now: 35_000_000)
         #expect(sends.map { BenchContent($0.content)?.dueAt } == [10_000_000, 20_000_000, 30_000_000])
+    }
+
+    @Test func sendersTakeTurns() {
+        let senders = (0..<4).map { BenchSender(number: $0, settings: settings(rate: 1, pairs: 4)) }
+        let deadlines = senders.map { $0.deadline(now: 0, since: 0, isSending: true) }
+        #expect(deadlines == [250_000_000, 500_000_000, 750_000_000, 1_000_000_000])
+        #expect(senders[0].deadline(now: 0, since: 0, isSending: false) == nil)
     }
 
     @Test func stopsAtItsNumber() throws {

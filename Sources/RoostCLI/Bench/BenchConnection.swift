@@ -32,6 +32,7 @@ final class BenchConnection: @unchecked Sendable {
     private var deliveredNumber: UInt64 = 0
     private var ackedNumber: UInt64 = 0
     private var ackDue: UInt64 = .max
+    private var alarm: (time: UInt64, task: Scheduled<Void>)?
     /// Idle connections back off as the client library does.
     private var backoff = Backoff(min: SessionOptions().minBackoff, max: SessionOptions().maxBackoff)
     private var random: any RandomNumberGenerator & Sendable = SystemRandomNumberGenerator()
@@ -128,6 +129,7 @@ final class BenchConnection: @unchecked Sendable {
     }
 
     func close() {
+        alarm?.task.cancel()
         channel?.close(promise: nil)
         channel = nil
     }
@@ -222,7 +224,7 @@ final class BenchConnection: @unchecked Sendable {
         guard deliveredNumber > ackedNumber, let channel else { return }
         guard force || deliveredNumber - ackedNumber >= Self.ackBatch else {
             if ackDue == .max { ackDue = now + BenchLoop.ackMilliseconds * 1_000_000 }
-            return
+            return wake(by: ackDue)
         }
         ackedNumber = deliveredNumber
         ackDue = .max
@@ -237,7 +239,7 @@ final class BenchConnection: @unchecked Sendable {
     }
 
     /// What the user does beside sending.
-    private func writeHabits(now: UInt64) {
+    func writeHabits(now: UInt64) {
         guard caughtUp, let channel, member != nil else { return }
         var frames: [ByteBuffer] = []
         member?.next(now: now, into: &frames)
@@ -246,10 +248,18 @@ final class BenchConnection: @unchecked Sendable {
 
     func readAgain() { member?.readAgain() }
 
-    func tick(now: UInt64) {
-        if now >= ackDue { acknowledge(now: now, force: true) }
-        if sender != nil { topUp(now: now) }
-        writeHabits(now: now)
+    /// Each connection has its own timer, so that thousands of slow senders cost nothing while they wait.
+    private func wake(by time: UInt64) {
+        guard time < alarm?.time ?? .max else { return }
+        alarm?.task.cancel()
+        alarm = (time, loop.eventLoop.scheduleTask(deadline: .uptimeNanoseconds(time)) { [weak self] in self?.woke() })
+    }
+
+    private func woke() {
+        alarm = nil
+        let now = BenchLoop.now
+        if now >= ackDue { acknowledge(now: now, force: true) } else { wake(by: ackDue) }
+        topUp(now: now)
     }
 
     func startSending(now: UInt64) {
@@ -267,6 +277,7 @@ final class BenchConnection: @unchecked Sendable {
         loop.progress.sent += UInt64(written.new)
         loop.progress.retries += UInt64(written.again)
         write(frames, to: channel, now: now)
+        if let time = sender?.deadline(now: now, since: loop.sendingSince, isSending: loop.isSending) { wake(by: time) }
     }
 }
 

@@ -26,7 +26,7 @@ final class BenchLoop: @unchecked Sendable {
     let eventLoop: any EventLoop
     let settings: BenchSettings
     var connections: [BenchConnection] = []
-    /// The connections that need ticks. Idle ones have nothing to acknowledge.
+    /// The connections with habits, which need ticks.
     private var chatting: [BenchConnection] = []
     var progress = BenchProgress()
     private(set) var deliveryLatency = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
@@ -57,10 +57,10 @@ final class BenchLoop: @unchecked Sendable {
     func open(_ endpoints: [BenchPlan.Endpoint]) {
         let more = endpoints.map { BenchConnection(endpoint: $0, loop: self) }
         connections += more
-        chatting += more.filter { $0.endpoint.role != .idle }
+        chatting += more.filter { $0.member != nil }
         progress.endpoints = connections.count
         for connection in more { requestDial(connection) }
-        guard ticker == nil else { return }
+        guard ticker == nil, !chatting.isEmpty else { return }
         ticker = eventLoop.scheduleRepeatedTask(
             initialDelay: .milliseconds(Self.tickMilliseconds), delay: .milliseconds(Self.tickMilliseconds)
         ) { [weak self] _ in self?.tick() }
@@ -87,7 +87,7 @@ final class BenchLoop: @unchecked Sendable {
 
     private func tick() {
         let now = Self.now
-        for connection in chatting { connection.tick(now: now) }
+        for connection in chatting { connection.writeHabits(now: now) }
     }
 
     func startSending(now: UInt64) {

@@ -78,21 +78,29 @@ struct BenchSender {
         }
         guard isSending else { return (0, again) }
         var new = 0
-        while inFlight < window, new < Self.maxBatch {
-            let counter = lastCounter + 1
-            if let limit = settings.messagesPerSender, counter > limit { break }
-            var dueAt = now
-            if let rate = settings.ratePerSender {
-                // Use the planned time, so that waiting counts as latency (no coordinated omission).
-                dueAt = since + UInt64(Double(counter - firstCounter) / rate * 1e9)
-                if dueAt > now { break }
-            }
-            lastCounter = counter
+        while new < Self.maxBatch, let dueAt = nextDue(now: now, since: since), dueAt <= now {
+            lastCounter += 1
+            let counter = lastCounter
             open[counter] = Open(dueAt: dueAt, isInFlight: false)
             write(counter, into: &frames)
             new += 1
         }
         return (new, again)
+    }
+
+    /// When to call `next` again. Nil if only an answer can let it continue.
+    func deadline(now: UInt64, since: UInt64, isSending: Bool) -> UInt64? {
+        if let holdUntil { return inFlight == 0 ? holdUntil : nil }
+        return isSending ? nextDue(now: now, since: since) : nil
+    }
+
+    /// With a rate it is the planned time, so that waiting counts as latency (no coordinated omission).
+    private func nextDue(now: UInt64, since: UInt64) -> UInt64? {
+        guard inFlight < window, lastCounter < settings.messagesPerSender ?? .max else { return nil }
+        guard let rate = settings.ratePerSender else { return now }
+        // Senders take turns at even intervals.
+        let phase = Double(number + 1) / Double(settings.plan.senderCount)
+        return since + UInt64(min(1e9, (Double(lastCounter - firstCounter) + phase) / rate) * 1e9)
     }
 
     private mutating func write(_ counter: UInt64, into frames: inout [ByteBuffer]) {
