@@ -58,7 +58,7 @@ let package = Package(
         .target(name: "RoostModel", dependencies: [crypto, nioCore], swiftSettings: hot),
         .target(name: "RoostProtocol", dependencies: ["RoostModel", nioCore], swiftSettings: hot),
         .target(
-            name: "RoostCluster", dependencies: ["RoostModel", "RoostProtocol", nioCore, deque, ordered],
+            name: "RoostCluster", dependencies: ["RoostModel", "RoostProtocol", nioCore, deque],
             swiftSettings: hot),
         .target(
             name: "RoostConsensus",

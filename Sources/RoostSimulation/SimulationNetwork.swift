@@ -258,8 +258,7 @@ package final class SimulationNetwork: @unchecked Sendable {
     /// Ends links to nodes that are no longer members.
     fileprivate func peersChanged(of node: NodeID) {
         guard let known = ends[node]?.identity().peers else { return }
-        for pair in up.sorted(by: { ($0.a, $0.b) < ($1.a, $1.b) }) where pair.a == node || pair.b == node {
-            let other = pair.a == node ? pair.b : pair.a
+        for other in up.compactMap({ $0.a == node ? $0.b : $0.b == node ? $0.a : nil }).sorted() {
             if known[other] == nil { reset(node, other, reason: "not of the cluster any more") }
         }
     }

@@ -118,8 +118,11 @@ import Testing
 }
 
 @Suite struct BenchSenderTests {
-    private func settings(rate: Double? = nil, messages: UInt64? = nil, window: Int = 4, pairs: Int = 1) -> BenchSettings {
-        let plan = BenchPlan(pairs: pairs, groups: 0, groupSize: 2, idle: 0, senders: [0], receivers: [0], idleServers: [0])
+    private func settings(rate: Double? = nil, messages: UInt64? = nil, window: Int = 4, pairs: Int = 1)
+        -> BenchSettings
+    {
+        let plan = BenchPlan(
+            pairs: pairs, groups: 0, groupSize: 2, idle: 0, senders: [0], receivers: [0], idleServers: [0])
         return BenchSettings(
             run: 5, size: 100, window: window, ratePerSender: rate, messagesPerSender: messages, servers: [],
             plan: plan,

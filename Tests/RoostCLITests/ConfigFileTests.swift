@@ -127,7 +127,7 @@ import Testing
         Bad(#"{"cluster": 1}"#, "cluster: must be a string, not a number"),
         Bad(#"{"cluster": "a b"}"#, "cluster: must be 1 to 64 letters, digits, '.', '_' or '-'"),
         Bad(#"{"cluster": "a", "nodes": 3}"#, "nodes: must be an array, not a number"),
-        Bad(#"{"cluster": "a", "nodes": []}"#, "nodes: must be 1 to 64 nodes"),
+        Bad(#"{"cluster": "a", "nodes": []}"#, "nodes: must be 1 to 128 nodes"),
         Bad(#"{"cluster": "a", "nodes": [\#(node(1))], "replication": 2}"#, "replication: 2 is more than the 1 nodes"),
         Bad(
             #"{"cluster": "a", "nodes": [\#(node(1))], "replication": 0}"#,

@@ -18,7 +18,10 @@ private final class PushWorld: @unchecked Sendable {
     var outcome: (Push) -> Push.Outcome = { _ in .sent }
 
     init(seed: UInt64, planted: PlantedFaults = []) throws {
-        world = try World(seed: seed) { $0.planted = planted }
+        world = try World(seed: seed) {
+            $0.planted = planted
+            $0.limits.maxMembers = 2_000
+        }
         group = try world.conversation(.group, "ada", "bob")
         bob = try world.user("bob")
         for id in world.cluster.nodeIDs { try serve(id) }
@@ -94,6 +97,14 @@ private final class PushWorld: @unchecked Sendable {
         #expect(push.taken == ["phone 3", "phone read 3"])
         push.world.run(2_000)
         #expect(push.taken.dropFirst(2) == ["phone 4"])
+    }
+
+    @Test func aLargeGroupTakesSeveralRounds() throws {
+        let push = try PushWorld(seed: 1)
+        try push.world.addCrowd(1_100, to: push.group, by: "ada")
+        try push.write()
+        push.world.run(3_000)
+        #expect(push.taken == ["phone 1"])
     }
 
     @Test func whatWasMutedIsNeitherCountedNorPushedLater() throws {

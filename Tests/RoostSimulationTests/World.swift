@@ -137,6 +137,14 @@ final class World {
                 ChangeMembersCommand(conversation: conversation, actor: try user(actor), users: users, action: action)))
     }
 
+    /// Members without accounts, whose ids come before everybody else's.
+    func addCrowd(_ count: UInt64, to conversation: ConversationID, by actor: String) throws {
+        let users = (1...count).map { UserID(UUID128(high: 0, low: $0)) }
+        let command = ChangeMembersCommand(
+            conversation: conversation, actor: try user(actor), users: users, action: .add)
+        #expect(propose(.changeMembers(command)) == .done, "seed \(seed)")
+    }
+
     // MARK: Devices
 
     /// A device that connects to a node and, where it is to, waits until it is caught up.

@@ -101,14 +101,15 @@ struct BenchPlan: Equatable {
                 }
             }
         }
+        let idleUsers = (idle + Self.idleDevicesPerUser - 1) / Self.idleDevicesPerUser
         for number in 0..<idle {
             let (server, alternatives) = pick(idleServers)
             endpoints.append(
                 Endpoint(
-                    user: users + number / Self.idleDevicesPerUser, device: "bench-i\(number)", server: server,
+                    user: users + number % idleUsers, device: "bench-i\(number)", server: server,
                     alternatives: refuges.map { Self.turned($0, by: number) } ?? alternatives, role: .idle))
         }
-        users += (idle + Self.idleDevicesPerUser - 1) / Self.idleDevicesPerUser
+        users += idleUsers
     }
 
     private static func turned(_ list: [Int], by number: Int) -> [Int] {

@@ -54,7 +54,7 @@ struct ConversationState: Sendable {
 
     /// With the first members, and `viewer` among them.
     func snapshot(for viewer: UserID?) -> ConversationSnapshot {
-        var shown = Array(members.users.prefix(Self.membersShown))
+        var shown = members.page(after: nil, limit: Self.membersShown)
         if let viewer, let last = shown.last, last < viewer, members.isCurrent(viewer) {
             shown[shown.count - 1] = viewer
         }
@@ -66,7 +66,7 @@ struct ConversationState: Sendable {
     func snapshot(_ shown: [UserID]) -> ConversationSnapshot {
         ConversationSnapshot(
             id: id, type: type, name: name, avatar: avatar, ttl: ttl, createdAt: createdAt, lastSeq: lastSeq,
-            memberCount: UInt32(clamping: members.users.count), members: shown.map(member))
+            memberCount: UInt32(clamping: members.count), members: shown.map(member))
     }
 
     func member(_ user: UserID) -> MemberSnapshot {

@@ -10,14 +10,14 @@ struct CursorTable: Sendable {
     }
 
     /// Sorted by (user, device number).
-    private(set) var slots: [Slot] = []
+    private(set) var slots = SortedList<Slot>()
 
     func seq(user: UserID, device: UInt32) -> UInt64? {
         let position = position(user, device)
         return matches(position, user, device) ? slots[position].seq : nil
     }
 
-    func slots(of user: UserID) -> ArraySlice<Slot> {
+    func slots(of user: UserID) -> Slice<SortedList<Slot>> {
         slots[slots.lowerBound { $0.user < user }...].prefix { $0.user == user }
     }
 
@@ -41,12 +41,12 @@ struct CursorTable: Sendable {
         return true
     }
 
-    private func position(_ user: UserID, _ device: UInt32) -> Int {
+    private func position(_ user: UserID, _ device: UInt32) -> SortedList<Slot>.Index {
         slots.lowerBound { $0.user != user ? $0.user < user : $0.device < device }
     }
 
-    private func matches(_ position: Int, _ user: UserID, _ device: UInt32) -> Bool {
-        position < slots.count && slots[position].user == user && slots[position].device == device
+    private func matches(_ position: SortedList<Slot>.Index, _ user: UserID, _ device: UInt32) -> Bool {
+        position < slots.endIndex && slots[position].user == user && slots[position].device == device
     }
 }
 

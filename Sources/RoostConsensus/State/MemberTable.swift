@@ -1,10 +1,11 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// The current and former members of a conversation. Current members are kept in an array, because every message needs
-/// them. Past memberships are kept separately, and most conversations have none.
+/// The current and former members of a conversation. Past memberships are kept separately: most messages do not need
+/// them, and most conversations have none.
 struct MemberTable: Sendable {
     private struct Standing {
+        var user: UserID
         /// This membership can read seqs above this one.
         var after: UInt64
         var role: MemberRole
@@ -19,17 +20,21 @@ struct MemberTable: Sendable {
         var ranges: [SeqRange]
     }
 
-    /// Current members, sorted.
-    private(set) var users: [UserID] = []
-    /// Parallel to `users`.
-    private var standings: [Standing] = []
+    /// Current members, sorted by user.
+    private var standings = SortedList<Standing>()
     /// Sorted by user.
-    private var past: [Past] = []
+    private var past = SortedList<Past>()
+    /// No former member may read anything above this seq.
+    private var pastEnd: UInt64 = 0
     private(set) var formerCount = 0
     /// Only for members who have changed a setting.
     private var settings: [UserID: MemberSettings] = [:]
 
-    var everCount: Int { users.count + formerCount }
+    /// Current members, sorted. Nothing is copied.
+    var users: some Collection<UserID> { standings.lazy.map { $0.user } }
+    var count: Int { standings.count }
+    var everCount: Int { count + formerCount }
+    var isLarge: Bool { count > StateLimits.largeConversation }
 
     func isCurrent(_ user: UserID) -> Bool { current(user) != nil }
     func isCurrentOrFormer(_ user: UserID) -> Bool { current(user) != nil || pastPosition(user) != nil }
@@ -84,7 +89,7 @@ struct MemberTable: Sendable {
 
     /// Current members, except one who has blocked the other.
     var receivers: [UserID] {
-        settings.isEmpty ? users : users.filter { settings[$0]?.hiddenAbove == nil }
+        users.filter { settings[$0]?.hiddenAbove == nil }
     }
 
     /// What was sent while the user was a member, minus what they cleared and what a blocked user wrote.
@@ -123,24 +128,38 @@ struct MemberTable: Sendable {
     }
 
     /// Sorted by user, former ones too.
-    var everyone: [UserID] {
-        guard formerCount > 0 else { return users }
-        return (users + past.lazy.map(\.user).filter { !isCurrent($0) }).sorted()
+    var everyone: [UserID] { page(since: 0, after: nil, limit: .max) }
+
+    func page(since seq: UInt64 = .max, after user: UserID?, limit: Int) -> [UserID] {
+        var page: [UserID] = []
+        guard limit > 0 else { return page }
+        _ = visit(since: seq, after: user) {
+            page.append($0)
+            return page.count < limit
+        }
+        return page
+    }
+
+    /// See `PartitionState.visitMembers`.
+    func visit(since seq: UInt64, after user: UserID?, _ body: (UserID) -> Bool) -> UserID? {
+        var current = standings[
+            (user.map { user in standings.lowerBound { $0.user <= user } } ?? standings.startIndex)...]
+        let firstPast = user.map { user in past.lowerBound { $0.user <= user } } ?? past.startIndex
+        var former = past[(seq <= pastEnd ? firstPast : past.endIndex)...]
+        while true {
+            let (a, b) = (current.first?.user, former.first?.user)
+            guard let next = a.map({ min($0, b ?? $0) }) ?? b else { return nil }
+            if a == next { current.removeFirst() }
+            if b == next { former.removeFirst() }
+            if !body(next) { return current.isEmpty && former.isEmpty ? nil : next }
+        }
     }
 
     /// The one who becomes owner when the owner leaves: the longest-standing admin, else member; the lowest id among
     /// those who came at the same seq.
     func successor(without leaving: Set<UserID>) -> UserID? {
-        var best: Int?
-        for position in users.indices where !leaving.contains(users[position]) {
-            guard let found = best else {
-                best = position
-                continue
-            }
-            let (a, b) = (standings[position], standings[found])
-            if (b.role.rawValue, a.after) < (a.role.rawValue, b.after) { best = position }
-        }
-        return best.map { users[$0] }
+        standings.lazy.filter { !leaving.contains($0.user) }
+            .min { ($1.role.rawValue, $0.after) < ($0.role.rawValue, $1.after) }?.user
     }
 
     /// Members from a row of the tables.
@@ -150,16 +169,17 @@ struct MemberTable: Sendable {
         let open = ranges.last.flatMap { $0.through == nil ? $0 : nil }
         if let open {
             ranges.removeLast()
-            insertCurrent(row.user, Standing(after: open.after, role: row.role, hasWritten: row.hasWritten))
+            insertCurrent(Standing(user: row.user, after: open.after, role: row.role, hasWritten: row.hasWritten))
         } else {
             formerCount += 1
+            pastEnd = max(pastEnd, ranges.last?.through ?? 0)
         }
         if !ranges.isEmpty || open == nil { insertPast(Past(user: row.user, ranges: ranges)) }
     }
 
     /// The user must not be a current member. If nothing was sent since they left, their old range continues.
     mutating func join(_ user: UserID, role: MemberRole, after seq: UInt64) {
-        var standing = Standing(after: seq, role: role)
+        var standing = Standing(user: user, after: seq, role: role)
         if let position = pastPosition(user) {
             formerCount -= 1
             if let last = past[position].ranges.last {
@@ -168,14 +188,14 @@ struct MemberTable: Sendable {
             }
             if past[position].ranges.isEmpty { past.remove(at: position) }
         }
-        insertCurrent(user, standing)
+        insertCurrent(standing)
     }
 
     /// `seq` is the last that they may read. Does nothing if they are not a member.
     mutating func leave(_ user: UserID, at seq: UInt64) {
         guard let position = current(user) else { return }
         let range = SeqRange(after: standings[position].after, through: seq)
-        users.remove(at: position)
+        pastEnd = max(pastEnd, seq)
         standings.remove(at: position)
         formerCount += 1
         if let position = pastPosition(user) {
@@ -196,30 +216,27 @@ struct MemberTable: Sendable {
         return true
     }
 
-    private mutating func insertCurrent(_ user: UserID, _ standing: Standing) {
-        let position = users.lowerBound { $0 < user }
-        users.insert(user, at: position)
-        standings.insert(standing, at: position)
+    private mutating func insertCurrent(_ standing: Standing) {
+        standings.insert(standing, at: standings.lowerBound { $0.user < standing.user })
     }
 
     private mutating func insertPast(_ entry: Past) {
         past.insert(entry, at: past.lowerBound { $0.user < entry.user })
     }
 
-    private func current(_ user: UserID) -> Int? {
-        let position = users.lowerBound { $0 < user }
-        return position < users.count && users[position] == user ? position : nil
+    private func current(_ user: UserID) -> SortedList<Standing>.Index? {
+        let position = standings.lowerBound { $0.user < user }
+        return position < standings.endIndex && standings[position].user == user ? position : nil
     }
 
-    private func pastPosition(_ user: UserID) -> Int? {
+    private func pastPosition(_ user: UserID) -> SortedList<Past>.Index? {
         guard !past.isEmpty else { return nil }
         let position = past.lowerBound { $0.user < user }
-        return position < past.count && past[position].user == user ? position : nil
+        return position < past.endIndex && past[position].user == user ? position : nil
     }
 
     func checkInvariants(lastSeq: UInt64) -> [String] {
         var problems: [String] = []
-        if users.count != standings.count { problems.append("members and standings differ in number") }
         for (a, b) in zip(users, users.dropFirst()) where a >= b { problems.append("members not sorted at \(b)") }
         for (a, b) in zip(past, past.dropFirst()) where a.user >= b.user { problems.append("past not sorted") }
         if past.count(where: { !isCurrent($0.user) }) != formerCount { problems.append("former members miscounted") }

@@ -73,7 +73,7 @@ extension PartitionState {
         let position = add(row)
         join(owner, role: .owner, at: position, into: &output)
         for user in others { join(user, role: .member, at: position, into: &output) }
-        output.news.append((row.id, conversations[position].members.users))
+        output.news.append((row.id, conversations[position].members.receivers))
         return position
     }
 

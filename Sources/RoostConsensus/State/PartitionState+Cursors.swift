@@ -38,7 +38,7 @@ extension PartitionState {
     }
 
     func cursors(at position: Int) -> [CursorAdvance] {
-        advances(conversations[position].cursors.slots, conversations[position].id)
+        advances(Array(conversations[position].cursors.slots), conversations[position].id)
     }
 
     private func advances(_ slots: [CursorTable.Slot], _ conversation: ConversationID) -> [CursorAdvance] {

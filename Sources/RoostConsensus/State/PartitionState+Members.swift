@@ -14,8 +14,12 @@ extension PartitionState {
         guard change != MembersChange() else { return .done }
         // Users join before the event and leave after it, so that both get it.
         for user in change.added { join(user, role: .member, at: position, into: &output) }
-        announce(.members(change), by: command.actor, at: position, stamp: stamp, into: &output)
-        output.news.append((command.conversation, conversations[position].members.users))
+        if conversations[position].members.isLarge {
+            output.news.append((command.conversation, change.users))
+        } else {
+            announce(.members(change), by: command.actor, at: position, stamp: stamp, into: &output)
+            output.news.append((command.conversation, conversations[position].members.receivers))
+        }
         for user in change.removed {
             conversations[position].members.leave(user, at: conversations[position].lastSeq)
             memberships[user]?.leave(position)
@@ -78,8 +82,7 @@ extension PartitionState {
         let members = conversation.members
         let added = users.filter { !members.isCurrent($0) }
         let unseen = added.count { !members.isCurrentOrFormer($0) }
-        if members.users.count + added.count > limits.members { return .limitExceeded }
-        if members.everCount + unseen > limits.membersEver { return .limitExceeded }
+        if members.count + added.count > limits.members { return .limitExceeded }
         if unseen > 0, !mayGather(unseen, in: conversation.creator) { return .limitExceeded }
         // Reserve some memberships for the owner, so that an admin cannot lock a member out by removing and adding
         // them.

@@ -81,12 +81,22 @@ extension PartitionState {
 
     // MARK: What may be owed
 
-    /// Members who have something unread, or a notification to take back. Sorted.
-    package func pushCandidates(in conversation: ConversationID) -> [UserID] {
-        guard let head = lastSeq(of: conversation) else { return [] }
-        return receivers(of: conversation).filter {
-            cursor($0, .reader, conversation) ?? 0 < head || needsClearing($0, in: conversation)
+    /// Of the next `limit` members, those who have something unread or a notification to take back, sorted. `last` is
+    /// where to continue, or nil at the end.
+    package func pushCandidates(
+        in conversation: ConversationID, after user: UserID?, limit: Int
+    ) -> (users: [UserID], last: UserID?) {
+        guard let head = lastSeq(of: conversation) else { return ([], nil) }
+        var page: [UserID] = []
+        let last = visitMembers(of: conversation, after: user) {
+            page.append($0)
+            return page.count < limit
         }
+        let users = page.filter {
+            changesEnd(for: $0, in: conversation) == .max
+                && (cursor($0, .reader, conversation) ?? 0 < head || needsClearing($0, in: conversation))
+        }
+        return (users, last)
     }
 
     /// Where a former leader may have left something undone, latest activity first.

@@ -92,9 +92,7 @@ extension PartitionState {
     ) -> [MemberSnapshot] {
         guard let position = position(of: conversation) else { return [] }
         let conversation = conversations[position]
-        let users = conversation.members.users
-        let start = user.map { user in users.lowerBound { $0 <= user } } ?? 0
-        return shown(users[start...].prefix(limit).map(conversation.member), to: viewer)
+        return shown(conversation.members.page(after: user, limit: limit).map(conversation.member), to: viewer)
     }
 
     /// For an operator: with those above `user` who are or were members.
@@ -103,9 +101,7 @@ extension PartitionState {
     ) -> (ConversationSnapshot, [CursorAdvance])? {
         guard let position = position(of: id) else { return nil }
         let conversation = conversations[position]
-        let everyone = conversation.members.everyone
-        let start = user.map { user in everyone.lowerBound { $0 <= user } } ?? 0
-        let shown = Array(everyone[start...].prefix(limit))
+        let shown = conversation.members.page(since: 0, after: user, limit: limit)
         return (conversation.snapshot(shown), cursors(of: id, shown))
     }
 
@@ -122,9 +118,29 @@ extension PartitionState {
         return pending.lastSeq(of: conversation, sentBefore: stamp)
     }
 
-    /// Current members, sorted; the array is ready, nothing is copied.
+    /// Current members, sorted.
     package func members(of conversation: ConversationID) -> [UserID] {
-        position(of: conversation).map { conversations[$0].members.users } ?? []
+        position(of: conversation).map { Array(conversations[$0].members.users) } ?? []
+    }
+
+    package func memberCount(of conversation: ConversationID) -> Int {
+        position(of: conversation).map { conversations[$0].members.count } ?? 0
+    }
+
+    package func isLarge(_ conversation: ConversationID) -> Bool {
+        memberCount(of: conversation) > StateLimits.largeConversation
+    }
+
+    /// Calls `body` for the members above `user`, in order, until it returns false. Former members are included if
+    /// anybody has left since `seq`.
+    /// - Returns: the last one visited, or nil if no more follow.
+    @discardableResult
+    package func visitMembers(
+        of conversation: ConversationID, since seq: UInt64 = .max, after user: UserID? = nil, _ body: (UserID) -> Bool
+    ) -> UserID? {
+        guard let position = position(of: conversation) else { return nil }
+        let members = conversations[position].members
+        return members.visit(since: seq, after: user, body)
     }
 
     /// The members who receive new messages.

@@ -31,7 +31,8 @@ extension PartitionState {
         }
         if conversations[position].row != former {
             output.changes.append(.conversation(conversations[position].row))
-            output.news.append((command.conversation, conversations[position].members.receivers))
+            let members = conversations[position].members
+            output.news.append((command.conversation, members.isLarge ? [command.actor] : members.receivers))
         }
         return .done
     }

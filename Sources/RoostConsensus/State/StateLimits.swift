@@ -7,8 +7,8 @@ package struct StateLimits: Sendable, Equatable {
     private let partitions: Int
     /// Current members of a group or channel.
     package var members: Int
-    /// Current and former members of a conversation together; former ones keep a row for what they may read.
-    package var membersEver: Int
+    /// With more members than this, they are not told about each other: who joins, leaves, types or reads.
+    package static let largeConversation = 1_024
     /// How many separate memberships one user may have in a conversation.
     package var memberships: Int
     /// Conversations of this partition that a user has created.
@@ -35,13 +35,12 @@ package struct StateLimits: Sendable, Equatable {
 
     /// `conversationsPerUser` is for the whole cluster here; its share of one partition, rounded up, is what counts.
     package init(
-        partitions: Int = 32, members: Int = 1024, membersEver: Int = 16_384, memberships: Int = 256,
+        partitions: Int = 32, members: Int = 1024, memberships: Int = 256,
         conversationsPerUser: Int = 100_000, devicesPerUser: Int = 1000,
         deviceExpiry: Int64 = 30 * 86_400_000_000, nameBytes: Int = 1_024, signingKeys: Int = 16,
         sendOrderLifetime: UInt64 = 100_000, callsRemembered: Int = 1024
     ) {
         self.members = members
-        self.membersEver = membersEver
         self.memberships = memberships
         self.partitions = max(1, partitions)
         self.conversationsPerUser = Self.share(of: conversationsPerUser, partitions: self.partitions)

@@ -108,7 +108,7 @@ extension Node {
     func balanceLeaders() {
         guard phase == .serving else { return }
         var moved = 0
-        for partition in sortedPartitions where moved < 4 {
+        for partition in sortedPartitions where moved < max(4, partitionCount / 32) {
             guard let preferred = layout[Int(partition.id.value)].first, preferred != me, isUp(preferred),
                 neighbours[preferred]?.isDraining != true, mayLead(preferred, partition.id),
                 swim.state(of: preferred)?.status == .alive, let store = peers[preferred]?.onCore({ $0.link?.store })

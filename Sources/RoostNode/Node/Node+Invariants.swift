@@ -102,7 +102,8 @@ extension Node {
     package func describe(session: SessionID) -> String {
         guard let entry = sessions.values.first(where: { $0.session.id == session }) else { return "not here" }
         let streams = receivers.map { "\($0.phase) by \($0.leader?.name ?? "nobody") in \($0.term)" }
-        return "unanswered \(entry.unanswered.sorted()), \(entry.session.onCore { $0.window.summary }); \(streams)"
+        let unanswered = receivers.indices.filter { entry.unanswered[PartitionID(UInt16($0))] }
+        return "unanswered \(unanswered), \(entry.session.onCore { $0.window.summary }); \(streams)"
     }
 
     /// Sessions that live here.

@@ -24,8 +24,9 @@ extension Node {
     private func ownIdentity() -> LinkIdentity {
         var others: [NodeID: String] = [:]
         var alternatives: [NodeID: [String]] = [:]
+        let inFile = Dictionary(configuration.nodes.map { ($0.id, $0.peerAddress) }) { first, _ in first }
         for node in peers.keys where node != me {
-            let addresses = addresses(of: node)
+            let addresses = addresses(of: node, inFile: inFile[node])
             others[node] = addresses.first
             if addresses.count > 1 { alternatives[node] = Array(addresses.dropFirst()) }
         }
@@ -63,7 +64,7 @@ extension Node {
         remindOfFormerLife(link, epoch: formerEpoch)
         for partition in sortedPartitions { partition.onCore { $0.receive(.peerReachable(link.node)) } }
         if phase == .draining { send(control: .draining, to: link.node) }
-        linksChanged()
+        linkChanged(to: link.node)
         neighbours[link.node]?.unfitness = Unfitness()
         tellFitness(to: link.node)
         reopenStreams()
@@ -96,10 +97,8 @@ extension Node {
         for partition in sortedPartitions { partition.onCore { $0.receive(.peerUnreachable(node)) } }
         lostTouch(with: node)
         forgetKeysHeld(by: node)
-        linksChanged()
+        linkChanged(to: node)
     }
-
-    var sortedPartitions: [Partition] { partitions.values.sorted { $0.id < $1.id } }
 
     func partitionsLed(by node: NodeID) -> [PartitionID] {
         receivers.indices.filter { receivers[$0].leader == node }.map { PartitionID(UInt16($0)) }
@@ -186,9 +185,7 @@ extension Node {
         case .opened(let replies):
             for reply in replies { opened(reply, by: node) }
         case .unsubscribe(let ends):
-            for partition in sortedPartitions {
-                partition.onCore { for end in ends { $0.unsubscribe(end, from: node) } }
-            }
+            for end in ends { subscriptions.close(end, at: node) }
         case .deliver(let batches):
             for batch in batches { received(batch, from: node) }
         case .streamStatus(let list):

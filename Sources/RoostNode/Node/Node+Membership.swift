@@ -49,11 +49,9 @@ extension Node {
     }
 
     func tellPartitions(lost node: NodeID) {
+        subscriptions.end(node: node)
         for partition in sortedPartitions {
-            partition.onCore {
-                $0.endStream(to: node)
-                $0.receive(.peerUnreachable(node))
-            }
+            partition.onCore { $0.receive(.peerUnreachable(node)) }
         }
     }
 

@@ -10,12 +10,28 @@ import RoostProtocol
 extension Node {
     func isReachable(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isReachable } ?? false }
 
-    /// A link of this node came or went.
-    func linksChanged() {
+    /// Whether the others were just told about this node's links, and whether those have changed since.
+    enum LinkNews { case none, justTold, due }
+
+    /// The link to the node came or went.
+    func linkChanged(to node: NodeID) {
+        tellLinks()
+        guard !isUp(node) else { return }
+        neighbours[node]?.reaches = []
+        chooseRelays()
+    }
+
+    /// At most every 50 ms: a node that starts would otherwise tell every peer about each link in turn.
+    private func tellLinks() {
+        guard linkNews == .none else { return linkNews = .due }
+        linkNews = .justTold
         let up = peers.keys.filter { $0 != me && isUp($0) }.sorted()
         for node in up { send(control: .reaches(Reach(up)), to: node) }
-        for node in neighbours.keys where !up.contains(node) { neighbours[node]?.reaches = [] }
-        chooseRelays()
+        schedule(afterMilliseconds: 50) { node in
+            let isDue = node.linkNews == .due
+            node.linkNews = .none
+            if isDue { node.tellLinks() }
+        }
     }
 
     func received(reaches nodes: [NodeID], from node: NodeID) {
@@ -24,15 +40,18 @@ extension Node {
     }
 
     private func chooseRelays() {
-        for node in peers.keys.sorted() where node != me && !isUp(node) {
+        let down = peers.keys.filter { !isUp($0) }
+        guard !down.isEmpty else { return }
+        let relays = neighbours.filter { !$0.value.reaches.isEmpty && isUp($0.key) }.mapValues(\.reaches)
+        for node in down.sorted() {
             guard let peer = peers[node] else { continue }
-            let candidates = neighbours.filter { isUp($0.key) && $0.value.reaches.contains(node) }.keys.sorted()
             let former = peer.onCore { $0.relay }
-            if let former, candidates.contains(former) { continue }
-            guard former != candidates.first else { continue }
-            peer.onCore { $0.goThrough(candidates.first) }
+            if let former, relays[former]?.contains(node) == true { continue }
+            let relay = relays.filter { $0.value.contains(node) }.keys.min()
+            guard former != relay else { continue }
+            peer.onCore { $0.goThrough(relay) }
             if former != nil { lostTouch(with: node) }
-            guard candidates.first != nil else { continue }
+            guard relay != nil else { continue }
             reopenStreams()
             for id in partitionsLed(by: node) { resendCalls(of: id) }
         }
@@ -40,7 +59,7 @@ extension Node {
 
     /// Frames in transit to the node may have been lost.
     func lostTouch(with node: NodeID) {
-        for partition in sortedPartitions { partition.onCore { $0.endStream(to: node) } }
+        subscriptions.end(node: node)
         for index in receivers.indices where receivers[index].leader == node { receivers[index].leaderLost() }
         dropOpens(to: node)
     }

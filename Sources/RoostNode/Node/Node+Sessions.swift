@@ -1,3 +1,4 @@
+import DequeModule
 import Logging
 import RoostCluster
 import RoostConsensus
@@ -117,7 +118,7 @@ extension Node {
             slot: admitted.slot, id: admitted.session, generation: admitted.grant.generation,
             startAt: admitted.grant.startAt, request: request, socket: socket, node: self, context: context)
         sessions[admitted.slot] = SessionEntry(
-            session: session, unanswered: Set((0..<partitionCount).map { PartitionID(UInt16($0)) }))
+            session: session, unanswered: PartitionSet(count: partitionCount))
         sessionDigests.toggle(session.subscription.digest, now: context.clock.now())
         context.counters.sessionsOpened.increment()
         let newer = presence.newerSession(
@@ -138,12 +139,27 @@ extension Node {
         openings.sessions.append(admitted.slot)
         session.onCore { $0.start() }
         mark(session)
+        scheduleHeartbeat(of: session.slot)
         schedule(afterMilliseconds: 5_000) { node in
-            guard let entry = node.sessions[admitted.slot], entry.session === session, !entry.unanswered.isEmpty
+            guard let entry = node.sessions[session.slot], entry.session === session, !entry.unanswered.isEmpty
             else { return }
             session.onCore { $0.openIncomplete() }
         }
         return session
+    }
+
+    private func scheduleHeartbeat(of slot: UInt32) {
+        heartbeats.append((context.clock.now() + UInt64(configuration.timing.heartbeatSeconds) * 1_000_000_000, slot))
+    }
+
+    func sendHeartbeats() {
+        let now = context.clock.now()
+        while let (due, slot) = heartbeats.first, due <= now {
+            heartbeats.removeFirst()
+            guard let session = sessions[slot]?.session else { continue }
+            scheduleHeartbeat(of: slot)
+            session.onCore { $0.heartbeat() }
+        }
     }
 
     /// The socket of a session is gone, or it was closed from here.

@@ -193,7 +193,8 @@ extension Node {
             }
         }
         for slot in reply.slots {
-            guard sessions[slot]?.unanswered.remove(reply.partition) != nil else { continue }
+            guard sessions[slot]?.unanswered[reply.partition] == true else { continue }
+            sessions[slot]?.unanswered[reply.partition] = false
             if let entry = sessions[slot], entry.unanswered.isEmpty { entry.session.onCore { $0.opened() } }
         }
     }
@@ -238,10 +239,15 @@ extension Node {
 
     /// Sends the status of the streams that this node leads, in one frame per node.
     func sendStreamStatus() {
-        let targets = peers.keys.sorted()
-        for target in targets where isReachable(target) {
-            let list = sortedPartitions.compactMap { partition in partition.onCore { $0.status(for: target) } }
-            if !list.isEmpty { send(stream: .streamStatus(list), to: target) }
+        let led = sortedPartitions.compactMap { $0.onCore { $0.isLeader ? ($0.id, $0.raft.term) : nil } }
+        guard !led.isEmpty else { return }
+        for target in peers.keys.sorted() where isReachable(target) {
+            let list = led.map { id, term in
+                let stream = subscriptions.stream(of: id, to: target)
+                return StreamStatus(
+                    partition: id, term: term, position: stream?.position ?? 0, digest: stream?.digest ?? 0)
+            }
+            send(stream: .streamStatus(list), to: target)
         }
     }
 

@@ -1,3 +1,4 @@
+import DequeModule
 import Logging
 import NIOCore
 import RoostCluster
@@ -46,6 +47,7 @@ package actor Node: CoreActor {
     // Others.
     var peers: [NodeID: PeerQueue] = [:]
     var neighbours: [NodeID: Neighbour] = [:]
+    var linkNews = LinkNews.none
     var clocks: ClockWatch
     var swim: Swim
     var swimAlarm = Alarm()
@@ -56,7 +58,12 @@ package actor Node: CoreActor {
     var watchAlarm = Alarm()
 
     // Partitions.
-    var partitions: [PartitionID: Partition] = [:]
+    var partitions: [PartitionID: Partition] = [:] {
+        didSet { sortedPartitions = partitions.keys.sorted().compactMap { partitions[$0] } }
+    }
+    private(set) var sortedPartitions: [Partition] = []
+    /// Whom the partitions that this node leads stream to.
+    var subscriptions = SubscriptionTable()
     /// Each partition's leader and the state of its stream.
     var receivers: [StreamReceiver] = []
     var calls: CallTable
@@ -73,6 +80,8 @@ package actor Node: CoreActor {
     var users: [UserID: UserSessions] = [:]
     /// By slot.
     var sessions: [UInt32: SessionEntry] = [:]
+    /// In the order in which they are due. One queue costs less than a timer for each session.
+    var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
     var sessionDigests = DigestHistory()
     var nextSlot: UInt32
     var entrance: Entrance
@@ -96,7 +105,7 @@ package actor Node: CoreActor {
     struct SessionEntry: Sendable {
         var session: Session
         /// Partitions that have not answered its open yet.
-        var unanswered: Set<PartitionID>
+        var unanswered: PartitionSet
     }
 
     /// What has something to send, to propose or to write when the turn ends.
@@ -302,10 +311,16 @@ package actor Node: CoreActor {
         }
     }
 
+    /// Spreads work over the ticks, so that each partition has its turn once in `period` of them.
+    func partitionsDue(at tick: UInt64, period: UInt64) -> [Partition] {
+        stride(from: Int(tick % period), to: sortedPartitions.count, by: Int(period)).map { sortedPartitions[$0] }
+    }
+
     private func tick() {
         ticks += 1
         feelLag(since: tickDue)
         retryCalls()
+        sendHeartbeats()
         if !hooks.isEmpty { for partition in sortedPartitions { partition.onCore { $0.tendFeeds() } } }
         if ticks % 5 == 0 { reopenStreams() }
         if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
@@ -333,7 +348,7 @@ package actor Node: CoreActor {
             indexOn(second: ticks / 10)
         }
         // Each once a second.
-        for (place, partition) in sortedPartitions.enumerated() where UInt64(place) % 10 == ticks % 10 {
+        for partition in partitionsDue(at: ticks, period: 10) {
             partition.onCore {
                 $0.sweepExpired()
                 $0.sweepDeletedAccounts()

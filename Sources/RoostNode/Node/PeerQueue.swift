@@ -93,9 +93,11 @@ struct PeerBatch {
     mutating func add(stream frame: PeerFrame) {
         if case .deliver(let more) = frame { return deliveries += more }
         closeDeliveries()
+        // Merging copies the list, so lists stay short.
         switch (streams.last, frame) {
-        case (.opened(let before), .opened(let more)): streams[streams.count - 1] = .opened(before + more)
-        case (.unsubscribe(let before), .unsubscribe(let more)):
+        case (.opened(let before), .opened(let more)) where before.count < 16:
+            streams[streams.count - 1] = .opened(before + more)
+        case (.unsubscribe(let before), .unsubscribe(let more)) where before.count < 16:
             streams[streams.count - 1] = .unsubscribe(before + more)
         default: streams.append(frame)
         }

@@ -53,8 +53,7 @@ extension Partition {
             }
         }
         if isLeader && !output.committed.isEmpty {
-            let membersChanged = output.changes.contains { if case .member = $0 { true } else { false } }
-            deliver(output.committed, membersChanged: membersChanged)
+            deliver(output.committed)
             reviewFiles(deletedBy: output.committed)
         }
         if isLeader && output.hasReceipts { tellReceipts(output.changes) }

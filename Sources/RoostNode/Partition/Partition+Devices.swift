@@ -53,7 +53,7 @@ extension Node {
     /// Spreads the partitions over a minute, or over a tenth of the expiry time if that is shorter.
     func sweepDevices(tick: UInt64) {
         let period = max(10, min(600, UInt64(configuration.limits.deviceExpirySeconds)))
-        for (place, partition) in sortedPartitions.enumerated() where UInt64(place) % period == tick % period {
+        for partition in partitionsDue(at: tick, period: period) {
             partition.onCore { $0.sweepDevices() }
         }
     }

@@ -41,7 +41,7 @@ extension Partition {
 
     /// Answers for some of the sessions; returns the others.
     private func answer(_ opening: Opening, _ budget: inout Int) -> ArraySlice<SubscribedSession> {
-        guard isLeader, let stream = subscriptions.streams[opening.origin] else { return [] }
+        guard isLeader, let stream = stream(to: opening.origin) else { return [] }
         var rest = opening.sessions
         var unread: [UnreadConversation] = []
         var slots: [UInt32] = []

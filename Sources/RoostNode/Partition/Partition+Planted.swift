@@ -49,10 +49,10 @@ extension Partition {
 
     /// Subscribes sessions when their open has been answered.
     func subscribeLate(_ request: OpenRequest, from origin: NodeID) {
-        subscriptions.open(node: origin, sessions: [], reset: request.reset)
+        subscribe([], at: origin, reset: request.reset)
         schedule(afterMilliseconds: 300) { partition in
-            guard partition.subscriptions.streams[origin] != nil else { return }
-            partition.subscriptions.open(node: origin, sessions: request.sessions, reset: false)
+            guard partition.stream(to: origin) != nil else { return }
+            partition.subscribe(request.sessions, at: origin, reset: false)
         }
     }
 }

@@ -50,10 +50,18 @@ extension Partition {
         append(proposal.command, command, origin: key)
     }
 
-    /// Charges the sender for the fan-out: each member's connected devices, and at least one per member.
+    /// Charges the sender for the fan-out: each member's connected devices, and at least one per member. In a large
+    /// conversation, devices are not counted.
     func mayDeliver(_ send: SendCommand) -> Bool {
-        let count = state.members(of: send.conversation).reduce(0) { sum, user in
-            sum + max(1, subscriptions.subscribers(of: user).count)
+        guard !isFanOutBehind(send.conversation) else { return false }
+        var count = inPlace(&state) { $0.memberCount(of: send.conversation) }
+        if count <= StateLimits.largeConversation {
+            let subscriptions = subscriptions
+            func visit(_ user: UserID) -> Bool {
+                count += max(0, subscriptions.subscribers(of: user).count - 1)
+                return true
+            }
+            _ = inPlace(&state) { $0.visitMembers(of: send.conversation, visit) }
         }
         return mayDeliver(of: send.sender, to: count)
     }

@@ -49,11 +49,11 @@ extension Partition {
 
     /// The learners of the group this leads, and the entries that each lacks.
     var learners: [(node: NodeID, missing: UInt64)] {
-        guard isLeader else { return [] }
+        guard isLeader, !inPlace(&raft, { $0.configuration }).learners.isEmpty else { return [] }
         return raft.peerStatus.filter { !$0.isVoter }.map { ($0.peer.node, raft.lastIndex - $0.matchIndex) }
     }
 
-    var isVoter: Bool { raft.configuration.voters.contains(me) }
+    var isVoter: Bool { inPlace(&raft) { $0.configuration }.voters.contains(me) }
 }
 
 /// Refills nodes that lost their disk, and reports the progress.
@@ -66,7 +66,7 @@ extension Node {
             if let link = peer.onCore({ $0.link }) { stores[id] = link.store }
         }
         var adding = sortedPartitions.reduce(0) { $0 + $1.onCore { $0.learners.count } }
-        for partition in sortedPartitions {
+        for partition in sortedPartitions where partition.onCore({ $0.isLeader }) {
             let wanted = layout[Int(partition.id.value)]
             let heirs = wanted.filter { isUp($0) && neighbours[$0]?.isDraining != true && mayLead($0, partition.id) }
             let mayAdd = adding < Self.fillsAtOnce

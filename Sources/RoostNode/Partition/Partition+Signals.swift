@@ -28,7 +28,7 @@ extension Partition {
 
     func signal(_ signal: ClientSignal, from user: UserID) {
         // A user who has blocked the other does not reveal what they are doing.
-        guard isLeader, state.isMember(user, of: signal.conversation),
+        guard isLeader, !state.isLarge(signal.conversation), state.isMember(user, of: signal.conversation),
             state.changesEnd(for: user, in: signal.conversation) == .max
         else { return }
         let listeners = listeners(state.receivers(of: signal.conversation))
@@ -52,7 +52,7 @@ extension Partition {
             moved[cursor.conversation, default: []].insert(cursor.user)
             if cursor.device == .reader { tellOwnDevices(of: cursor) }
         }
-        for (conversation, users) in moved {
+        for (conversation, users) in moved where !state.isLarge(conversation) {
             let members = state.members(of: conversation)
             let isLarge = members.count > Self.receiptMembers
             func tell(_ viewers: [UserID], as viewer: UserID?) {

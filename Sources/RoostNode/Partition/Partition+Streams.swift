@@ -1,4 +1,3 @@
-import NIOCore
 import OrderedCollections
 import RoostCluster
 import RoostConsensus
@@ -7,6 +6,12 @@ import RoostProtocol
 import RoostStorage
 
 extension Partition {
+    var subscriptions: SubscriptionTable.View { node.onCore { $0.subscriptions[self.id] } }
+
+    func stream(to target: NodeID) -> SubscriptionTable.Stream? {
+        node.onCore { $0.subscriptions.stream(of: self.id, to: target) }
+    }
+
     // MARK: Opening
 
     /// Subscribes the sessions first, then proves leadership, then answers: whatever is committed in between comes by
@@ -22,17 +27,20 @@ extension Partition {
         if isPlanted(.subscribesLate) {
             subscribeLate(request, from: origin)
         } else {
-            subscriptions.open(node: origin, sessions: request.sessions, reset: request.reset)
+            subscribe(request.sessions, at: origin, reset: request.reset)
         }
         ask(.open(request: request.id, sessions: request.sessions, from: origin))
     }
 
-    func unsubscribe(_ end: SubscriptionEnd, from origin: NodeID) {
-        subscriptions.close(node: origin, slot: end.slot, session: end.session)
+    func subscribe(_ sessions: [SubscribedSession], at origin: NodeID, reset: Bool) {
+        node.onCore { $0.subscriptions.open(self.id, to: origin, sessions: sessions, reset: reset) }
     }
 
-    /// The node is gone or out of reach: its stream is over.
-    func endStream(to origin: NodeID) { subscriptions.end(node: origin) }
+    /// The nodes will open their streams again, and learn then what is unread.
+    func endStreams() {
+        fanOuts.removeAll()
+        node.onCore { $0.subscriptions.end(self.id) }
+    }
 
     /// Where a device without a cursor starts: after the last message sent before `startAt`. Nil if that needs the
     /// database; the device then starts at 0, and its backlog read skips the earlier messages.
@@ -41,12 +49,13 @@ extension Partition {
     }
 
     /// A subscriber's cursor for a delivery, including acknowledgements that are not committed yet.
-    private func cursor(of user: UserID, _ subscriber: SubscriptionTable.Subscriber, _ item: CommittedMessage) -> UInt64
-    {
+    func cursor(of user: UserID, _ subscriber: SubscriptionTable.Subscriber, _ item: CommittedMessage) -> UInt64 {
         let conversation = item.message.conversation
         let key = CursorKey(user: user, device: subscriber.device, conversation: conversation)
         let waiting = cursors.isEmpty ? nil : cursors[key]
-        if let committed = state.cursor(user, subscriber.device, conversation) { return max(committed, waiting ?? 0) }
+        if let committed = inPlace(&state, { $0.cursor(user, subscriber.device, conversation) }) {
+            return max(committed, waiting ?? 0)
+        }
         if let waiting { return waiting }
         // The device's first message here. Commit its starting point now, while memory can still tell it.
         let isFirst = item.previousSentAt < subscriber.startAt
@@ -56,75 +65,6 @@ extension Partition {
             note([CursorAdvance(user: user, device: subscriber.device, conversation: conversation, seq: start)])
         }
         return start
-    }
-
-    // MARK: Delivering
-
-    /// The approximate size of a `DeliverTarget`.
-    private static let targetBytes = 16
-
-    /// One `deliver` per node, however many messages and devices; several where they are large.
-    func deliver(_ committed: [CommittedMessage], membersChanged: Bool) {
-        guard !subscriptions.isEmpty else { return }
-        var rest = committed[...]
-        while !rest.isEmpty {
-            var bytes = 0
-            let part = rest.prefix { item in
-                defer {
-                    bytes += item.message.payloadBytes
-                    bytes += state.members(of: item.message.conversation).count * Self.targetBytes
-                }
-                return bytes < Self.replyBytes
-            }
-            rest = rest.dropFirst(part.count)
-            deliverPart(part, membersChanged: membersChanged)
-        }
-    }
-
-    private func deliverPart(_ committed: ArraySlice<CommittedMessage>, membersChanged: Bool) {
-        var batches: OrderedDictionary<NodeID, [DeliverItem]> = [:]
-        for item in committed {
-            let conversation = item.message.conversation
-            var targets: [(node: NodeID, list: [DeliverTarget])] = []
-            // If this batch changed the members, look up who was a member at the message's seq.
-            var users =
-                membersChanged
-                ? state.readers(of: conversation, item.message.seq) : state.receivers(of: conversation)
-            // A change tells what the message is like: only to who may read that.
-            // Others' sessions get a deletion for one user too and step over it: a gap would cost each of them a read.
-            if let change = item.message.change, change.kind != .hide {
-                users = users.filter { state.canRead($0, conversation, change.target) }
-            }
-            for user in users {
-                for subscriber in subscriptions.subscribers(of: user) {
-                    let target = DeliverTarget(
-                        slot: subscriber.slot, cursor: cursor(of: user, subscriber, item))
-                    if let place = targets.firstIndex(where: { $0.node == subscriber.node }) {
-                        targets[place].list.append(target)
-                    } else {
-                        targets.append((subscriber.node, [target]))
-                    }
-                }
-            }
-            for (node, list) in targets {
-                batches[node, default: []].append(
-                    DeliverItem(index: item.index, message: item.message, targets: list))
-            }
-        }
-        let term = raft.term
-        for (target, items) in batches {
-            let batch = DeliverBatch(
-                partition: id, term: term, position: subscriptions.advance(node: target), items: items)
-            node.onCore { $0.send(stream: .deliver([batch]), to: target) }
-        }
-    }
-
-    /// What the leader says of each node's stream about once a second.
-    func status(for target: NodeID) -> StreamStatus? {
-        guard isLeader else { return nil }
-        let stream = subscriptions.streams[target]
-        return StreamStatus(
-            partition: id, term: raft.term, position: stream?.position ?? 0, digest: stream?.digest ?? 0)
     }
 
     // MARK: Cursors

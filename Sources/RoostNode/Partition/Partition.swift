@@ -77,7 +77,8 @@ actor Partition: CoreActor {
     var isAbandoned = false
 
     // Streams; empty unless this leads.
-    var subscriptions = SubscriptionTable()
+    var fanOuts: OrderedDictionary<ConversationID, FanOut> = [:]
+    var isFanOutScheduled = false
     var openings: Deque<Opening> = []
     var retentionPlace = 0
     var retentionSweeps: UInt64 = 0
@@ -162,6 +163,7 @@ actor Partition: CoreActor {
     func retire() {
         receive(.fitness(false))
         receive(.stepDown)
+        endStreams()
         failWaiting()
         for request in reads.keys.sorted() { failRead(request) }
         let waiters = writeWaiters
@@ -302,7 +304,7 @@ actor Partition: CoreActor {
 
     private func roleChanged(_ role: RaftGroup.Role, term: UInt64, leader: RaftPeer?) {
         if role == .candidate { context.counters.elections.increment() }
-        subscriptions = SubscriptionTable()
+        endStreams()
         if role == .leader { generations = 0 } else { failWaiting() }
         if role == .leader { resumePushes() }
         openings.removeAll()

@@ -1,4 +1,5 @@
 import NIOCore
+import OrderedCollections
 import RoostCluster
 import RoostModel
 import RoostProtocol
@@ -7,6 +8,8 @@ import RoostProtocol
 struct PushState {
     var sender: PushSender?
     var schedule = PushSchedule()
+    /// Large conversations that take several rounds, and the last member that was looked at.
+    var unfinished: OrderedDictionary<ConversationID, UserID> = [:]
     var window = PushWindow()
     var activity = ActivityTable()
     /// One at a time.

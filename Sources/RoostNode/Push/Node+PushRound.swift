@@ -32,17 +32,34 @@ extension Node {
     private static let recipientsARead = 64
 
     func beginPushRound() {
-        guard push.round == nil, push.sender != nil, push.schedule.count > 0, phase == .serving else { return }
+        guard push.round == nil, push.sender != nil, phase == .serving else { return }
         var round = PushRound()
         var room = Self.candidatesARound
+        if let (id, last) = push.unfinished.elements.first {
+            push.unfinished[id] = nil
+            room -= addCandidates(in: id, after: last, to: &round)
+        }
         while round.candidates.count < Self.conversationsARound, room > 0, let id = push.schedule.next() {
-            let users = ledPartition(of: id)?.onCore { $0.state.pushCandidates(in: id) } ?? []
-            if !users.isEmpty { round.candidates[id] = users }
-            room -= 1 + users.count
+            if push.unfinished[id] == nil, round.candidates[id] == nil {
+                room -= addCandidates(in: id, after: nil, to: &round)
+            } else {
+                schedulePush(id, after: PushRules.delay)
+            }
         }
         guard !round.candidates.isEmpty else { return }
         push.round = round
         take(.recipients) { askForRecipients(round) }
+    }
+
+    /// Returns the room that they take.
+    private func addCandidates(in id: ConversationID, after user: UserID?, to round: inout PushRound) -> Int {
+        guard let partition = ledPartition(of: id) else { return 1 }
+        let (users, last) = partition.onCore {
+            $0.state.pushCandidates(in: id, after: user, limit: StateLimits.largeConversation)
+        }
+        push.unfinished[id] = last
+        if !users.isEmpty { round.candidates[id] = users }
+        return 1 + users.count
     }
 
     private func ledPartition(of conversation: ConversationID) -> Partition? {

@@ -5,8 +5,7 @@ import RoostProtocol
 /// Nodes that restart at a new address. Such a node tells the peers that would dial it, then updates the ring.
 extension Node {
     /// Where a node may be, the likeliest first.
-    func addresses(of node: NodeID) -> [String] {
-        let file = configuration.node(node)?.peerAddress
+    func addresses(of node: NodeID, inFile file: String?) -> [String] {
         var list = ring?[node]?.addresses(inFile: file) ?? file.map { [$0] } ?? []
         if let found = neighbours[node]?.address {
             list.removeAll { $0 == found }
@@ -23,7 +22,8 @@ extension Node {
 
     /// The node has announced a new address. Dial it there from now on.
     func hasFound(_ node: NodeID, at address: String) {
-        guard peers[node] != nil, node != me, addresses(of: node).first != address else { return }
+        let known = addresses(of: node, inFile: configuration.node(node)?.peerAddress)
+        guard peers[node] != nil, node != me, known.first != address else { return }
         neighbours[node, default: Neighbour()].address = address
         context.logger.notice("\(node): has moved", metadata: ["address": "\(address)"])
     }

@@ -59,8 +59,8 @@ extension Node {
     func askForRemovals() {
         for partition in sortedPartitions {
             let id = partition.id
-            let configuration = partition.onCore { $0.raft.configuration }
-            let isMember = (configuration.voters + configuration.learners).contains(partition.me)
+            let configuration = partition.onCore { inPlace(&$0.raft) { $0.configuration } }
+            let isMember = configuration.voters.contains(partition.me) || configuration.learners.contains(partition.me)
             guard !isMember || !layout[Int(id.value)].contains(me) else { continue }
             if partition.onCore({ $0.raft.isTombstone(partition.me) }) {
                 giveBack(id)

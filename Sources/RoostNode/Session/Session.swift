@@ -63,7 +63,6 @@ actor Session: CoreActor {
     var presenceTimer: (any ScheduledTimer)?
 
     // Liveness.
-    private var timer: (any ScheduledTimer)?
     private var tokenTimer: (any ScheduledTimer)?
     private var writeTimer: (any ScheduledTimer)?
     private var heardSinceHeartbeat = true
@@ -108,7 +107,7 @@ actor Session: CoreActor {
                     maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
                     nodes: node.onCore { $0.clientURLs }))
         }
-        scheduleHeartbeat()
+        scheduleTokenTimer()
     }
 
     // MARK: Writing
@@ -183,7 +182,7 @@ actor Session: CoreActor {
     private func end() {
         guard socket != nil else { return }
         socket = nil
-        for timer in [timer, tokenTimer, writeTimer, presenceTimer] { timer?.cancel() }
+        for timer in [tokenTimer, writeTimer, presenceTimer] { timer?.cancel() }
         outbound.removeAll()
         held.removeAll()
         screening.removeAll()
@@ -331,23 +330,18 @@ actor Session: CoreActor {
 
     // MARK: Liveness
 
-    private func scheduleHeartbeat() {
-        timer = schedule(afterMilliseconds: context.configuration.timing.heartbeatSeconds * 1_000) { $0.heartbeat() }
-        scheduleTokenTimer()
-    }
-
-    /// Sets a timer if the token needs attention before the next heartbeat.
+    /// Sets a timer if the token needs attention before the next heartbeat, which may be a little late.
     func scheduleTokenTimer() {
         tokenTimer?.cancel()
         tokenTimer = nil
         let due = max(0, tokenDue)
-        guard socket != nil, due < Double(context.configuration.timing.heartbeatSeconds) else { return }
+        guard socket != nil, due < Double(context.configuration.timing.heartbeatSeconds + 1) else { return }
         tokenTimer = schedule(afterMilliseconds: Int(due * 1_000) + 1) { session in
             if session.judgeToken() { session.scheduleTokenTimer() }
         }
     }
 
-    private func heartbeat() {
+    func heartbeat() {
         guard socket != nil, judgeToken() else { return }
         guard heardSinceHeartbeat else {
             close(code: 4408, reason: "no answer to a ping")
@@ -357,7 +351,7 @@ actor Session: CoreActor {
         // What was written before it goes out first.
         flush()
         ping()
-        scheduleHeartbeat()
+        scheduleTokenTimer()
     }
 
     private func writability() {

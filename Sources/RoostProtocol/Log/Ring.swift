@@ -94,7 +94,7 @@ extension RingMember: WireValue {
 
 extension Ring {
     /// Members that are not removed.
-    public static let maxMembers = 64
+    public static let maxMembers = 128
     /// Removed ones that are remembered; then the oldest are forgotten.
     public static let maxRemoved = 192
 

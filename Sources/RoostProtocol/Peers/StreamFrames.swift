@@ -26,7 +26,7 @@ public struct SubscribedSession: Sendable, Equatable, WireRecord {
     }
 
     /// What the session adds (by exclusive or) to the digest of its node's subscriptions.
-    public var digest: UInt64 { StableHash.mix(UInt64(slot) ^ StableHash.mix(session.value)) }
+    public var digest: UInt64 { SubscriptionEnd(slot: slot, session: session).digest }
 
     static var fields: some WireFields<Self> {
         FieldList(
@@ -137,6 +137,9 @@ public struct SubscriptionEnd: FrameItem, Sendable, Equatable, WireRecord {
         self.slot = slot
         self.session = session
     }
+
+    /// See `SubscribedSession.digest`.
+    public var digest: UInt64 { StableHash.mix(UInt64(slot) ^ StableHash.mix(session.value)) }
 
     static var tag: UInt8 { 0x42 }
     static func frame(_ items: [Self]) -> PeerFrame { .unsubscribe(items) }

@@ -1,6 +1,7 @@
 internal import Foundation
 internal import RoostModel
 package import RoostNode
+internal import RoostProtocol
 
 /// Reads `cluster.json` strictly: an unknown, missing, duplicate or out-of-range key is an error that names it.
 package enum ConfigFile {
@@ -85,7 +86,9 @@ package enum ConfigFile {
         guard case .array(let values) = value else {
             throw ConfigError(path: "nodes", reason: "must be an array, not \(value.kind)")
         }
-        guard (1...64).contains(values.count) else { throw ConfigError(path: "nodes", reason: "must be 1 to 64 nodes") }
+        guard (1...Ring.maxMembers).contains(values.count) else {
+            throw ConfigError(path: "nodes", reason: "must be 1 to \(Ring.maxMembers) nodes")
+        }
         var nodes: [ClusterConfig.Node] = []
         for (index, value) in values.enumerated() {
             var section = try ConfigSection(value, path: "nodes[\(index)]")

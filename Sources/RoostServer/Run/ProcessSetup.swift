@@ -9,6 +9,17 @@ enum ProcessSetup {
         // Nor is a file at the limit of its size.
         signal(SIGXFSZ, SIG_IGN)
         raiseFileLimit()
+        returnLargeAllocations()
+    }
+
+    /// Left alone, glibc raises its thresholds after the first password check, and never returns that check's 16 MiB.
+    /// Swift does not import `mallopt`, and other C libraries lack it.
+    private static func returnLargeAllocations() {
+        guard let symbol = dlsym(nil, "mallopt") else { return }
+        let mallopt = unsafeBitCast(symbol, to: (@convention(c) (Int32, Int32) -> Int32).self)
+        let (trimThreshold, mmapThreshold): (Int32, Int32) = (-1, -3)
+        _ = mallopt(trimThreshold, 1 << 20)
+        _ = mallopt(mmapThreshold, 1 << 20)
     }
 
     /// To standard output. Errors are ignored: nobody is there to be told, and the node serves all the same.

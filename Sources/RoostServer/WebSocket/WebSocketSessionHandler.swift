@@ -21,7 +21,8 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         case closed
     }
 
-    private let pending: any PendingSession
+    /// Nil once it is attached.
+    private var pending: (any PendingSession)?
     private let core: any EventLoop
     private var reader: WebSocketReader
     private var state = State.attaching
@@ -53,7 +54,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         let channel = context.channel
         let eventLoop = context.eventLoop
         let handler = NIOLoopBound(self, eventLoop: eventLoop)
-        let pending = pending
+        guard let pending = pending.take() else { return }
         let socket = WebSocketSocket(channel: channel, handler: handler)
         core.run {
             let session = pending.attach(socket)

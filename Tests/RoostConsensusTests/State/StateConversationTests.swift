@@ -248,13 +248,12 @@ import Testing
     }
 
     @Test func limitsOfMembership() {
-        var machine = Machine(limits: StateLimits(members: 3, membersEver: 4, memberships: 2))
+        var machine = Machine(limits: StateLimits(members: 3, memberships: 2))
         machine.create(group(1), by: a, with: [b])
         #expect(machine.change(group(1), .add, [c, d], by: a) == .rejected(.limitExceeded))
         #expect(machine.change(group(1), .add, [b, c], by: a) == .done)
         machine.change(group(1), .remove, [b, c], by: a)
         machine.change(group(1), .add, [d], by: a)
-        #expect(machine.change(group(1), .add, [user(5)], by: a) == .rejected(.limitExceeded))
         #expect(machine.change(group(1), .add, [c], by: a) == .done)
         for round in 0..<2 as Range<UInt64> {
             machine.send(round, to: group(1), from: a)

@@ -178,7 +178,7 @@ struct StateReference {
         case .add:
             if role == .member { return .rejected(.notAllowed) }
             let all = users.union(conversation.roles.keys)
-            if all.count > limits.members || users.union(conversation.everMembers).count > limits.membersEver {
+            if all.count > limits.members {
                 return .rejected(.limitExceeded)
             }
             for user in users where conversation.roles[user] == nil {

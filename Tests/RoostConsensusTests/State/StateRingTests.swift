@@ -87,12 +87,12 @@ import Testing
 
     @Test func bounds() {
         var ring = founding
-        for number in 4...64 {
+        for number in 4...128 {
             guard case .changed(let next) = ring.changed(by: .join(member(number))) else { return }
             ring = next
         }
-        #expect(ring.active.count == 64)
-        #expect(ring.changed(by: .join(member(65))) == .refused(.limitExceeded))
+        #expect(ring.active.count == 128)
+        #expect(ring.changed(by: .join(member(129))) == .refused(.limitExceeded))
         ring = founding
         for number in 4...300 {
             for change in [RingChange.join(member(number)), .remove(NodeID("node-\(number)"))] {

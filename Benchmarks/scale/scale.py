@@ -1,0 +1,182 @@
+#!/usr/bin/env python3
+"""What idle sessions, many partitions and a huge channel cost. Starts three nodes in a directory of its own.
+
+    scale.py ROOST idle --partitions 256 --sessions 2000 8000
+    scale.py ROOST channel --members 100000 --online 3000
+
+All figures are sums over the three nodes. docs/performance.md has results.
+"""
+import argparse, asyncio, contextlib, glob, json, os, resource, subprocess, tempfile, time, urllib.request, uuid
+
+
+class Cluster:
+    def __init__(self, options):
+        self.roost, self.bench = options.roost, options.bench or options.roost
+        self.ports = [options.port + n for n in range(3)]
+        nodes = [dict(id=f"node-{n}", host="127.0.0.1", client_port=port, peer_port=port + 10, admin_port=port + 20,
+                      data_dir=f"node-{n}") for n, port in enumerate(self.ports)]
+        limits = dict(max_members=100_000, calls_per_second_user=0, deliveries_per_second_user=0)
+        with open("cluster.json", "w") as file:
+            json.dump(dict(cluster="scale", replication=3, partitions=options.partitions, nodes=nodes, limits=limits,
+                           security=dict(scrypt_log_n=10)), file)
+        self.processes = [subprocess.Popen([self.roost, "up"], stdout=open("log", "w"), stderr=subprocess.STDOUT)]
+
+    def wait(self):
+        for _ in range(600):
+            with contextlib.suppress(OSError):
+                for port in self.ports:
+                    urllib.request.urlopen(f"http://127.0.0.1:{port + 20}/readyz")
+                self.pids = [open(path).read().strip() for path in glob.glob("node-*/roost.lock")]
+                return
+            time.sleep(0.1)
+        raise SystemExit(open("log").read())
+
+    def close(self):
+        for process in reversed(self.processes):
+            process.terminate()
+            process.wait()
+
+    def load(self, arguments):
+        self.processes.append(subprocess.Popen([self.bench, "bench", *arguments.split()], stdout=subprocess.PIPE))
+        return self.processes[-1]
+
+    def files(self, pattern):
+        return [path for pid in self.pids for path in glob.glob(f"/proc/{pid}/{pattern}")]
+
+    def cpu_ms(self):
+        """Of each node."""
+        return [time.clock_gettime((~int(pid) << 3) | 2) * 1e3 for pid in self.pids]  # as clock_getcpuclockid does
+
+    def kilobytes(self):
+        return sum(int(line.split()[1]) for path in self.files("status") for line in open(path) if "RssAnon" in line)
+
+
+def idle(cluster, options):
+    sessions = 0
+    for more in [0, *options.sessions]:
+        start = sum(cluster.cpu_ms())
+        if more:
+            wanted = len(cluster.files("fd/*")) + more - 10
+            load = cluster.load(f"--idle {more} --duration 3600")
+            while len(cluster.files("fd/*")) < wanted and load.poll() is None:
+                time.sleep(0.5)
+            sessions += more
+        opening = (sum(cluster.cpu_ms()) - start) / max(1, more)
+        time.sleep(options.settle)
+        start = sum(cluster.cpu_ms())
+        time.sleep(30)  # one heartbeat of each session
+        cpu = (sum(cluster.cpu_ms()) - start) / 30
+        print(f"{sessions} sessions: {cluster.kilobytes()} kB, {cpu:.1f} ms of CPU a second, "
+              f"{opening:.2f} ms to open one", flush=True)
+
+
+async def call(connection, key, method, path, body):
+    reader, writer = connection
+    body = json.dumps(body)
+    while True:
+        writer.write(f"{method} /api{path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {key}\r\n"
+                     f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        head = (await reader.readuntil(b"\r\n\r\n")).lower()
+        answer = await reader.readexactly(int(head.split(b"content-length:")[1].split()[0]))
+        if head[9:12] not in (b"429", b"503"):
+            assert head[9:10] == b"2", answer
+            return json.loads(answer)
+        await asyncio.sleep(0.2)
+
+
+async def each(cluster, numbers, work, at_once=192):
+    async def worker(port):
+        with contextlib.closing((connection := await asyncio.open_connection("127.0.0.1", port))[1]):
+            for number in numbers:
+                await work(connection, number)
+    numbers = iter(numbers)
+    await asyncio.gather(*(worker(cluster.ports[n % 3]) for n in range(at_once)))
+
+
+async def listen(reader, writer, arrivals):
+    def say(opcode, payload):
+        writer.write(bytes([0x80 | opcode, 0x80 | len(payload), 0, 0, 0, 0]) + payload)
+    while True:
+        kind, length = await reader.readexactly(2)
+        payload = await reader.readexactly(length if length < 126 else int.from_bytes(await reader.readexactly(2), "big"))
+        if kind == 0x89:
+            say(10, payload)
+        elif kind == 0x81 and (frame := json.loads(payload))["op"] == "message":
+            arrivals.append(time.monotonic())
+            say(1, b'{"op":"ack","n":%d}' % frame["n"])
+
+
+async def channel(cluster, options):
+    made = subprocess.check_output([cluster.roost, "apikeys", "create", "--name", f"scale-{os.getpid()}"], text=True)
+    key, talk = made[made.index("rk_"):].split()[0], str(uuid.UUID(int=1, version=4))
+    arrivals, listeners = [], []
+    await asyncio.sleep(1)
+
+    async def once(key, method, path, body):
+        return await call(await asyncio.open_connection("127.0.0.1", cluster.ports[0]), key, method, path, body)
+
+    async def connect(connection, number):
+        user = await call(connection, key, "POST", "/server/tokens", dict(user=f"user{number}"))
+        while True:
+            reader, writer = await asyncio.open_connection("127.0.0.1", cluster.ports[number % 3])
+            writer.write(f"GET /api/ws/{user['user_id']}?device_id=d&features=changes,signals HTTP/1.1\r\n"
+                         "Host: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+                         f"Sec-WebSocket-Key: {'A' * 22}==\r\n"
+                         f"Sec-WebSocket-Protocol: roost.v1, {user['access_token']}\r\n\r\n".encode())
+            if b" 101 " in await reader.readuntil(b"\r\n\r\n"):
+                return listeners.append(asyncio.create_task(listen(reader, writer, arrivals)))
+            await asyncio.sleep(1)
+
+    async def post(count):
+        start, slowest = cluster.cpu_ms(), 0
+        for _ in range(count):
+            arrivals.clear()
+            sent = time.monotonic()
+            await once(key, "POST", "/server/messages", {"as": "user0", "conversation_id": talk, "content": "x" * 256})
+            await asyncio.sleep(2)
+            assert len(arrivals) == len(listeners), f"{len(arrivals)} of {len(listeners)} arrived"
+            slowest = max([slowest, *(arrival - sent for arrival in arrivals)])
+        return [round((now - then) / count) for now, then in zip(cluster.cpu_ms(), start)], round(slowest * 1e3)
+
+    if not os.path.exists("filled"):
+        await each(cluster, range(options.members), lambda c, n: call(c, key, "PUT", f"/server/users/user{n}", {}))
+        owner = (await once(key, "POST", "/server/tokens", dict(user="user0")))["access_token"]
+        await once(owner, "POST", "/conversations", dict(id=talk, type="channel", name="news"))
+        for first in range(0, options.members, 1000):
+            start, users = sum(cluster.cpu_ms()), [f"user{n}" for n in range(options.members)[first:first + 1000]]
+            await once(owner, "POST", f"/conversations/{talk}/members", dict(action="add", user_ids=users))
+            if first % 10_000 == 9_000:
+                print(f"adding 1,000 members to {first}: {sum(cluster.cpu_ms()) - start:.0f} ms of CPU", flush=True)
+        open("filled", "w").close()
+    for online in (1, options.online):
+        await each(cluster, range(len(listeners) + 1, online + 1), connect, at_once=48)
+        await asyncio.sleep(4)
+        cpu, slowest = await post(3)
+        print(f"{online} online: {cpu} ms of CPU per message at the nodes, last delivery after {slowest} ms, "
+              f"{cluster.kilobytes()} kB", flush=True)
+    for posts in (0, 4):
+        load = cluster.load("--pairs 8 --rate 200 --warmup 1 --duration 7 --json")
+        await (post(posts) if posts else asyncio.sleep(0))
+        report = json.loads(await asyncio.to_thread(load.stdout.read))
+        print(f"other users' latency beside {posts} such messages: {report['delivery_ms']}", flush=True)
+
+
+parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+parser.add_argument("roost", type=os.path.abspath)
+parser.add_argument("what", choices=["idle", "channel"])
+parser.add_argument("--bench", type=os.path.abspath, help="another build to make the load")
+parser.add_argument("--directory", help="keeps the accounts and the channel for the next run")
+parser.add_argument("--port", type=int, default=18001)
+parser.add_argument("--partitions", type=int, default=32)
+parser.add_argument("--sessions", type=int, nargs="*", default=[2000], help="opened one batch after the other")
+parser.add_argument("--settle", type=int, default=35, help="seconds to wait before measuring idle nodes")
+parser.add_argument("--members", type=int, default=100_000)
+parser.add_argument("--online", type=int, default=3000)
+options = parser.parse_args()
+resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+with tempfile.TemporaryDirectory() as temporary:
+    os.makedirs(options.directory or temporary, exist_ok=True)
+    os.chdir(options.directory or temporary)
+    with contextlib.closing(Cluster(options)) as cluster:
+        cluster.wait()
+        idle(cluster, options) if options.what == "idle" else asyncio.run(channel(cluster, options))

@@ -1,0 +1,67 @@
+import NIOCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+import RoostSimulation
+import RoostTesting
+import Testing
+
+/// Many nodes, and many members.
+@Suite(.simulated) struct ScaleTests {
+    @Test func aRingOf65Nodes() throws {
+        let world = try World(seed: 1, nodes: 64, partitions: 4)
+        try world.cluster.join("node-65")
+        try #require(world.run(20_000) { world.cluster.onNode("node-65") { $0.isServing } == true })
+        let group = try world.conversation(.group, "ada", "bob")
+        let ada = try world.device("ada", "phone", at: world.node(64))
+        let bob = try world.device("bob", "phone", at: world.node(65))
+        ada.send(to: group, "hello")
+        #expect(world.run(10_000) { bob.received[group]?.count == 1 })
+    }
+
+    /// Bob comes after the crowd, so each event reaches him in its last step.
+    private func channel() throws -> (world: World, id: ConversationID, ada: SimulationDevice, bob: SimulationDevice) {
+        let world = try World(seed: 1, partitions: 1) {
+            $0.limits.maxMembers = 100_000
+            $0.limits.deliveriesPerSecondUser = 0
+        }
+        let id = try world.conversation(.channel, "ada", "bob")
+        try world.addCrowd(4_000, to: id, by: "ada")
+        let leader = try #require(world.cluster.leader(of: 0))
+        let away = world.cluster.nodeIDs.first { $0 != leader }
+        return (world, id, try world.device("ada", "phone", at: away), try world.device("bob", "phone", at: away))
+    }
+
+    @Test func otherMessagesPassALargeFanOutAndJoinsAreNotAnnounced() throws {
+        let (world, channel, ada, bob) = try channel()
+        let group = try world.conversation(.group, "ada", "bob")
+        for number in 1...40 { ada.send(to: channel, "m\(number)") }
+        ada.send(to: group, "quick")
+        #expect(world.run(1_000) { bob.received[group] != nil })
+        #expect(bob.received[channel]?.count ?? 0 < 40)
+        // What was sent while he was a member still arrives.
+        #expect(try world.change(channel, by: "bob", .remove, "bob") == .done)
+        let later = ada.send(to: channel, "later")
+        world.run(500)
+        #expect(bob.received[channel]?.map(\.seq) == Array(1...40))
+        #expect(ada.accepted[later]?.seq == 41)
+    }
+
+    @Test func aFanOutSurvivesDeletionsAndItsLeader() throws {
+        let (world, channel, ada, bob) = try channel()
+        // Each of these needs a pass of its own, so the last one waits.
+        for _ in 1...5 { ada.send(to: channel, String(repeating: "x", count: 33_000)) }
+        for _ in 1...200 { ada.send(to: channel, "secret") }
+        #expect(world.run(1_000) { ada.outbox.isEmpty })
+        ada.change(channel, 205, .delete)
+        #expect(world.run(1_000) { bob.message(205, in: channel) != nil })
+        #expect(bob.session?.messages.first { $0.seq == 205 }?.state?.isDeleted == true)
+
+        for _ in 1...40 { ada.send(to: channel, "more") }
+        #expect(world.run(1_000) { ada.outbox.isEmpty })
+        world.cluster.kill(try #require(world.cluster.leader(of: 0)))
+        #expect(bob.message(246, in: channel) == nil)
+        #expect(world.run(10_000) { bob.message(246, in: channel) != nil })
+        #expect(bob.breaches.isEmpty)
+    }
+}
