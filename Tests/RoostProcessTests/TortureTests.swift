@@ -67,6 +67,7 @@ extension ProcessSuite {
                 (64, "--rate", ["--rate", "0"]), (64, "--stop-seconds", ["--stop-seconds", "5,x"]),
                 (64, "--attacks", ["--abuse", "--attacks", "sync,tickle"]),
                 (64, "--seconds", ["--abuse", "--seconds", "0"]),
+                (64, "no program", ["--upgrade-from", directory + "/roost"]), (64, "--one-way", ["--one-way"]),
                 (73, "exists already", ["--directory", directory]),
             ]
             for (code, word, arguments) in table {

@@ -23,8 +23,17 @@ struct TortureCommand: AsyncParsableCommand {
     @Option(help: "Messages a second from all senders together.")
     var rate = 200.0
 
-    @Option(help: "Faults to use: kill, stop, cut, wipe, full, separated by commas.")
-    var faults = "kill,stop,cut,wipe"
+    @Option(help: "Faults to use: kill, stop, cut, wipe, full, separated by commas (default: all but full).")
+    var faults: String?
+
+    @Option(
+        help: .init(
+            "Start with this roost program, upgrade node by node under load, and go back. No faults unless named.",
+            valueName: "path"))
+    var upgradeFrom: String?
+
+    @Flag(help: "With --upgrade-from: do not go back.")
+    var oneWay = false
 
     @Option(help: "Lengths of node pauses in seconds, separated by commas (default: 5 to 30, at random).")
     var stopSeconds: String?
@@ -48,16 +57,18 @@ struct TortureCommand: AsyncParsableCommand {
     var factor = AbuseRule().factor
 
     func run() async throws {
+        let upgrade = try upgradePlan()
         if abuse { return try await runAbuse() }
         guard minutes > 0, minutes <= 100_000 else { throw Failure("--minutes must be above 0", .usage) }
         try checkLoad()
+        let faults = faults ?? (upgrade == nil ? "kill,stop,cut,wipe" : "")
         let kinds = try faults.split(separator: ",").map { word in
             guard let fault = TortureFault(rawValue: String(word)) else {
                 throw Failure("--faults: \"\(word)\" must be kill, stop, cut, wipe or full", .usage)
             }
             return fault
         }
-        guard !kinds.isEmpty else { throw Failure("--faults is empty", .usage) }
+        guard !kinds.isEmpty || upgrade != nil else { throw Failure("--faults is empty", .usage) }
         let stops = try (stopSeconds ?? "").split(separator: ",").map { word in
             guard let seconds = UInt64(word), (1...3_600).contains(seconds) else {
                 throw Failure("--stop-seconds: \"\(word)\" is not a number from 1 to 3600", .usage)
@@ -70,9 +81,22 @@ struct TortureCommand: AsyncParsableCommand {
         var run = TortureRun(
             options: .init(
                 seed: seed, nodes: nodes, rate: rate, seconds: minutes * 60, faults: kinds, stops: stops,
-                directory: path)
+                directory: path, upgrade: upgrade)
         ) { Console.out($0) }
         if try await !run.run() { throw ExitCode.failure }
+    }
+
+    private func upgradePlan() throws -> UpgradePlan? {
+        guard let upgradeFrom else {
+            if oneWay { throw Failure("--one-way needs --upgrade-from", .usage) }
+            return nil
+        }
+        guard !abuse else { throw Failure("--upgrade-from cannot be combined with --abuse", .usage) }
+        guard FileManager.default.isExecutableFile(atPath: upgradeFrom) else {
+            throw Failure("--upgrade-from: there is no program at \(upgradeFrom)", .usage)
+        }
+        try checkLoad()
+        return UpgradePlan(from: URL(fileURLWithPath: upgradeFrom).path, nodes: nodes, isOneWay: oneWay)
     }
 
     private func checkLoad() throws {

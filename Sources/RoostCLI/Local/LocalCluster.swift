@@ -4,7 +4,7 @@ internal import NIOCore
 /// A cluster of its own on this machine: nodes as processes on free ports of loopback, files and logs in one directory.
 /// It lives no longer than this process.
 final class LocalCluster: @unchecked Sendable {
-    // Unchecked: `children` and `proxies` are touched under `lock` only; all else never changes.
+    // Unchecked: `children`, `installed` and `proxies` are touched under `lock` only; all else never changes.
     struct Node: Sendable {
         var id: String
         var clientPort: Int
@@ -33,6 +33,7 @@ final class LocalCluster: @unchecked Sendable {
     private let settings: String
     private let lock = NSLock()
     private var children: [Int: ChildProcess] = [:]
+    private var installed: [Int: String] = [:]
     private var proxies: [Pair: PeerProxy] = [:]
 
     /// - Parameters:
@@ -100,6 +101,9 @@ final class LocalCluster: @unchecked Sendable {
 
     // MARK: Processes
 
+    /// The node runs this program from its next start on.
+    func install(_ program: String, on node: Int) { lock.withLock { installed[node] = program } }
+
     /// - Parameter peerPort: where it listens for the others, if not where their files say.
     @discardableResult
     func start(_ node: Int, logLevel: String = "info", peerPort: Int? = nil) throws -> ChildProcess {
@@ -116,6 +120,7 @@ final class LocalCluster: @unchecked Sendable {
             ]
         }
         if let peerPort { arguments += ["--peer-port", String(peerPort)] }
+        let program = lock.withLock { installed[node] } ?? program
         let child = try ChildProcess(program, arguments, log: "\(directory)/\(own.id)")
         lock.withLock { children[node] = child }
         return child

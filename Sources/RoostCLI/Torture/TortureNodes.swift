@@ -13,13 +13,14 @@ final class TortureNodes: Sendable {
         self.disks = disks
     }
 
+    static let ownProgram = "/proc/self/exe"
     /// Hashed in no time.
     static let cheapPasswords = #","security":{"scrypt_log_n":10}"#
 
     /// - Parameter settings: further keys of `cluster.json`, each with a comma before it.
     static func start(
         directory: String, nodes: Int, faults: [TortureFault] = [], settings: String = cheapPasswords,
-        program: String = "/proc/self/exe"
+        program: String = ownProgram
     ) async throws -> TortureNodes {
         let local = try LocalCluster(
             name: "torture", directory: directory, program: program, nodes: nodes, settings: settings)
@@ -58,16 +59,17 @@ final class TortureNodes: Sendable {
             if case .drop(let client) = step.act {
                 try await load.drop(client)
             } else {
-                try perform(step.act)
+                try await perform(step.act)
             }
             try checkAlive()
         }
     }
 
-    private func perform(_ act: TortureRound.Act) throws {
+    private func perform(_ act: TortureRound.Act) async throws {
         switch act {
         case .kill(let victims): kill(victims)
         case .start(let node): if local.child(node)?.status != nil { try local.start(node) }
+        case .restart(let node, let program): try await restart(node, as: program)
         case .stop(let node): local.child(node)?.kill(SIGSTOP)
         case .resume(let node): local.child(node)?.kill(SIGCONT)
         case .cut(let pair, let mode): local.set(mode, between: pair)
@@ -81,6 +83,22 @@ final class TortureNodes: Sendable {
         }
     }
 
+    /// As an operator upgrades a node: SIGTERM, start the other program, wait until it is ready.
+    private func restart(_ node: Int, as program: String) async throws {
+        guard let child = local.child(node) else { return }
+        child.kill(SIGTERM)
+        let deadline = ContinuousClock.now + .seconds(60)
+        while child.status == nil, .now < deadline { try await Task.sleep(for: .milliseconds(20)) }
+        guard child.status == .code(0) else {
+            throw TortureFailure("after SIGTERM, \(local.nodes[node].id) \(child.status?.description ?? "still runs")")
+        }
+        local.install(program, on: node)
+        try local.start(node)
+        try await waitUntilReady(within: 90)
+        // Let the two programs share the load for a while.
+        try await Task.sleep(for: .seconds(1))
+    }
+
     private func kill(_ victims: [Int]) {
         ChildProcess.killAndWait(victims.compactMap { local.child($0) })
     }
@@ -89,7 +107,8 @@ final class TortureNodes: Sendable {
     func checkAlive() throws {
         for (node, place) in local.nodes.enumerated() {
             guard let status = local.child(node)?.status, status != .signal(SIGKILL) else { continue }
-            throw TortureFailure("\(place.id) ended by itself: \(status)")
+            let lastLine = local.child(node)?.errorLines.last ?? ""
+            throw TortureFailure("\(place.id) ended by itself: \(status)\n  \(lastLine)")
         }
     }
 

@@ -23,6 +23,8 @@ struct TortureRound: Equatable, Sendable {
         case kill([Int])
         /// Does nothing if the node is running.
         case start(Int)
+        /// Drained, and started again as this program.
+        case restart(Int, as: String)
         case stop(Int)
         case resume(Int)
         case cut(LocalCluster.Pair, PeerProxy.Mode)

@@ -15,6 +15,7 @@ struct TortureRun {
         /// Lengths of standstills, in milliseconds; none: drawn between 5 and 30 s.
         var stops: [UInt64] = []
         var directory: String
+        var upgrade: UpgradePlan?
     }
 
     /// From the end of a round's faults until all nodes serve, and then until all is delivered.
@@ -43,10 +44,11 @@ struct TortureRun {
 
     /// Returns true if no promise was broken. Otherwise the directory is kept.
     mutating func run() async throws -> Bool {
-        let names = options.faults.map(\.rawValue).joined(separator: ", ")
+        let names = options.faults.isEmpty ? "none" : options.faults.map(\.rawValue).joined(separator: ", ")
         say("\(options.nodes) nodes, faults \(names), seed \(options.seed); files in \(options.directory)")
         let nodes = try await TortureNodes.start(
-            directory: options.directory, nodes: options.nodes, faults: options.faults)
+            directory: options.directory, nodes: options.nodes, faults: options.faults,
+            program: options.upgrade?.oldProgram ?? TortureNodes.ownProgram)
         do {
             let settings = try await Self.load(
                 nodes.local, seed: options.seed, rate: options.rate, habits: .lively)
@@ -120,9 +122,9 @@ struct TortureRun {
             seed: options.seed, nodes: options.nodes, clients: load.settings.plan.endpoints.count,
             faults: options.faults,
             stopMilliseconds: 5_000...longest, stops: options.stops)
-        while totals.rounds == 0 || Double(BenchLoop.now - started) < options.seconds * 1e9 {
+        var upgrade = options.upgrade
+        while let round = nextRound(&plan, &upgrade) {
             totals.rounds += 1
-            let round = plan.next()
             try await load.startSending(now: BenchLoop.now)
             do {
                 try await nodes.perform(round, load)
@@ -134,6 +136,13 @@ struct TortureRun {
                     "\(round.name)\n  \(failure.message)\n  the round, nodes numbered from 0:\n\(steps)")
             }
         }
+    }
+
+    /// During an upgrade, restarts and faults take turns, so that faults hit every mix of the two programs.
+    private func nextRound(_ faults: inout TorturePlan, _ upgrade: inout UpgradePlan?) -> TortureRound? {
+        let hasTime = totals.rounds == 0 || Double(BenchLoop.now - started) < options.seconds * 1e9
+        guard upgrade != nil else { return hasTime ? faults.next() : nil }
+        return options.faults.isEmpty || totals.rounds % 2 == 0 ? upgrade?.next(hasTime: hasTime) : faults.next()
     }
 
     /// The faults are over: everything must be well again, and complete.
