@@ -10,7 +10,7 @@ struct Roost: AsyncParsableCommand {
         version: "roost \(Release.version)",
         subcommands: [
             UpCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self, DoctorCommand.self,
-            LeaveCommand.self,
+            PlanCommand.self, LeaveCommand.self,
             RemoveCommand.self, UsersCommand.self, KeysCommand.self, APIKeysCommand.self,
             RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateCommand.self,

@@ -1,0 +1,69 @@
+internal import ArgumentParser
+
+struct PlanCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "plan",
+        abstract: "Estimate how many machines a load needs, and how large.",
+        discussion: "docs/sizing.md has the measurements behind the estimate, and says what it leaves out.")
+
+    private static let usual = Sizing.Load(users: 0, messagesADay: 0, sessions: 0)
+
+    @Option(help: "Number of accounts.")
+    var users: Int
+
+    @Option(name: .customLong("messages-a-day"), help: "Messages, edits and reactions of all users together.")
+    var messagesADay: Int
+
+    @Option(help: "Devices that are connected at the peak (default: a fifth of the users).")
+    var sessions: Int?
+
+    @Option(help: "Devices that get a message, on average.")
+    var receivers = usual.receivers
+
+    @Option(help: "Bytes of content in a message, on average.")
+    var size = Int(usual.contentBytes)
+
+    @Option(help: "Days of messages that the disks must hold.")
+    var days = Int(usual.days)
+
+    @Option(help: "The peak rate of messages, as a multiple of the day's average.")
+    var peak = usual.peak
+
+    @Flag(help: "Clients' TLS ends at a proxy, not at the nodes.")
+    var behindProxy = false
+
+    func run() throws { Console.out(try report()) }
+
+    private func load() throws -> Sizing.Load {
+        func checked(_ option: String, _ value: Double) throws -> Double {
+            guard value >= 1, value <= 1e12 else { throw Failure("\(option) must be 1 to 1000000000000", .usage) }
+            return value
+        }
+        return try Sizing.Load(
+            users: checked("--users", Double(users)), messagesADay: checked("--messages-a-day", Double(messagesADay)),
+            sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
+            receivers: checked("--receivers", receivers), contentBytes: checked("--size", Double(size)),
+            days: checked("--days", Double(days)), peak: checked("--peak", peak), hasTLS: !behindProxy)
+    }
+
+    func report() throws -> String {
+        let load = try load()
+        guard let plan = Sizing.smallest(for: load) else {
+            throw Failure("this needs more than \(Sizing.maxNodes) nodes: divide the users among several clusters")
+        }
+        func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
+        let (memory, disk) = (whole(plan.memoryBytes / 1e9), max(10, whole(plan.diskBytes / 1e9)))
+        return """
+            \(plan.nodes) machines, each with 2 cores, \(memory) GB of memory and \(disk) GB of SSD
+
+            cluster.json   "replication": 3, "partitions": \(plan.partitions)
+            peak           \(whole(load.messagesASecond)) messages and \
+            \(whole(load.messagesASecond * load.receivers)) deliveries a second, \(whole(load.sessions)) sessions
+            one node down  each of the others has \(whole(plan.sessions)) sessions and uses \
+            \(whole(plan.busyCores * 100)) % of a core
+            disk           at most half full after \(days) days; attachments come on top
+
+            This is an estimate. Check it on your machines with roost bench.
+            """
+    }
+}

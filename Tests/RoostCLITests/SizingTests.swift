@@ -1,0 +1,42 @@
+import ArgumentParser
+import Foundation
+import Testing
+
+@testable import RoostCLI
+
+@Suite struct SizingTests {
+    private func plan(_ change: (inout Sizing.Load) -> Void, _ costs: [UnitCost: Double] = [:]) -> Sizing? {
+        var load = Sizing.Load(users: 1_000, messagesADay: 86_400, sessions: 100, contentBytes: 100, days: 1, peak: 1)
+        change(&load)
+        return Sizing.smallest(for: load) { costs[$0] ?? 0 }
+    }
+
+    @Test func threeNodesEachHoldEverything() throws {
+        let small = try #require(plan({ _ in }, [.storedBytes: 150, .sessionKilobytes: 10]))
+        #expect(small.nodes == 3 && small.partitions == 32)
+        #expect(small.diskBytes == 43_200_000)
+        #expect(small.memoryBytes == 1_000_000)
+    }
+
+    @Test func theScarcestResourceDecides() {
+        // Two cores of work need four nodes at half load, and one to lose.
+        #expect(plan({ $0.peak = 2_000 }, [.messageMicroseconds: 700, .deliveryMicroseconds: 100])?.nodes == 5)
+        #expect(plan({ $0.sessions = 300_000 })?.nodes == 7)
+        #expect(plan({ $0.messagesADay = 5e10 })?.nodes == 8)
+        #expect(plan({ $0.sessions = 1e9 }) == nil)
+    }
+
+    @Test(arguments: ["--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12"])
+    func absurdLoadsAreRefused(option: String) throws {
+        let command = try PlanCommand.parse(["--users=10", "--messages-a-day=1000", option])
+        #expect(throws: Failure.self) { try command.report() }
+    }
+
+    @Test func thePageHasTheSameFigures() throws {
+        let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/sizing.md").standardized
+        let page = try String(contentsOf: path, encoding: .utf8)
+        let rows = UnitCost.allCases.map { "| \($0.rawValue) | \(String(format: "%g", $0.value)) |" }
+        let example = try PlanCommand.parse(["--users=100000", "--messages-a-day=2000000"]).report()
+        for text in rows + [example] where !page.contains(text) { Issue.record("docs/sizing.md lacks:\n\(text)") }
+    }
+}
