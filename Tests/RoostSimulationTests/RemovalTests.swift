@@ -86,5 +86,10 @@ import Testing
         #expect(members?.map(\.user) == [bob.user] && members?.first?.role == .owner)
         let history = try world.read(HistoryRead(of: former, for: bob.user, before: nil, after: 0, limit: 9)).get()
         #expect(history.filter { $0.state?.isDeleted == true }.map(\.sender) == (removes ? [ada.user] : []))
+        let late = SendCommand(
+            conversation: ConversationID(direct: ada.user, bob.user), peer: nil, sender: bob.user, device: bob.device,
+            id: MessageID(.version4(using: &world.generator)), type: "text", content: ByteBuffer(string: "1"),
+            order: SendOrder(session: SessionID(1), run: 0, counter: 1, base: 1))
+        #expect(world.propose(.send(late)) == .rejected(.unknownUser))
     }
 }

@@ -83,6 +83,9 @@ struct MemberTable: Sendable {
 
     func settings(of user: UserID) -> MemberSettings { settings[user] ?? MemberSettings() }
 
+    /// In a direct conversation: whether one of the two accounts is deleted.
+    var isClosed: Bool { settings.values.contains { $0.isGone } }
+
     mutating func set(_ changed: MemberSettings, of user: UserID) {
         settings[user] = changed == MemberSettings() ? nil : changed
     }

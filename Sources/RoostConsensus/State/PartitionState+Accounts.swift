@@ -52,7 +52,8 @@ extension PartitionState {
             if let avatar = change.avatar { record.profile.avatar = avatar }
             if let meta = change.meta { record.profile.meta = meta }
             guard limits.allow(record.profile) else { return .rejected(.invalid) }
-        case .passwordHash(let hash):
+        case .passwordHash(let hash, let expected):
+            guard expected == nil || expected == record.passwordHash else { return .rejected(.tokenRevoked) }
             record.passwordHash = hash
             record.revocations.revokeAll()
             output.tokensRevoked.append(UserRevocations(user: user, revocations: record.revocations))

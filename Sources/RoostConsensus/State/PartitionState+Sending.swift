@@ -95,6 +95,7 @@ extension PartitionState {
         if command.peer != nil && !conversation.isDirect { return .conflict }
         guard let role = conversation.members.role(of: command.sender) else { return .notMember }
         if let seq = command.details?.replyTo, !canRead(command.sender, conversation.id, seq) { return .unknownMessage }
+        if conversation.isDirect, conversation.members.isClosed { return .unknownUser }
         // They would not see their own message on another device.
         if conversation.members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
         return conversation.type == .channel && role == .member ? .notAllowed : nil

@@ -48,6 +48,7 @@ extension PartitionState {
         settings.mutedUntil = command.mutedUntil ?? settings.mutedUntil
         settings.isArchived = command.isArchived ?? settings.isArchived
         settings.isPinned = command.isPinned ?? settings.isPinned
+        settings.isGone = settings.isGone || command.isGone
         settings.clearedTo = max(settings.clearedTo, min(command.clearedTo ?? 0, conversation.lastSeq))
         settings.hidden = settings.hidden.filter { $0 > settings.clearedTo }
         set(settings, of: command.user, at: position, into: &output)

@@ -71,7 +71,9 @@ extension Partition {
             let id = node.onCore { MessageID(.version4(using: &$0.generator)) }
             return Command.send(SendCommand(.delete, of: seq, in: conversation, by: user, id: id))
         }
-        if found.mustLeave {
+        if found.mustLeave, conversation.isDerived {
+            commands.append(.setMemberSettings(.init(conversation, of: user, isGone: true)))
+        } else if found.mustLeave {
             commands.append(
                 .changeMembers(.init(conversation: conversation, actor: user, users: [user], action: .remove)))
         }

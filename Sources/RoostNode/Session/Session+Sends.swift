@@ -244,7 +244,7 @@ extension Session {
     private static func describe(_ rejection: Rejection) -> (ErrorCode, String) {
         switch rejection {
         case .unknownConversation: (.unknownConversation, "conversation_id: there is no such conversation")
-        case .unknownUser: (.unknownUser, "to_user: there is no such user")
+        case .unknownUser: (.unknownUser, "there is no such user, or their account is deleted")
         case .notMember: (.notMember, "you are not a member of this conversation")
         case .notAllowed: (.notMember, "only the owner and admins may post in a channel")
         case .idReused: (.idReused, "id: this id was already used for another message")

@@ -58,8 +58,8 @@ public enum AccountChange: Sendable, Equatable {
     case hidesReceipts(Bool)
     case reachability(Reachability)
     case profile(ProfileChange)
-    /// Revokes all existing tokens.
-    case passwordHash(String)
+    /// Revokes all existing tokens. With `replacing`, it is refused unless that is still the account's hash.
+    case passwordHash(String, replacing: String? = nil)
     case block(UserID)
     case unblock(UserID)
     /// Permanent. The username cannot be registered again.
@@ -107,7 +107,9 @@ extension AccountChange: WireValue {
         case .hidesReceipts(let hides): put(.hidesReceipts, hides)
         case .reachability(let reachability): put(.reachability, reachability)
         case .profile(let profile): put(.profile, profile)
-        case .passwordHash(let hash): put(.passwordHash, hash)
+        case .passwordHash(let hash, let former):
+            put(.passwordHash, hash)
+            buffer.write(former)
         case .block(let user): put(.block, user)
         case .unblock(let user): put(.unblock, user)
         case .deleted(let cleanup): put(.deleted, cleanup)
@@ -122,7 +124,7 @@ extension AccountChange: WireValue {
         case .hidesReceipts: self = .hidesReceipts(try buffer.read())
         case .reachability: self = .reachability(try buffer.read())
         case .profile: self = .profile(try buffer.read())
-        case .passwordHash: self = .passwordHash(try buffer.read())
+        case .passwordHash: self = .passwordHash(try buffer.read(), replacing: try buffer.read())
         case .block: self = .block(try buffer.read())
         case .unblock: self = .unblock(try buffer.read())
         case .deleted: self = .deleted(try buffer.read())

@@ -84,9 +84,11 @@ public struct SetMemberSettingsCommand: Sendable, Equatable, StoredCommand, Wire
     public var isPinned: Bool?
     /// It only rises.
     public var clearedTo: UInt64?
+    /// It cannot be undone.
+    public var isGone: Bool
     public init(
         _ conversation: ConversationID, of user: UserID, mutedUntil: Int64? = nil, isArchived: Bool? = nil,
-        isPinned: Bool? = nil, clearedTo: UInt64? = nil
+        isPinned: Bool? = nil, clearedTo: UInt64? = nil, isGone: Bool = false
     ) {
         self.conversation = conversation
         self.user = user
@@ -94,13 +96,14 @@ public struct SetMemberSettingsCommand: Sendable, Equatable, StoredCommand, Wire
         self.isArchived = isArchived
         self.isPinned = isPinned
         self.clearedTo = clearedTo
+        self.isGone = isGone
     }
 
     static var tag: CommandTag { .setMemberSettings }
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(conversation) }
     static var fields: some WireFields<Self> {
-        FieldList({ ($0.conversation, $0.user, $0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo) }, Self.init)
+        FieldList({ ($0.conversation, $0.user, $0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.isGone) }, Self.init)
     }
 }
 

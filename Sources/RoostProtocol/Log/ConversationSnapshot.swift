@@ -34,9 +34,11 @@ public struct MemberSettings: Sendable, Hashable, WireRecord, BinaryCodable {
     public var hiddenAbove: UInt64?
     /// Seqs of the messages that they have deleted for themselves; sorted.
     public var hidden: [UInt64]
+    /// Their account is deleted. Nobody leaves a direct conversation, so this closes it instead.
+    public var isGone: Bool
     public init(
         mutedUntil: Int64 = 0, isArchived: Bool = false, isPinned: Bool = false, clearedTo: UInt64 = 0,
-        hiddenAbove: UInt64? = nil, hidden: [UInt64] = []
+        hiddenAbove: UInt64? = nil, hidden: [UInt64] = [], isGone: Bool = false
     ) {
         self.mutedUntil = mutedUntil
         self.isArchived = isArchived
@@ -44,10 +46,11 @@ public struct MemberSettings: Sendable, Hashable, WireRecord, BinaryCodable {
         self.clearedTo = clearedTo
         self.hiddenAbove = hiddenAbove
         self.hidden = hidden
+        self.isGone = isGone
     }
 
     static var fields: some WireFields<Self> {
-        FieldList({ ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove, $0.hidden) }, Self.init)
+        FieldList({ ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove, $0.hidden, $0.isGone) }, Self.init)
     }
 }
 

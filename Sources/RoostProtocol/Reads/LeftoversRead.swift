@@ -23,7 +23,7 @@ public struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
 public struct Leftovers: Sendable, Equatable, WireRecord {
     /// The conversation, and how far it was searched.
     public var place: SyncRequest.Place
-    /// It is a group or channel that the user still belongs to.
+    /// It is a group or channel that the user still belongs to, or a direct conversation that is still open.
     public var mustLeave: Bool
     /// Seqs of the user's messages.
     public var messages: [UInt64]

@@ -42,9 +42,9 @@ struct PasswordRoutes {
         let accounts = Accounts(node: node, passwords: passwords)
         try accounts.require(body.new, of: account.role)
         let hash = try await accounts.hash(body.new, for: .init(context.address, caller.user))
-        // Hashing is slow, and a reset in the meantime must not be overwritten.
+        // Hashing is slow, and the token may have been revoked or the password reset in the meantime.
         try await self.accounts.confirm(caller)
-        try await node.apply(.changeAccount(.init(caller.user, .passwordHash(hash))))
+        try await node.apply(.changeAccount(.init(caller.user, .passwordHash(hash, replacing: account.passwordHash))))
         self.accounts.forget(caller.user)
         guard let changed = try await node.ask(AccountRead(caller.user)), changed.passwordHash == hash,
             !changed.disabled

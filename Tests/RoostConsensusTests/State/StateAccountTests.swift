@@ -70,6 +70,15 @@ import Testing
         #expect(machine.last.tokensRevoked.map(\.user) == [user(1)])
     }
 
+    @Test func aPasswordChangeDoesNotOverwriteAReset() {
+        var machine = Machine()
+        machine.apply(.createAccount(account(1)))
+        machine.apply(.changeAccount(.init(user(1), .passwordHash("reset"))))
+        let late = AccountChange.passwordHash("stolen", replacing: account(1).passwordHash)
+        #expect(machine.apply(.changeAccount(.init(user(1), late))) == .rejected(.tokenRevoked))
+        #expect(machine.apply(.changeAccount(.init(user(1), .passwordHash("own", replacing: "reset")))) == .done)
+    }
+
     @Test func aDeletedAccountKeepsItsNameAlone() {
         var machine = Machine()
         machine.apply(.createAccount(account(1)))
