@@ -11,16 +11,20 @@ import GRDB
 /// so a send does not update the conversation's row.
 enum Schema {
     static func prepare(_ writer: some DatabaseWriter) throws {
-        guard try writer.read({ try !migrator.hasBeenSuperseded($0) }) else {
+        let applied = try writer.read { try migrator.appliedIdentifiers($0) }
+        if let unknown = applied.subtracting(migrator.migrations).max() {
+            // Not `.corrupt`, which would set a healthy database aside.
             throw StoreError.failed(
-                "the database is from another version of Roost: use that version, or give the node a new data_dir")
+                "the database has format \(unknown), which this version of Roost cannot read. Its data is untouched: "
+                    + "install the version that wrote it, or see \"Going back\" in docs/upgrading.md")
         }
         try migrator.migrate(writer)
     }
 
+    /// A migration is named after the release that brings it, and never changes afterwards.
     private static var migrator: DatabaseMigrator {
         var migrator = DatabaseMigrator()
-        migrator.registerMigration("1") { db in
+        migrator.registerMigration("1.0") { db in
             for part in [log, state, messages] { try db.execute(sql: part) }
         }
         return migrator

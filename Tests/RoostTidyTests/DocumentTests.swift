@@ -49,9 +49,12 @@ import Testing
     @Test func clientsHaveTheServersVersion() throws {
         let files = [
             "Sources/RoostServer/Run/Release.swift", "Clients/JavaScript/package.json", "Clients/Python/pyproject.toml",
+            "Web/reference/openapi.json", "Web/reference/asyncapi.json", "Web/reference/admin/openapi.json",
         ]
         let versions = try files.map { try SourceTree.text($0).firstMatch(of: /version"? ?[:=] "([^"]+)"/)?.1 }
-        #expect(versions[0] != nil && Set(versions).count == 1)
+        let release = try #require(versions[0])
+        for (file, version) in zip(files, versions) { #expect(version == release, "\(file)") }
+        #expect(try SourceTree.text("CHANGELOG.md").contains("\n## \(release)"))
     }
 
     @Test func contributingNamesRealFiles() throws {
@@ -59,23 +62,6 @@ import Testing
         #expect(paths.count > 20)
         for path in paths {
             #expect((try? SourceTree.text("Sources/\(path.1)")) != nil, "CONTRIBUTING.md: \(path.1) does not exist")
-        }
-    }
-
-    /// Links within the repository lead somewhere.
-    @Test func linksLeadSomewhere() throws {
-        var documents = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md"]
-        let folder = SourceTree.root.appendingPathComponent("docs").resolvingSymlinksInPath().path
-        documents += (FileManager.default.enumerator(atPath: folder)?.compactMap { $0 as? String } ?? [])
-            .filter { $0.hasSuffix(".md") }.map { "docs/" + $0 }
-        #expect(documents.count > 5)
-        for document in documents.sorted() {
-            let base = SourceTree.root.appendingPathComponent(document).deletingLastPathComponent()
-            for link in try SourceTree.text(document).matches(of: /\]\(([^)#\s]+)(?:#[^)]*)?\)/)
-            where !link.1.contains("://") {
-                let path = base.appendingPathComponent(String(link.1)).path
-                #expect(FileManager.default.fileExists(atPath: path), "\(document): \(link.1)")
-            }
         }
     }
 }

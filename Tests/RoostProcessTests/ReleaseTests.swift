@@ -1,0 +1,200 @@
+import Foundation
+import Testing
+
+@testable import RoostCLI
+
+private let releases = URL(fileURLWithPath: #filePath).appending(path: "../../Releases").standardized
+private let newRelease = ProcessInfo.processInfo.environment["ROOST_KEEP_RELEASE"]
+
+extension ProcessSuite {
+    /// See `Tests/Releases/README.md`.
+    @Suite("Data of released versions") struct ReleaseTests {
+        @Test(
+            "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(6)),
+            arguments: ["1.0"], [false, true])
+        func opens(release: String, fromLogAlone: Bool) async throws {
+            let folder = releases.appending(path: release)
+            if release == newRelease, !fromLogAlone { try await KeptNode.record(into: folder) }
+            let kept = try JSON(Data(contentsOf: folder.appending(path: "answers.json")))
+            let cluster = try ProcessCluster(nodes: 1, settings: KeptNode.settings)
+            defer { cluster.remove() }
+            try await cluster.tar("-xzf", folder.appending(path: "data.tar.gz").path)
+            if fromLogAlone {
+                // What a new replica does: it derives all state from the old entries.
+                let data = URL(fileURLWithPath: cluster.directory + "/data/node-1")
+                for partition in 0..<2 { try Data().write(to: data.appending(path: "rebuild-\(partition)")) }
+                try FileManager.default.removeItem(at: data.appending(path: "search.db"))
+            }
+            try await cluster.startAll()
+            let node = KeptNode(cluster: cluster, key: try #require(kept["api_key"].string))
+            try #require(kept["answers"].array.count > 15)
+            for old in kept["answers"].array {
+                let path = try #require(old["path"].string)
+                let now = try await node.call("GET", path, as: old["as"].string).json
+                #expect(old["answer"].losses(in: now, at: path) == [])
+            }
+            try await node.carryOn(group: try #require(kept["group"].string), file: try #require(kept["file"].string))
+            #expect(cluster.logs.contains("damaged") == fromLogAlone, "\(cluster.logs)")
+        }
+    }
+}
+
+/// A node with a little data of every feature.
+private struct KeptNode {
+    let cluster: ProcessCluster
+    /// Unlike a token, an API key does not expire.
+    let key: String
+
+    static let settings = """
+        ,"partitions":2,"security":{"scrypt_log_n":10},"files":{"min_free_bytes":0},
+        "limits":{"device_expiry_seconds":315360000},
+        "hooks":[{"name":"shop","url":"http://127.0.0.1:9/","events":["message.*"],"allow_private":true,
+        "secret":"whsec_b25seS1mb3ItdGhpcy10ZXN0LW5ldmVyLXVzZS1pdA=="}]
+        """
+    private static let firstMessage = #""id":"00000000-0000-4000-8000-000000000001","content":"apple Ünïcödé 🐓""#
+
+    @discardableResult
+    func call(_ method: String, _ path: String, _ body: String? = nil, as user: String? = nil) async throws
+        -> HTTPResult
+    {
+        let isAdmin = path.hasPrefix("/admin/")
+        let answer = try await cluster.served {
+            try await HTTP.call(
+                port: isAdmin ? cluster.nodes[0].adminPort : cluster.nodes[0].clientPort, method,
+                String(path.trimmingPrefix(/http:..[^\/]+/)), body: body, token: isAdmin ? nil : key,
+                headers: user.map { ["roost-as": $0] } ?? [:])
+        }
+        guard answer.status < 400 else { throw HarnessError("\(method) \(path): \(answer.json)") }
+        return answer
+    }
+
+    @discardableResult
+    private func post(_ fields: String, to group: String, as user: String) async throws -> Int? {
+        let body = #"{"conversation_id":"\#(group)",\#(fields)}"#
+        return try await call("POST", "/api/server/messages", body, as: user).json["seq"].int
+    }
+
+    /// Checks what no recorded answer shows: the file, the password, the device's cursor and the message ids.
+    func carryOn(group: String, file: String) async throws {
+        let address = try #require(try await call("GET", "/api/files/\(file)", as: "bob").headers["location"])
+        #expect(try await call("GET", address).body == Array("recipe".utf8))
+        let login = try await call("POST", "/api/login", ProcessCluster.credentials("bob")).json
+        let bob = Account(name: "bob", id: login["user_id"].string ?? "", token: login["access_token"].string ?? "")
+        let phone = try await cluster.live(bob, "phone", at: 0)
+        #expect(try await post(Self.firstMessage, to: group, as: "ada") == 1)
+        try await post(#""content":"new""#, to: group, as: "ada")
+        try await eventually("the new message") { phone.frames("message").last?["content"].string == "new" }
+        #expect(phone.frames("message").map { $0["content"].string } == ["unread", "new"])
+    }
+
+    // MARK: Recording
+
+    static func record(into folder: URL) async throws {
+        try await ProcessCluster.run(nodes: 1, settings: settings) { cluster in
+            let key = try await cluster.admin(0, "/admin/apikeys", post: #"{"name":"kept"}"#).json["key"].string
+            let node = KeptNode(cluster: cluster, key: try #require(key))
+            let (ada, bob) = (try await cluster.account("ada"), try await cluster.account("bob"))
+            let group = try await cluster.conversation("group", ada, with: [bob])
+            try await node.fillAccounts()
+            let file = try await node.fill(group, ada, bob)
+            let answers = """
+                {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","answers":[
+                \(try await node.answers(group).joined(separator: ",\n"))
+                ]}
+
+                """
+            try #require(try await cluster.terminate(0) == .code(0))
+            try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+            try Data(answers.utf8).write(to: folder.appending(path: "answers.json"))
+            // Certificates expire, and the node issues new ones.
+            try await cluster.tar("-czf", folder.appending(path: "data.tar.gz").path, "--exclude=tls", "data/node-1")
+        }
+    }
+
+    private func fillAccounts() async throws {
+        let cyd = try await cluster.account("cyd")
+        for name in ["dan", "shop:1"] { try await call("PUT", "/api/server/users/\(name)", "{}") }
+        let changes = [
+            ("ada", "PUT", "me", #"{"name":"Countess","avatar":"a.png","meta":{"theme":"dark"},"hide_receipts":true}"#),
+            ("ada", "PUT", "blocks/cyd", "{}"),
+            ("ada", "POST", "conversations", #"{"type":"channel","name":"News","user_ids":["bob"]}"#),
+            ("ada", "POST", "server/messages", #"{"to_user":"bob","type":"order","content":{"number":7}}"#),
+            ("ada", "PUT", "settings", #"{"hide_last_seen":true,"reachable_by":"contacts"}"#),
+            ("bob", "PUT", "devices/tablet/push", #"{"provider":"webhook","token":"abc"}"#),
+            ("cyd", "POST", "server/messages", #"{"to_user":"cyd","content":"gone in an hour","ttl":3600}"#),
+            ("dan", "DELETE", "me", "{}"),
+        ]
+        for (user, method, path, body) in changes { try await call(method, "/api/" + path, body, as: user) }
+        for path in ["users/\(cyd.id)/disable", "keys/rotate", "hooks/shop/pause"] {
+            try await call("POST", "/admin/" + path, "{}")
+        }
+    }
+
+    /// Returns the id of the attached file.
+    private func fill(_ group: String, _ ada: Account, _ bob: Account) async throws -> String {
+        let upload = try await call("POST", "/api/files", #"{"name":"a.txt","type":"text/plain","size":6}"#, as: "ada")
+        let file = try #require(upload.json["file_id"].string)
+        try await call("PUT", try #require(upload.json["upload"]["url"].string), "recipe")
+        try await post(Self.firstMessage, to: group, as: "ada")
+        let (desk, phone) = (try await cluster.live(ada, "desk", at: 0), try await cluster.live(bob, "phone", at: 0))
+        let frames = [
+            #""content":"appel pie","reply_to":1,"mentions":["bob"],"silent":true,"meta":{"a":1}"#,
+            #""content":"","attachments":[{"file_id":"\#(file)"}]"#, #""content":"oops""#, #""content":"boring""#,
+            #""op":"edit","seq":2,"content":"apple pie""#, #""op":"delete","seq":4"#, #""op":"pin","seq":1"#,
+            #""op":"react","seq":1,"emoji":["👍"]"#,
+        ]
+        try phone.text(#"{"op":"read","conversation_id":"\#(group)","seq":1}"#)
+        for fields in frames {
+            let id = newID()
+            try desk.text(#"{"id":"\#(id)","conversation_id":"\#(group)",\#(fields)}"#)
+            try #require(try await desk.answer(to: id)["op"].string == "accepted")
+        }
+        let path = "/api/conversations/\(group)"
+        try await call("PUT", path, #"{"name":"Tea","avatar":"cup"}"#, as: "ada")
+        try await call("POST", path + "/members", #"{"action":"add","user_ids":["shop:1"]}"#, as: "ada")
+        try await call("POST", path + "/members", #"{"action":"promote","user_ids":["bob"]}"#, as: "ada")
+        try await call("PUT", path + "/me", #"{"archived":true,"pinned":true}"#, as: "bob")
+        try await call("PUT", path + "/me", #"{"muted_until":4000000000}"#, as: "ada")
+        try await call("DELETE", path + "/messages/5?for=me", as: "bob")
+        try await call("POST", "/api/reports", #"{"conversation_id":"\#(group)","seq":1,"reason":"sour"}"#, as: "bob")
+        // Acknowledgements are committed about a second late. If this is too short, the check that follows fails.
+        try await pause(for: .seconds(4))
+        for session in [desk, phone] { session.drop() }
+        try await post(#""content":"unread""#, to: group, as: "ada")
+        return file
+    }
+
+    /// Only answers that do not change with time.
+    private func answers(_ group: String) async throws -> [String] {
+        let parts = ["", "/members", "/messages", "/messages/1/reactions"].map { "conversations/\(group)\($0)" }
+        let own = ["me", "settings", "blocks", "push", "conversations", "users?q=coun", "search?q=appl"] + parts
+        let calls =
+            ["ada", "bob"].flatMap { user in own.map { (user, "/api/\($0)") } }
+            + ["users", "reports"].map { ("", "/admin/\($0)") }
+        var answers: [String] = []
+        for (user, path) in calls {
+            let body = String(decoding: try await call("GET", path, as: user).body, as: UTF8.self)
+            answers.append(#"{"as":"\#(user)","path":"\#(path)","answer":\#(body)}"#)
+        }
+        return answers
+    }
+}
+
+extension ProcessCluster {
+    fileprivate func tar(_ arguments: String...) async throws {
+        let tar = try ChildProcess("tar", ["-C", directory] + arguments, log: directory + "/tar")
+        guard try await tar.exited() == .code(0) else { throw HarnessError(tar.errors) }
+    }
+}
+
+extension JSON {
+    /// What is missing or different in a newer answer. New fields are allowed.
+    fileprivate func losses(in newer: JSON, at path: String) -> [String] {
+        switch (self, newer) {
+        case (.object(let fields), .object): fields.flatMap { $1.losses(in: newer[$0], at: "\(path).\($0)") }
+        case (.array(let old), .array(let new)) where old.count == new.count:
+            old.indices.flatMap { old[$0].losses(in: new[$0], at: "\(path)[\($0)]") }
+        default: self == newer ? [] : ["\(path) was \(self), and is \(newer)"]
+        }
+    }
+}

@@ -1,0 +1,23 @@
+import Foundation
+import GRDB
+import RoostStorage
+import Testing
+
+@Suite struct SchemaTests {
+    @Test func aNewerDatabaseIsRefusedAndLeftAlone() throws {
+        let directory = try TemporaryDirectory()
+        try SQLiteStore(directory: directory.path).close()
+        let newer = try DatabaseQueue(path: directory.path + "/roost.db")
+        // To this version, the missing table would look like damage.
+        try newer.write {
+            try $0.execute(sql: "INSERT INTO grdb_migrations VALUES ('1.99'); ALTER TABLE facts RENAME TO later")
+        }
+        defer { try? newer.close() }
+
+        let error = #expect(throws: StoreError.self) { try SQLiteStore.openOrSetAside(directory: directory.path) }
+        #expect("\(String(describing: error))".contains("format 1.99"))
+        #expect(!DataDirectory.hasSetAside(directory.path) && DataDirectory.condemned(directory.path) == nil)
+        let isUntouched = try newer.read { try $0.tableExists("later") && !$0.tableExists("facts") }
+        #expect(isUntouched)
+    }
+}
