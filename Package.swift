@@ -158,6 +158,7 @@ let package = Package(
             name: "RoostCLITests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostNode", "RoostServer", "RoostClient", "RoostCLI", nioCore, nioPosix,
+                .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             swiftSettings: settings),
         .testTarget(name: "RoostTidyTests", swiftSettings: settings),

@@ -319,6 +319,8 @@ export interface Draft {
   mentions?: string[]
   /** Nobody's phone rings. */
   silent?: boolean
+  /** W3C Trace Context. If it is sampled, the nodes log what they do with the message. */
+  traceparent?: string
   /** Seconds after which it disappears, where that is not what the conversation has. */
   ttl?: number
   meta?: { [key: string]: Json }

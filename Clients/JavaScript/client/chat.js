@@ -111,8 +111,8 @@ export class Chat extends Live {
     const draft = typeof message === 'string' ? { text: message } : message
     const { text = '', content = text, type = 'text', replyTo, mentions, silent, meta, files = [] } = draft
     this.#typing.sent()
-    const { ttl = this.conversation.ttl ?? undefined } = draft
-    const fields = { type, content, reply_to: replyTo?.seq ?? undefined, mentions, silent, ttl, meta }
+    const { ttl = this.conversation.ttl ?? undefined, traceparent } = draft
+    const fields = { type, content, reply_to: replyTo?.seq ?? undefined, mentions, silent, ttl, meta, traceparent }
     if (files.length === 0) return this.#perform('send', fields)
     return this.#done(this.#core.files.describe(Array.from(files)).then(attachments =>
       this.#core.operations.perform('send', this.id, { ...fields, attachments })))

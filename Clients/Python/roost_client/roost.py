@@ -48,6 +48,8 @@ class Extras(TypedDict, total=False):
     attachments: list[Attachment]
     """From `files.upload`, or from another message to forward them."""
     silent: bool
+    traceparent: str
+    """W3C Trace Context. If it is sampled, the nodes log what they do with the message."""
     ttl: int
     meta: dict[str, Any]
 

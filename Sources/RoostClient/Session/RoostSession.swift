@@ -74,11 +74,13 @@ public actor RoostSession {
     ///   - content: one JSON value, passed on byte for byte.
     ///   - details: the message it replies to, mentions and so on.
     ///   - id: must be the same when the message is retried.
+    ///   - trace: makes the nodes log what they do with the message.
     public func submit(
         content: ByteBuffer, type: String = "text", to target: SendTarget, details: MessageDetails? = nil,
-        id: MessageID = ClientIDs.message()
+        id: MessageID = ClientIDs.message(), trace: TraceParent? = nil
     ) -> SendTicket {
         var send = ClientSend(id: id, conversation: nil, type: type, content: content, details: details)
+        send.trace = trace
         switch target {
         case .conversation(let conversation): send.conversation = conversation
         case .user(let user): send.toUser = user.description

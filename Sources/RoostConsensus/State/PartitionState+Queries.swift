@@ -183,7 +183,8 @@ extension PartitionState {
             let done = read.after?.conversation == id ? read.after?.seq ?? 0 : 0
             let after = max(done, ranges.first?.after ?? 0, conversation.retention.floor)
             let through = ranges.last?.through ?? conversation.lastSeq
-            let mustLeave = conversation.isDirect ? !conversation.members.isClosed : conversation.members.isCurrent(read.user)
+            let mustLeave =
+                conversation.isDirect ? !conversation.members.isClosed : conversation.members.isCurrent(read.user)
             if mustLeave || read.cleanup == .removeMessages && after < through {
                 next = (id, mustLeave, SeqRange(after: after, through: through))
             }

@@ -12,6 +12,9 @@ extension Node: NodeService {
     package func makeUUID() async -> UUID128 { .version4(using: &generator) }
 
     package func propose(_ command: Command) async -> CommandResult {
+        if let parent = TraceParent.current, let send = command.sending {
+            beginTrace(TracedMessage(parent, sender: send.sender, id: send.id))
+        }
         guard let given = command.sending, given.needsChecks(context) else {
             return await propose(command, deadline: CallDeadline.current)
         }

@@ -1,3 +1,4 @@
+import Logging
 import RoostCluster
 import RoostConsensus
 import RoostModel
@@ -214,6 +215,7 @@ extension Node {
         case .accept: break
         }
         for item in batch.items {
+            trace("delivering", item.message.id, from: item.message.sender, ["sessions": "\(item.targets.count)"])
             // Encoded once for all receivers here.
             let tail = MessageFrame.encodeTail(item.message)
             for target in item.targets {

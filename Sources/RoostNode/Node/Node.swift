@@ -41,6 +41,7 @@ package actor Node: CoreActor {
     var layout: [[NodeID]] = []
     /// Version of the peer protocol that all members speak.
     var spoken: UInt16 = 1
+    var traces = TraceTable()
     var proposingRing = false
     var leaving = Leaving()
 

@@ -68,7 +68,10 @@ extension Partition {
             node.onCore { $0.signingKeysChanged(keys) }
         }
         if let ring = output.ring { node.onCore { $0.learned(ring) } }
-        node.onCore { $0.mark(self) }
+        node.onCore { [committed = output.committed] in
+            $0.traceApplied(committed, in: self.id, asLeader: leads)
+            $0.mark(self)
+        }
         serveReads()
     }
 

@@ -6,6 +6,7 @@ extension Session {
     /// Changes need no place in the send order: a client that knows the seq has seen the message committed.
     func handle(_ change: ClientChange) {
         let command = change.command(id: change.id ?? makeMessageID(), from: request.user, on: request.device)
+        beginTrace(change.trace, of: command.id)
         guard pendingSends < context.configuration.limits.maxPendingSends * 2 else {
             return refuse(.rateLimited, Self.rateDetail, id: change.id, retryAfter: 500)
         }

@@ -1,4 +1,5 @@
 import DequeModule
+import Logging
 import NIOCore
 import RoostCluster
 import RoostModel
@@ -32,6 +33,7 @@ extension Session {
     }
 
     private func handle(_ send: ClientSend) {
+        beginTrace(send.trace, of: send.id)
         guard let name = send.toUser else {
             if let conversation = send.conversation { start(send, to: conversation, peer: nil) }
             return
@@ -143,6 +145,7 @@ extension Session {
         let command = SendCommand(
             conversation: conversation, peer: peer, sender: request.user, device: request.device,
             id: send.id ?? makeMessageID(), type: send.type, content: send.content, order: .none, details: send.details)
+        if send.id == nil { beginTrace(send.trace, of: command.id) }
         submit(command, given: send.id)
     }
 
@@ -217,6 +220,7 @@ extension Session {
         switch result {
         case .sent(let conversation, let seq, let sentAt):
             context.counters.accepted.increment()
+            trace("accepted", id, ["conversation_id": "\(conversation)", "seq": "\(seq)"])
             if answerWanted {
                 write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt))
             }
@@ -264,6 +268,7 @@ extension Session {
     }
 
     func refuse(_ code: ErrorCode, _ detail: String, id: MessageID?, retryAfter: UInt32? = nil) {
+        trace("refused", id, ["code": "\(code.rawValue)"])
         write(ServerError(code: code, detail: detail, retryAfterMilliseconds: retryAfter, id: id))
     }
 }

@@ -38,6 +38,8 @@ actor Session: CoreActor {
     var screening: [ConversationID: Deque<ScreenedSend>] = [:]
     var screeningTickets: UInt64 = 0
     var pendingSends = 0
+    /// Whether the client has ever sent a `traceparent`.
+    var hasTraced = false
     /// Why the socket is not read: too many sends without an answer; a client that does not read its answers.
     var pausedBySends = false
     private var pausedByAnswers = false

@@ -17,6 +17,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
     /// The seq of the message.
     public var target: UInt64
     public var kind: Kind
+    public var trace: TraceParent?
     public init(id: MessageID?, conversation: ConversationID, target: UInt64, kind: Kind) {
         self.id = id
         self.conversation = conversation
@@ -53,6 +54,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
 
     init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
         id = try json.optional("id")
+        trace = json.trace
         conversation = try json.required("conversation_id")
         target = try json.seq("seq")
         switch input.op {
@@ -66,6 +68,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
 
     package func writeFields(to json: inout JSONText) {
         json.field("id", ifPresent: id)
+        json.field("traceparent", ifPresent: trace?.description)
         json.field("conversation_id", conversation)
         json.field("seq", target)
         switch kind {

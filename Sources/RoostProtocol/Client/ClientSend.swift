@@ -13,6 +13,7 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
     /// One JSON value, byte for byte; a slice of the frame.
     public var content: ByteBuffer
     public var details: MessageDetails?
+    public var trace: TraceParent?
     public init(
         id: MessageID?, conversation: ConversationID?, toUser: String? = nil, type: String = "text",
         content: ByteBuffer, details: MessageDetails? = nil
@@ -42,6 +43,7 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
 
     init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
         id = try json.optional("id")
+        trace = json.trace
         conversation = try json.optional("conversation_id")
         let hasAlias = json["toUser"] != nil
         if hasAlias, json["to_user"] != nil { throw .duplicate("to_user") }
@@ -56,6 +58,7 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
 
     package func writeFields(to json: inout JSONText) {
         json.field("id", ifPresent: id)
+        json.field("traceparent", ifPresent: trace?.description)
         json.field("conversation_id", ifPresent: conversation)
         json.field("to_user", ifPresent: toUser)
         json.field("type", type)

@@ -103,7 +103,9 @@ public struct SetMemberSettingsCommand: Sendable, Equatable, StoredCommand, Wire
     static var needsIdentity: Bool { true }
     var home: HomePartition { .of(conversation) }
     static var fields: some WireFields<Self> {
-        FieldList({ ($0.conversation, $0.user, $0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.isGone) }, Self.init)
+        FieldList(
+            { ($0.conversation, $0.user, $0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.isGone) },
+            Self.init)
     }
 }
 

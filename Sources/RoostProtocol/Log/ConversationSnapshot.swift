@@ -50,7 +50,9 @@ public struct MemberSettings: Sendable, Hashable, WireRecord, BinaryCodable {
     }
 
     static var fields: some WireFields<Self> {
-        FieldList({ ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove, $0.hidden, $0.isGone) }, Self.init)
+        FieldList(
+            { ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove, $0.hidden, $0.isGone) },
+            Self.init)
     }
 }
 

@@ -10,6 +10,7 @@ public enum PeerFrame: Sendable, Equatable {
     case clock(WallClock)
     case reaches(Reach)
     case draining
+    case trace(TracedMessage)
     case ring(RingMessage)
     /// `.rows` travels on lane `bulk`.
     case repair(RepairMessage)
@@ -40,7 +41,7 @@ public enum PeerFrame: Sendable, Equatable {
         Reach.self, Draining.self, RingMessage.self, RepairMessage.self, RaftEnvelope.self, Proposal.self,
         ProposalResult.self, ReadCall.self, ReadReply.self, OpenRequest.self, OpenReply.self, SubscriptionEnd.self,
         DeliverBatch.self, StreamStatus.self, AckBatch.self, UserSignal.self, SessionNews.self, RevokedUsers.self,
-        UserRevocations.self, RelayedFrame.self, LaterFrame.self,
+        UserRevocations.self, RelayedFrame.self, TracedMessage.self, LaterFrame.self,
     ]
 
     func accept(_ visitor: inout some FrameVisitor) {
@@ -53,6 +54,7 @@ public enum PeerFrame: Sendable, Equatable {
         case .clock(let body): visitor.visit(body)
         case .reaches(let body): visitor.visit(body)
         case .draining: visitor.visit(Draining())
+        case .trace(let body): visitor.visit(body)
         case .ring(let body): visitor.visit(body)
         case .repair(let body): visitor.visit(body)
         case .raft(let items): visitor.visit(items)

@@ -25,6 +25,7 @@ package struct ClientAPI: HTTPService {
         let authenticator = Authenticator(
             node: node, tokens: tokens, accounts: accounts, outbound: outbound, logger: logger)
         let apiKeys = APIKeyMiddleware(node: node, keys: authenticator.apiKeys, audit: AuditLog(node: node))
+        let tracing = TraceMiddleware(node: node)
         TransferRoutes(node: node, store: files, limits: limits).add(to: table)
         table.seal()
         AccountRoutes(node: node, tokens: tokens, passwords: passwords, limits: limits, accounts: accounts)
@@ -47,13 +48,14 @@ package struct ClientAPI: HTTPService {
         DeviceRoutes(node: node, accounts: accounts).add(to: table)
         table.seal(behind: [
             AuthMiddleware(node: node, authenticator: authenticator, apiKeys: apiKeys, limits: limits),
+            tracing,
             MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
             TurnMiddleware(accounts: accounts, limits: limits),
         ])
         ServerUserRoutes(node: node, tokens: tokens, passwords: passwords, gate: accounts).add(to: table)
         ServerMessageRoutes(node: node, authenticator: authenticator).add(to: table)
         EventRoutes(node: node).add(to: table)
-        table.seal(behind: [apiKeys, MemoryMiddleware(node: node, maxBytes: maxBody)])
+        table.seal(behind: [apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody)])
         routes = table.service(logger)
         admission = WebSocketAdmission(node: node, authenticator: authenticator, core: core, logger: logger)
         chat = .chat(web)

@@ -35,7 +35,7 @@ package struct CrossOrigin: Sendable {
             status: .noContent,
             headers: [
                 "access-control-allow-methods": "GET, POST, PUT, DELETE",
-                "access-control-allow-headers": "authorization, content-type, range, roost-as",
+                "access-control-allow-headers": "authorization, content-type, range, roost-as, traceparent, tracestate",
                 "access-control-max-age": "86400",
             ])
     }

@@ -122,7 +122,10 @@ struct ServerMessageRoutes {
         let command = SendCommand(
             conversation: conversation, peer: peer, sender: sender, device: .server, id: id, type: message.type,
             content: message.content, order: order, details: message.details)
-        guard case .sent(_, let seq, let sentAt) = try await node.apply(.send(command)) else {
+        let result = try await TraceParent.$current.withValue(message.trace ?? TraceParent.current) {
+            try await node.apply(.send(command))
+        }
+        guard case .sent(_, let seq, let sentAt) = result else {
             throw Problem(Rejection.unavailable)
         }
         return Accepted(conversation: conversation, seq: seq, sentAt: sentAt)

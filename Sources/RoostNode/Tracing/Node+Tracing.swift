@@ -1,0 +1,61 @@
+package import Logging
+import RoostConsensus
+import RoostModel
+package import RoostProtocol
+
+extension TraceParent {
+    /// That of the HTTP call which this task serves.
+    @TaskLocal package static var current: TraceParent?
+
+    package func log(_ step: String, _ details: Logger.Metadata, to logger: Logger) {
+        let ids: Logger.Metadata = ["trace_id": "\(traceID)", "span_id": "\(spanID)"]
+        logger.info("trace: \(step)", metadata: details.merging(ids) { $1 })
+    }
+}
+
+/// The ingress tells all nodes which message to look out for, and each logs what it does with it. The notice takes one
+/// hop and the message a commit, so the notice normally arrives first.
+extension Node {
+    private static let traceMilliseconds = 15_000
+
+    func beginTrace(_ message: TracedMessage) {
+        if !traces.contains(message) {
+            guard traces.budget.admits(message.sender, now: context.clock.now()) else { return }
+            received(message)
+            for node in peers.keys.sorted() where node != me { send(control: .trace(message), to: node) }
+        }
+        trace("received", message.id, from: message.sender, ["user_id": "\(message.sender)"])
+    }
+
+    func received(_ message: TracedMessage) {
+        guard traces.insert(message) else { return }
+        schedule(afterMilliseconds: Self.traceMilliseconds) { $0.traces.remove(message) }
+    }
+
+    func traceApplied(_ committed: [CommittedMessage], in partition: PartitionID, asLeader: Bool) {
+        guard !traces.isEmpty else { return }
+        for item in committed {
+            trace(
+                "applied", item.message.id, from: item.message.sender,
+                ["partition": "\(partition)", "index": "\(item.index)", "role": asLeader ? "leader" : "follower"])
+        }
+    }
+
+    func trace(_ step: String, _ id: MessageID, from sender: UserID, _ details: @autoclosure () -> Logger.Metadata) {
+        guard !traces.isEmpty, let parent = traces.takeLine(id, from: sender) else { return }
+        parent.log(step, details().merging(["message_id": "\(id)"]) { $1 }, to: context.logger)
+    }
+}
+
+extension Session {
+    func beginTrace(_ parent: TraceParent?, of id: MessageID?) {
+        guard let parent, let id else { return }
+        hasTraced = true
+        node.onCore { [request] in $0.beginTrace(TracedMessage(parent, sender: request.user, id: id)) }
+    }
+
+    func trace(_ step: String, _ id: MessageID?, _ details: @autoclosure @Sendable () -> Logger.Metadata) {
+        guard hasTraced, let id else { return }
+        node.onCore { [request] in $0.trace(step, id, from: request.user, details()) }
+    }
+}

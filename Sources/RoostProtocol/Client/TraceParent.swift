@@ -1,0 +1,64 @@
+internal import NIOCore
+public import RoostModel
+
+/// The `traceparent` of W3C Trace Context, of a trace that is sampled.
+public struct TraceParent: Sendable, Equatable, LosslessStringConvertible {
+    private let trace: UUID128
+    private let span: UInt64
+
+    /// Nil if the text is malformed or the trace is not sampled. The standard says to carry on without it then.
+    public init?(_ text: String) {
+        let parts = text.utf8.prefix(56).split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
+        guard parts.prefix(4).map(\.count) == [2, 32, 16, 2],
+            // Later versions may have more parts.
+            let version = Self.number(parts[0]), version != 0xff, version > 0 || parts.count == 4,
+            let high = Self.number(parts[1].prefix(16)), let low = Self.number(parts[1].suffix(16)), high | low != 0,
+            let span = Self.number(parts[2]), span != 0, let flags = Self.number(parts[3]), flags & 1 == 1
+        else { return nil }
+        trace = UUID128(high: high, low: low)
+        self.span = span
+    }
+
+    public var traceID: String { Self.hex(trace.high) + Self.hex(trace.low) }
+    public var spanID: String { Self.hex(span) }
+    public var description: String { "00-\(traceID)-\(spanID)-01" }
+
+    private static func number(_ digits: some Collection<UInt8>) -> UInt64? {
+        guard digits.allSatisfy({ "0123456789abcdef".utf8.contains($0) }) else { return nil }
+        return UInt64(String(decoding: digits, as: UTF8.self), radix: 16)
+    }
+
+    private static func hex(_ number: UInt64) -> String {
+        let digits = String(number, radix: 16)
+        return String(repeating: "0", count: 16 - digits.count) + digits
+    }
+}
+
+extension TraceParent: WireValue {
+    func encode(into buffer: inout ByteBuffer) { buffer.write(trace, span) }
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        trace = try buffer.read()
+        span = try buffer.read()
+    }
+}
+
+extension JSONObject {
+    var trace: TraceParent? { self["traceparent"]?.string.flatMap { TraceParent($0) } }
+}
+
+/// Asks a node to log what it does with a message. It travels beside the message, so that nothing of it is stored.
+public struct TracedMessage: FrameBody, Sendable, Equatable, WireRecord {
+    public var parent: TraceParent
+    public var sender: UserID
+    public var id: MessageID
+    public init(_ parent: TraceParent, sender: UserID, id: MessageID) {
+        self.parent = parent
+        self.sender = sender
+        self.id = id
+    }
+
+    static var tag: UInt8 { 0x88 }
+    static var mayBeRelayed: Bool { true }
+    var frame: PeerFrame { .trace(self) }
+    static var fields: some WireFields<Self> { FieldList({ ($0.parent, $0.sender, $0.id) }, Self.init) }
+}

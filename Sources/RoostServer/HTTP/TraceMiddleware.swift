@@ -1,0 +1,36 @@
+internal import Logging
+internal import NIOConcurrencyHelpers
+internal import NIOHTTP1
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// Logs a call that has a `traceparent`, and passes that on to the messages it sends. Comes after authentication.
+struct TraceMiddleware: Middleware {
+    let node: any NodeService
+    let budget = NIOLockedValueBox(TraceBudget())
+
+    func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
+        guard let parent = request.head.headers.first(name: "traceparent").flatMap({ TraceParent($0) }),
+            let caller = context.authenticated?.user ?? context.key.map({ UserID($0.id) }),
+            budget.withLockedValue({ $0.admits(caller, now: node.now()) })
+        else { return try await next(request, context) }
+        let began = node.now()
+        func log(_ status: HTTPResponseStatus) {
+            let details: Logger.Metadata = [
+                "method": "\(request.method.rawValue)", "status": "\(status.code)",
+                "path": "\(String(decoding: request.path.utf8.prefix(200), as: UTF8.self))",
+                "ms": "\((node.now() - began) / 1_000_000)",
+            ]
+            parent.log("answered", details, to: context.logger)
+        }
+        do {
+            let response = try await TraceParent.$current.withValue(parent) { try await next(request, context) }
+            log(response.status)
+            return response
+        } catch {
+            log((error as? Problem)?.status ?? .internalServerError)
+            throw error
+        }
+    }
+}
