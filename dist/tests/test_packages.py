@@ -114,13 +114,13 @@ class PackageTest(DeployTest):
         self.execute("cp", "-a", "root/var/lib/roost", "volume")
         user, group = map(int, config["User"].split(":"))
         (self.directory / "config.json").write_text(json.dumps({
-            "ociVersion": "1.0.0", "root": {"path": "root", "readonly": True},
+            "ociVersion": "1.0.0", "root": {"path": "root"},
             "process": {
                 "user": {"uid": user, "gid": group}, "cwd": config["WorkingDir"], "env": config["Env"],
                 "args": config["Entrypoint"] + config["Cmd"]}}))
         for step in self.send_a_message, self.expect_the_message:
             self.contain(
-                "root", "roost", f"--oci-bundle={self.directory}", "--kill-signal=TERM",
+                "root", "roost", f"--oci-bundle={self.directory}", "--read-only", "--kill-signal=TERM",
                 f"--bind={self.directory}/volume:/var/lib/roost", "--tmpfs=/tmp:mode=700")
             self.wait_for(" ".join(config["Healthcheck"]["Test"][1:]))
             self.assertRegex(self.shell("cat /proc/1/status"), r"Uid:\s10001")
