@@ -13,8 +13,6 @@ struct BoundStatement {
 
     init(_ db: Database, _ sql: String) throws {
         statement = try db.cachedStatement(sql: sql)
-        // Tells GRDB to leave the bindings alone.
-        statement.setUncheckedArguments(StatementArguments())
     }
 
     /// Starts a new row. All arguments must be bound, in their order, before `run`.
@@ -92,56 +90,15 @@ struct BoundStatement {
         let handle = statement.sqliteStatement
         let code = sqlite3_step(handle)
         defer { sqlite3_reset(handle) }
-        guard code == SQLITE_DONE else {
-            let message = String(cString: sqlite3_errmsg(sqlite3_db_handle(handle)))
-            throw DatabaseError(resultCode: ResultCode(rawValue: code), message: message)
-        }
+        guard code == SQLITE_DONE else { throw DatabaseError(code, of: handle) }
     }
 
     /// The rows, valid one at a time. Runs the statement.
-    func rows() throws -> RowCursor { try Row.fetchCursor(statement) }
+    func rows() throws -> RowCursor { RowCursor(statement) }
 
-    func firstInteger() throws -> Int64? { try Int64.fetchOne(statement) }
-}
-
-extension Row {
-    /// Throws `.internalError` where the column holds no integer: damaged rows do not get this far.
-    func integer(_ index: Int) throws(StoreError) -> Int64 {
-        let value: DatabaseValue = self[index]
-        guard case .int64(let integer) = value.storage else { throw .internalError("a column is not an integer") }
-        return integer
+    /// Nil if there is no row, or its first column is NULL.
+    func firstInteger() throws -> Int64? {
+        guard let row = try rows().next(), !row.isNull(0) else { return nil }
+        return withExtendedLifetime(row) { sqlite3_column_int64(statement.sqliteStatement, 0) }
     }
-
-    func bits(_ index: Int) throws(StoreError) -> UInt64 { UInt64(bitPattern: try integer(index)) }
-
-    func text(_ index: Int) throws(StoreError) -> String {
-        let value: DatabaseValue = self[index]
-        guard case .string(let text) = value.storage else { throw .internalError("a column is not a text") }
-        return text
-    }
-
-    func optionalText(_ index: Int) throws(StoreError) -> String? {
-        hasNull(atIndex: index) ? nil : try text(index)
-    }
-
-    func uuid(_ index: Int) throws(StoreError) -> UUID128 {
-        var buffer = try self.buffer(index)
-        guard buffer.readableBytes == 16, let high = buffer.readInteger(as: UInt64.self),
-            let low = buffer.readInteger(as: UInt64.self)
-        else { throw .internalError("a column is not a UUID") }
-        return UUID128(high: high, low: low)
-    }
-
-    /// Empty if the column is NULL.
-    func buffer(_ index: Int) throws(StoreError) -> ByteBuffer {
-        do {
-            return try withUnsafeData(atIndex: index) { data in
-                data?.withUnsafeBytes { ByteBuffer(bytes: $0) } ?? ByteBuffer()
-            }
-        } catch {
-            throw .internalError("a column is not a blob")
-        }
-    }
-
-    func isNull(_ index: Int) -> Bool { hasNull(atIndex: index) }
 }

@@ -2,7 +2,7 @@ import Foundation
 import GRDB
 import RoostModel
 
-/// Every table but `log` whose rows end with a CRC-32C of the other columns, in the order given here. The primary key
+/// The tables beside the log, whose rows end with a CRC-32C of the other columns, in the order given here. The primary key
 /// comes first.
 enum CheckedTable: UInt64, CaseIterable, Sendable {
     case facts = 1
@@ -56,7 +56,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .reactions: ("reactions", 3, ["conversation", "target", "user", "emoji"])
         case .mentions: ("mentions", 3, ["conversation", "user", "seq"])
         case .expiring: ("expiring", 2, ["conversation", "seq", "partition", "expires_at", "sender"])
-        case .messageIDs: ("message_ids", 3, ["conversation", "hash", "seq"])
+        case .messageIDs: ("message_ids", 3, ["conversation", "bucket", "last_seq", "ids"])
         case .calls: ("calls", 4, ["partition", "node", "store", "id", "oldest", "answer", "idx"])
         case .commits: ("commits", 1, ["id", "number"])
         case .feeds: ("feeds", 2, ["partition", "name", "idx", "pause_reason"])
@@ -98,14 +98,14 @@ struct RowChecksum {
 
     mutating func add(blob: UnsafeRawBufferPointer) { add(blob.count, tag: 2, blob) }
 
-    mutating func add(_ value: DatabaseValue) {
-        switch value.storage {
+    mutating func add(_ value: Row.Value) {
+        switch value {
         case .null: addNull()
-        case .int64(let integer): add(integer)
-        case .string(let text): add(text: text)
-        case .blob(let data): data.withUnsafeBytes { add(blob: $0) }
-        // No column holds a real number, so this is damage. No valid row has this checksum.
-        case .double(let number): add(0, tag: 3 ^ number.bitPattern, .init(start: nil, count: 0))
+        case .integer(let integer): add(integer)
+        case .text(let bytes): add(bytes.count, tag: 1, bytes)
+        case .blob(let bytes): add(blob: bytes)
+        // No column holds a real number, so this is damage.
+        case .real: add(0, tag: 3, .init(start: nil, count: 0))
         }
     }
 
@@ -120,9 +120,8 @@ extension Row {
     func isWhole(_ table: CheckedTable, first: Int = 0) -> Bool {
         var checksum = RowChecksum(table)
         let end = first + table.columns.count
-        for column in first..<end { checksum.add(self[column] as DatabaseValue) }
-        let stored: DatabaseValue = self[end]
-        guard case .int64(let crc) = stored.storage else { return false }
+        for column in first..<end { checksum.add(self[column]) }
+        guard case .integer(let crc) = self[end] else { return false }
         return crc == checksum.value
     }
 

@@ -2,8 +2,8 @@ import Foundation
 import RoostModel
 import Synchronization
 
-/// `roost.mark`, a file beside the database that records its store id and latest commit number. A database with fewer
-/// commits was truncated or replaced by an older copy ([0010](../../docs/decisions/0010-commit-mark.md)).
+/// `roost.mark`, a file beside the database that records its store id and last slot. A database that has not reached
+/// that slot was truncated or replaced by an older copy ([0010](../../docs/decisions/0010-commit-mark.md)).
 ///
 /// The mark is written after each commit, so it is never ahead of the database. It is synced once a second: it survives
 /// a crash of the process, and lags by a second at most after a power cut. Errors are ignored, because a stale mark
@@ -11,8 +11,8 @@ import Synchronization
 final class CommitMark: Sendable {
     struct Value: Sendable, Equatable {
         var store: StoreID
-        /// 1 for the first commit of the store.
-        var commit: UInt64
+        /// Counts writes: one for each log row, and one for a commit without any.
+        var slot: UInt64
     }
 
     private struct State: Sendable {
@@ -44,11 +44,11 @@ final class CommitMark: Sendable {
             (0..<4).map { UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: $0 * 8, as: UInt64.self)) }
         }
         guard words[0] == Self.magic, words[3] == Self.checksum(words) else { return nil }
-        return Value(store: StoreID(words[1]), commit: words[2])
+        return Value(store: StoreID(words[1]), slot: words[2])
     }
 
     /// Call after the commit is synced.
-    func confirm(_ commit: UInt64) {
+    func confirm(_ slot: UInt64) {
         state.withLock { state in
             guard let store = state.store else { return }
             if state.descriptor == nil {
@@ -56,7 +56,7 @@ final class CommitMark: Sendable {
                 if descriptor >= 0 { state.descriptor = descriptor }
             }
             guard let descriptor = state.descriptor else { return }
-            var words = [Self.magic, store.value, commit, 0]
+            var words = [Self.magic, store.value, slot, 0]
             words[3] = Self.checksum(words)
             _ = words.map(\.littleEndian).withUnsafeBytes { pwrite(descriptor, $0.baseAddress, $0.count, 0) }
             state.isSynced = false
@@ -93,14 +93,14 @@ extension SQLiteStore {
         let facts = try loadFacts()
         guard let mark = mark?.read() else { return nil }
         guard let facts else {
-            return "it is blank, and had confirmed \(mark.commit) commits: roost.db or roost.db-wal was lost"
+            return "it is blank, and had confirmed \(mark.slot) writes: roost.db or roost.db-wal was lost"
         }
         guard facts.store == mark.store else {
             return "it belongs to store \(facts.store), but store \(mark.store) was the last to run here"
         }
-        let has = commits.withLock { $0 }
-        guard has < mark.commit else { return nil }
-        return "it has only \(has) of the \(mark.commit) commits that it had confirmed: roost.db-wal was lost or cut "
+        let has = lastSlot.withLock { $0 }
+        guard has < mark.slot else { return nil }
+        return "it has only \(has) of the \(mark.slot) writes that it had confirmed: roost.db-wal was lost or cut "
             + "short, or an older roost.db was put back"
     }
 }

@@ -11,7 +11,7 @@ enum Connections {
         return configuration
     }
 
-    static func openWriter(path: String, options: SQLiteStore.Options) throws -> DatabaseQueue {
+    static func openWriter(path: String, log: WriteAheadLog, options: SQLiteStore.Options) throws -> DatabaseQueue {
         let writer = try DatabaseQueue(path: path, configuration: configuration(options))
         try writer.inDatabase { db in
             // Only takes effect in an empty database.
@@ -22,9 +22,10 @@ enum Connections {
             try db.execute(
                 sql: """
                     PRAGMA cache_size = -\(options.writerCacheKiB);
+                    PRAGMA secure_delete = ON;
                     PRAGMA journal_size_limit = \(64 << 20);
                     """)
-            try WriteAheadLog.begin(db, checkpointPages: options.checkpointPages)
+            try log.begin(db)
             // If the database is already larger, SQLite uses its current size as the limit.
             if let pages = options.maxPages { try db.execute(sql: "PRAGMA max_page_count = \(pages)") }
         }

@@ -27,6 +27,20 @@ extension Database {
         try statement.run()
     }
 
+    /// Like GRDB's transactions, but without compiling BEGIN and COMMIT each time.
+    func transaction<T>(writing: Bool = false, _ body: () throws -> T) throws -> T {
+        try run(writing ? "BEGIN IMMEDIATE" : "BEGIN")
+        do {
+            let result = try body()
+            try run("COMMIT")
+            return result
+        } catch {
+            // After some errors SQLite has rolled back already.
+            if isInsideTransaction { try? run("ROLLBACK") }
+            throw error
+        }
+    }
+
     private func bound<each Value: SQLValue>(_ sql: String, _ values: repeat each Value) throws -> BoundStatement {
         var statement = try BoundStatement(self, sql)
         statement.reset()

@@ -1,7 +1,6 @@
 import RoostModel
 
-/// The key of a log row: partition and index in one integer, so that a row is found by rowid. Measured against a key of
-/// two columns WITHOUT ROWID: a fifth less time per insert, and bodies above 1 kB need half the space.
+/// Partition and index of a log entry in one integer, so that it can be the rowid of `log_index`.
 struct LogPosition: Equatable {
     /// An index has 47 bits: a million entries a second for four years.
     static let indexBits: Int64 = 47

@@ -13,22 +13,70 @@ package enum EntryChecksum {
 
 /// A row of `log`. Its CRC-32C covers position, term, kind and body.
 enum LogRow {
-    static let columns = "position, term, kind, crc, body"
-    static let insert = "INSERT INTO log (position, term, kind, crc, body) VALUES (?, ?, ?, ?, ?)"
-    static let replace = "INSERT OR REPLACE INTO log (position, term, kind, crc, body) VALUES (?, ?, ?, ?, ?)"
+    static let columns = "l.position, l.term, l.kind, l.crc, l.body"
+    static let columnCount = 5
 
-    static func write(_ entry: RaftEntry, partition: PartitionID, with statement: inout BoundStatement) throws {
-        guard entry.index > 0 && entry.index <= LogPosition.maxIndex else {
-            throw StoreError.internalError("partition \(partition): no row for index \(entry.index)")
+    /// Selects rows of `messages`, each followed by its log row or NULLs. ?1 is the partition's position 0, and ?2 the
+    /// conversation's key.
+    static let selectMessages = """
+        SELECT \(CheckedTable.messages.selected(as: "m")), \(columns) FROM messages m
+        LEFT JOIN log_index x ON x.position = ?1 + m.idx LEFT JOIN log l ON l.slot = x.slot WHERE m.conversation = ?2
+        """
+
+    /// Selects `columns`, the position by the index, and `synced_at`, between two positions.
+    static let selectIndexed = """
+        SELECT \(columns), x.position, l.synced_at FROM log_index x LEFT JOIN log l ON l.slot = x.slot
+        WHERE x.position BETWEEN ? AND ? ORDER BY x.position
+        """
+
+    private static let selectTail = """
+        SELECT \(columns), l.position, l.synced_at FROM log l
+        WHERE l.slot > ? AND l.position BETWEEN ? AND ? ORDER BY l.slot
+        """
+
+    /// Visits a partition's rows in order, indexed or not, until `body` returns false. Call it within a transaction.
+    static func scan(
+        _ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database,
+        _ body: (LogPosition, Row) throws -> Bool
+    ) throws {
+        var next = LogPosition(partition, indexes.lowerBound)
+        let last = LogPosition(partition, indexes.upperBound)
+        func wantsMore(after rows: RowCursor) throws -> Bool {
+            while let row = try rows.next() {
+                let position = LogPosition(rowID: try row.integer(columnCount))
+                guard position.rowID >= next.rowID else { continue }
+                guard try body(position, row), position != last else { return false }
+                next = LogPosition(partition, position.index + 1)
+            }
+            return true
         }
-        let position = LogPosition(partition, entry.index).rowID
-        statement.reset()
-        try statement.bind(position)
-        try statement.bind(bits: entry.term)
-        try statement.bind(Int64(entry.kind.rawValue))
-        try statement.bind(Int64(checksum(position, entry.term, entry.kind.rawValue, entry.payload)))
-        try statement.bind(entry.payload)
-        try statement.run()
+        guard try wantsMore(after: db.rows(selectIndexed, next, last)) else { return }
+        _ = try wantsMore(after: db.rows(selectTail, tailStart(db) ?? 0, next, last))
+    }
+
+    /// Nil if the row is missing or damaged.
+    static func intact(_ index: UInt64, of partition: PartitionID, _ db: Database) throws -> RaftEntry? {
+        var entry: RaftEntry?
+        try scan(index...index, of: partition, db) { position, row in
+            entry = try? read(row, position: position)
+            return false
+        }
+        return entry
+    }
+
+    /// The rows of all partitions that are not indexed yet: `columns`, then the slot.
+    static func unindexed(_ db: Database) throws -> RowCursor {
+        try db.rows(
+            """
+            SELECT \(columns), l.slot FROM log l LEFT JOIN log_index x ON x.position = l.position
+            WHERE l.slot > ? AND x.slot IS NOT l.slot ORDER BY l.slot
+            """, tailStart(db) ?? 0)
+    }
+
+    /// The slot up to which all rows are indexed. Nil if that record is damaged.
+    static func tailStart(_ db: Database) throws -> UInt64? {
+        guard let row = try db.rows("SELECT * FROM commits").next() else { return 0 }
+        return row.isWhole(.commits) ? try row.bits(1) : nil
     }
 
     /// Reads `columns` beginning with the column `first`. Throws `.damagedEntry`, naming partition and index.

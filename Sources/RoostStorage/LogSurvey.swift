@@ -32,10 +32,15 @@ struct LogSurvey {
     }
 
     private func readLastIndex() throws -> UInt64 {
-        return try db.firstInteger(
-            "SELECT position FROM log WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1",
-            LogPosition(partition, 0), LogPosition(partition, .max)
-        ).map { LogPosition(rowID: $0).index } ?? 0
+        let indexed = try db.firstInteger(
+            "SELECT position FROM log_index WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1",
+            LogPosition(partition, 0), LogPosition(partition, .max))
+        var last = indexed.map { LogPosition(rowID: $0).index } ?? 0
+        try LogRow.scan(last + 1...UInt64.max, of: partition, db) { position, _ in
+            last = position.index
+            return true
+        }
+        return last
     }
 
     /// Uncommitted entries may exist nowhere else, and Raft relies on them.
@@ -49,7 +54,7 @@ struct LogSurvey {
 
     private mutating func readConfigurations() throws {
         let rows = try db.rows(
-            "SELECT \(LogRow.columns) FROM log WHERE kind = 2 AND position BETWEEN ? AND ? ORDER BY position",
+            "SELECT \(LogRow.columns) FROM log l WHERE kind = 2 AND position BETWEEN ? AND ? ORDER BY position",
             LogPosition(partition, 0), LogPosition(partition, .max))
         while let row = try rows.next() {
             do throws(StoreError) {
@@ -111,9 +116,6 @@ struct LogSurvey {
     private typealias SurveyedRow = (index: UInt64, result: Result<UInt64, LogDamage>)
 
     private func rows(_ range: ClosedRange<UInt64>) throws -> [SurveyedRow] {
-        let cursor = try db.rows(
-            "SELECT \(LogRow.columns) FROM log WHERE position BETWEEN ? AND ? ORDER BY position",
-            LogPosition(partition, range.lowerBound), LogPosition(partition, range.upperBound))
         var found: [SurveyedRow] = []
         var next = range.lowerBound
         func skip(to index: UInt64) {
@@ -122,8 +124,7 @@ struct LogSurvey {
                 next += 1
             }
         }
-        while let row = try cursor.next() {
-            let position = LogPosition(rowID: try row.integer(0))
+        try LogRow.scan(range, of: partition, db) { position, row in
             skip(to: position.index)
             do throws(StoreError) {
                 found.append((next, .success(try LogRow.read(row, position: position).term)))
@@ -132,6 +133,7 @@ struct LogSurvey {
                 found.append((next, .failure(damage)))
             }
             next += 1
+            return true
         }
         skip(to: range.upperBound + 1)
         return found

@@ -220,7 +220,7 @@ struct MessageReader {
     /// An event by its seq, and when it was sent.
     private func command(_ seq: UInt64) throws -> (SendCommand, Int64) {
         // Needs a separate statement, because the page's cursor is still open.
-        let rows = try db.rows(Self.select + " AND m.seq = ?3", LogPosition(partition, 0), key, seq)
+        let rows = try db.rows(LogRow.selectMessages + " AND m.seq = ?3", LogPosition(partition, 0), key, seq)
         guard let row = try rows.next() else {
             throw try SeqSearch(db, partition, key).verdict(on: "seq \(seq) is not found")
         }
@@ -231,15 +231,10 @@ struct MessageReader {
 
     private static let logColumn = CheckedTable.messages.columns.count + 1
 
-    private static let select = """
-        SELECT \(CheckedTable.messages.selected(as: "m")), l.position, l.term, l.kind, l.crc, l.body
-        FROM messages m LEFT JOIN log l ON l.position = ?1 + m.idx WHERE m.conversation = ?2
-        """
-
     /// Messages alone, then with changes; each ascending, then descending. Made once: statements are found by their text.
     private static let selects = ["AND m.target = 0 ", ""].flatMap { condition in
         ["ASC", "DESC"].map { direction in
-            select + " AND m.seq BETWEEN ?3 AND ?4 \(condition)ORDER BY m.seq \(direction)"
+            LogRow.selectMessages + " AND m.seq BETWEEN ?3 AND ?4 \(condition)ORDER BY m.seq \(direction)"
         }
     }
 }

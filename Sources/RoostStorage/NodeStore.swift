@@ -100,8 +100,7 @@ package protocol NodeStore: KnownMessages, Sendable {
     func entries(
         partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
     ) throws(StoreError) -> [RaftEntry]
-    /// When the entry was committed here, microseconds since 1970 by this machine's clock, or up to a second later. Nil
-    /// where that was not recorded; means nothing for an index at which there is no entry.
+    /// When the entry was written here, in microseconds since 1970 by this machine's clock. Nil if there is none.
     func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64?
     func page(_ query: MessageQuery) throws(StoreError) -> MessagePage
     /// Of the message that a file was claimed for; nil if there is no such message.
@@ -126,8 +125,8 @@ package protocol NodeStore: KnownMessages, Sendable {
         -> UInt64
     /// The first page of events in a range of applied entries. `time` is as in `MessageQuery`.
     func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
-    /// `StableHash` of the id of every message in the partition's tables, in no order.
-    func messageHashes(partition: PartitionID) throws(StoreError) -> [UInt64]
+    /// The `storedHash` of every message id that the tables have of a conversation.
+    func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter
     /// Users whose username, name or a word of their name has this prefix, sorted by the match. May lag the state.
     func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID]
     /// Messages with certain words, as far as they are indexed.

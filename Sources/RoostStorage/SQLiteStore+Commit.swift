@@ -25,6 +25,13 @@ private struct Gathered {
     }
 }
 
+extension PartitionWrite {
+    /// Whether it writes anything but the log.
+    fileprivate var hasState: Bool {
+        hardState != nil || clearsState || !changes.isEmpty || appliedIndex != nil || lastStamp != nil
+    }
+}
+
 extension SQLiteStore {
     /// After any error but `.full` the state of the disk is unknown, and every later commit throws the same error.
     package func commit(_ writes: [PartitionWrite]) throws(StoreError) {
@@ -34,29 +41,28 @@ extension SQLiteStore {
     /// Also saves `facts` in the same transaction.
     package func commit(_ writes: [PartitionWrite], facts: NodeFacts?) throws(StoreError) {
         if let facts { mark?.begin(facts.store) }
-        var times = syncTimes.withLock { $0 }
-        times.now = wall()
         let cleared = writes.filter(\.clearsState).map(\.partition)
         // A reader may have cached a key with a stale fingerprint in the meantime.
         defer { if !cleared.isEmpty { keys.removeAll() } }
         var vacuumed: UInt64 = 0
-        try writeTransaction { db in
+        try writeTransaction { db, log in
             if let facts { try Self.write(facts, db) }
             var order: [PartitionID] = []
             var gathered: [PartitionID: Gathered] = [:]
             // Clear the key cache too, or deleted rows would count as already written.
             for partition in cleared { try deleteState(of: partition, db) }
             if !cleared.isEmpty { keys.removeAll() }
-            try writeLog(writes, db)
-            for write in writes { try times.write(write, db) }
-            for write in writes {
+            try writeLog(writes, to: log, db)
+            for write in writes where write.hasState {
                 if gathered[write.partition] == nil { order.append(write.partition) }
                 gathered[write.partition, default: Gathered()].add(write)
             }
-            var rows = try StateRowWriter(db, keys: keys)
+            guard !order.isEmpty else { return [] }
+            var rows = try StateRowWriter(db, keys: keys, log: log)
             for partition in order {
                 guard let part = gathered[partition] else { continue }
                 if let state = part.hardState { try Self.writeHardState(state, partition, db) }
+                try log.index(partition, db)
                 try rows.write(part.changes, partition: partition)
                 if part.appliedIndex != nil || part.lastStamp != nil {
                     try writeApplied(part.appliedIndex, part.lastStamp, partition, db)
@@ -66,7 +72,6 @@ extension SQLiteStore {
             return rows.fresh
         }
         givenBack.wrappingAdd(vacuumed, ordering: .relaxed)
-        syncTimes.withLock { $0 = times }
         for partition in cleared { distrusted.trust(partition) }
     }
 
@@ -88,8 +93,7 @@ extension SQLiteStore {
         let own = [Int64(partition.value)] as StatementArguments
         var damaged: [Int64] = []
         let keys = CheckedTable.conversationKeys
-        let rows = try Row.fetchCursor(
-            db, sql: "SELECT \(keys.selected(as: "k")) FROM \(keys.name) k WHERE k.partition = ?", arguments: own)
+        let rows = try db.rows("SELECT \(keys.selected(as: "k")) FROM \(keys.name) k WHERE k.partition = ?", partition)
         while let row = try rows.next() {
             if !row.isWhole(keys), let key = try? row.integer(0) { damaged.append(key) }
         }
@@ -110,21 +114,26 @@ extension SQLiteStore {
 
     /// `body` returns the conversation keys it made or found, which are remembered once they are committed.
     private func writeTransaction(
-        _ body: (Database) throws -> [(ConversationKey, ConversationKeys.Known)]
+        _ body: (Database, LogWriter) throws -> [(ConversationKey, ConversationKeys.Known)]
     ) throws(StoreError) {
         if let error = poison.withLock({ $0 }) { throw error }
         do {
             var fresh: [(ConversationKey, ConversationKeys.Known)] = []
-            let number = commits.withLock { $0 } + 1
-            try mappingErrors(directory: directory, writer) {
-                try writer.inTransaction(.immediate) { db in
-                    fresh = try body(db)
-                    try Self.writeCommitNumber(number, db)
-                    return .commit
+            let slot = try mappingErrors(directory: directory, writer) {
+                try writer.inDatabase { db in
+                    try logWriter.withLock { kept in
+                        let log = try kept.take() ?? LogWriter(db, marked: lastSlot.withLock { $0 })
+                        try db.transaction(writing: true) {
+                            fresh = try body(db, log)
+                            try log.finish(db)
+                        }
+                        kept = log
+                        return log.lastSlot
+                    }
                 }
             }
-            commits.withLock { $0 = number }
-            mark?.confirm(number)
+            lastSlot.withLock { $0 = slot }
+            mark?.confirm(slot)
             for (conversation, known) in fresh { keys.insert(known, for: conversation) }
         } catch {
             if case .full = error { throw error }
@@ -134,16 +143,15 @@ extension SQLiteStore {
         }
     }
 
-    private func writeLog(_ writes: [PartitionWrite], _ db: Database) throws {
-        var insert = try BoundStatement(db, LogRow.insert)
+    private func writeLog(_ writes: [PartitionWrite], to log: LogWriter, _ db: Database) throws {
+        let now = wall()
         for write in writes {
-            if let first = write.truncateFrom {
-                try LogRepair.remove(from: first, write.partition, db)
-            }
+            let partition = write.partition
+            if let first = write.truncateFrom { try log.remove(first...UInt64.max, of: partition, db) }
             for entry in write.repairs {
-                try LogRepair.write(try withoutRemoved(entry, write.partition, db), write.partition, db)
+                try LogRepair.write(try withoutRemoved(entry, partition, db), partition, to: log, at: now, db)
             }
-            for entry in write.entries { try LogRow.write(entry, partition: write.partition, with: &insert) }
+            try log.append(write.entries, to: partition, at: now, db)
         }
     }
 
@@ -154,19 +162,6 @@ extension SQLiteStore {
         try db.execute(sql: "PRAGMA incremental_vacuum(\(StateRowWriter.pagesACommit))")
         let size = try Int64.fetchOne(db, sql: "PRAGMA page_size") ?? 0
         return UInt64(max(0, before - (try pages())) * size)
-    }
-
-    private static func writeCommitNumber(_ number: UInt64, _ db: Database) throws {
-        try db.insert(.commits, 1, number)
-    }
-
-    /// 0 before the first, nil if the row is damaged.
-    static func commitNumber(_ db: Database) throws -> UInt64? {
-        let table = CheckedTable.commits
-        guard let row = try Row.fetchOne(db, sql: "SELECT \(table.selected(as: "t")) FROM \(table.name) t") else {
-            return 0
-        }
-        return row.isWhole(table) ? try row.bits(1) : nil
     }
 
     static func writeHardState(_ state: RaftHardState, _ partition: PartitionID, _ db: Database) throws {

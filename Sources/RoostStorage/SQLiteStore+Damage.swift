@@ -16,7 +16,7 @@ extension SQLiteStore {
                     try Int64.fetchOne(
                         db, sql: "SELECT count(*) \(rows)", arguments: StatementArguments(range)) ?? 0
                 guard count > 0 else { return nil }
-                let row = try Row.fetchOne(
+                let row = try GRDB.Row.fetchOne(
                     db, sql: "SELECT position, body \(rows) ORDER BY position LIMIT 1 OFFSET ?",
                     arguments: StatementArguments(range + [Int64(number % UInt64(count))]))
                 guard let position: Int64 = row?["position"], var body: Data = row?["body"], !body.isEmpty else {

@@ -7,7 +7,7 @@ package import RoostProtocol
 extension SQLiteStore {
     /// Runs synchronously on a dedicated connection, in a few microseconds if the pages are cached.
     ///
-    /// A damaged log row counts as a match: its 64-bit hash and conversation agree, and "unknown" would store the
+    /// A damaged log row counts as a match: its hash and conversation agree, and "unknown" would store the
     /// message twice. If the tables are damaged, the result is nil and `distrust(of:)` reports that it is void. Any
     /// other failure blocks all further commits and calls `lookupFailed`. Returns nil after the store is closed.
     package func knownMessage(
@@ -16,7 +16,9 @@ extension SQLiteStore {
         do throws(StoreError) {
             return try mappingErrors(directory: directory, lookups) {
                 try lookups.inDatabase { db in
-                    try find(ConversationKey(partition: partition, id: conversation), sender, id, db)
+                    try db.transaction {
+                        try find(ConversationKey(partition: partition, id: conversation), sender, id, db)
+                    }
                 }
             }
         } catch {
@@ -39,41 +41,30 @@ extension SQLiteStore {
 
     package func distrust(of partition: PartitionID) -> String? { distrusted.reason(partition) }
 
-    package func messageHashes(partition: PartitionID) throws(StoreError) -> [UInt64] {
-        try read { db in
-            let rows = try db.rows(
-                """
-                SELECT \(CheckedTable.messageIDs.selected(as: "i")) FROM conversation_keys k CROSS JOIN message_ids i ON i.conversation = k.key
-                WHERE k.partition = ?1
-                """, partition)
+    package func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter {
+        try readSnapshot { db in
             var hashes: [UInt64] = []
-            while let row = try rows.next() {
-                try row.check(.messageIDs, of: partition)
-                hashes.append(try row.bits(1))
+            if let key = try keys.key(ConversationKey(partition: partition, id: conversation), db) {
+                try MessageIDIndex(db: db, partition: partition, key: key).forEach { hashes.append($0.hash) }
             }
-            return hashes
+            return BloomFilter(hashes)
         }
     }
 
-    /// For operators: looks into every conversation of the partition, two microseconds each.
+    /// For operators: looks into every conversation of the partition.
     package func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow] {
-        try read { db in
-            let rows = try db.rows(
-                """
-                SELECT \(Self.foundColumns)
-                FROM conversation_keys k CROSS JOIN message_ids i ON i.conversation = k.key AND i.hash = ?2
-                CROSS JOIN messages m ON m.conversation = i.conversation AND m.seq = i.seq
-                LEFT JOIN log l ON l.position = ?1 + m.idx
-                WHERE k.partition = ?3 ORDER BY m.idx
-                """, LogPosition(partition, 0), StableHash.of(id.uuid), partition)
+        try readSnapshot { db in
             var found: [MessageRow] = []
-            while let row = try rows.next() {
-                try row.check(.messages, of: partition)
-                let position = LogPosition(partition, try row.bits(2))
-                let send = try SendCommand(row, position: position, first: Self.foundLog)
-                if send.id == id { found.append(try Self.messageRow(row, send.conversation, send.sender, id)) }
+            let conversations = try db.rows("SELECT key FROM conversation_keys WHERE partition = ?", partition)
+            while let key = try conversations.next()?.integer(0) {
+                for seq in try MessageIDIndex(db: db, partition: partition, key: key).seqs(of: id) {
+                    guard let row = try Self.row(seq, key, partition, db) else { continue }
+                    let position = LogPosition(partition, try row.bits(2))
+                    let send = try SendCommand(row, position: position, first: Self.foundLog)
+                    if send.id == id { found.append(try Self.messageRow(row, send.conversation, send.sender, id)) }
+                }
             }
-            return found
+            return found.sorted { $0.index < $1.index }
         }
     }
 
@@ -81,10 +72,8 @@ extension SQLiteStore {
         _ conversation: ConversationKey, _ sender: UserID, _ id: MessageID, _ db: Database
     ) throws -> MessageRow? {
         guard let key = try keys.key(conversation, db) else { return nil }
-        let rows = try db.rows(Self.selectKnown, LogPosition(conversation.partition, 0), StableHash.of(id.uuid), key)
-        while let row = try rows.next() {
-            try row.check(.messages, of: conversation.partition)
-            try row.check(.messageIDs, of: conversation.partition, first: Self.foundLog + 5)
+        for seq in try MessageIDIndex(db: db, partition: conversation.partition, key: key).seqs(of: id) {
+            guard let row = try Self.row(seq, key, conversation.partition, db) else { continue }
             let position = LogPosition(conversation.partition, try row.bits(2))
             do throws(StoreError) {
                 let send = try SendCommand(row, position: position, first: Self.foundLog)
@@ -100,17 +89,15 @@ extension SQLiteStore {
         return nil
     }
 
-    /// A row of `messages`, then one of `log`.
-    private static let foundColumns =
-        CheckedTable.messages.selected(as: "m") + ", l.position, l.term, l.kind, l.crc, l.body"
-    private static let foundLog = CheckedTable.messages.columns.count + 1
+    /// A row of `messages`, then one of `log`. Nil if retention has removed it.
+    private static func row(_ seq: UInt64, _ key: Int64, _ partition: PartitionID, _ db: Database) throws -> Row? {
+        let row = try db.rows(selectMessage, LogPosition(partition, 0), key, seq).next()
+        try row?.check(.messages, of: partition)
+        return row
+    }
 
-    private static let selectKnown = """
-        SELECT \(foundColumns), \(CheckedTable.messageIDs.selected(as: "i"))
-        FROM message_ids i CROSS JOIN messages m ON m.conversation = i.conversation AND m.seq = i.seq
-        LEFT JOIN log l ON l.position = ?1 + m.idx
-        WHERE i.hash = ?2 AND i.conversation = ?3 ORDER BY i.seq
-        """
+    private static let selectMessage = LogRow.selectMessages + " AND m.seq = ?3"
+    private static let foundLog = CheckedTable.messages.columns.count + 1
 
     private static func messageRow(
         _ row: Row, _ conversation: ConversationID, _ sender: UserID, _ id: MessageID

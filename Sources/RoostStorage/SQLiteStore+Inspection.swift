@@ -85,7 +85,7 @@ extension SQLiteStore {
     private static func lines(
         of table: String, _ sql: String, _ partition: PartitionID, _ db: Database
     ) throws -> [String] {
-        let rows = try Row.fetchAll(db, sql: sql, arguments: [Int64(partition.value)])
+        let rows = try GRDB.Row.fetchAll(db, sql: sql, arguments: [Int64(partition.value)])
         return rows.map { row in
             // The checksum covers that key.
             let columns = row.filter { $0.0 != "conversation" && $0.0 != "crc" }.map { "\($0.0)=\(text($0.1))" }

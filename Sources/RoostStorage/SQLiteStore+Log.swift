@@ -11,27 +11,36 @@ extension SQLiteStore {
     ) throws(StoreError) -> [RaftEntry] {
         let from = max(1, from)
         guard from <= through else { return [] }
-        return try read { db in
-            let rows = try db.rows(
-                "SELECT \(LogRow.columns) FROM log WHERE position BETWEEN ? AND ? ORDER BY position",
-                LogPosition(partition, from), LogPosition(partition, through))
+        return try readSnapshot { db in
             var entries: [RaftEntry] = []
             var bytes = 0
-            while let row = try rows.next() {
+            try LogRow.scan(from...through, of: partition, db) { position, row in
                 let expected = LogPosition(partition, from + UInt64(entries.count))
                 let entry: RaftEntry
                 do throws(StoreError) {
-                    guard try row.integer(0) == expected.rowID else { throw LogRow.missing(expected) }
+                    guard position == expected else { throw LogRow.missing(expected) }
                     entry = try LogRow.read(row, position: expected)
                 } catch {
                     if entries.isEmpty { throw error }
-                    break
+                    return false
                 }
                 bytes += entry.payload.readableBytes
-                if bytes > maxBytes && !entries.isEmpty { break }
+                if bytes > maxBytes && !entries.isEmpty { return false }
                 entries.append(entry)
+                return true
             }
             return entries
+        }
+    }
+
+    package func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64? {
+        try readSnapshot { db in
+            var time: Int64?
+            try LogRow.scan(index...index, of: partition, db) { _, row in
+                time = try? row.integer(LogRow.columnCount + 1)
+                return false
+            }
+            return time
         }
     }
 }

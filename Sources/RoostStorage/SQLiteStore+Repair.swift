@@ -76,34 +76,25 @@ extension SQLiteStore {
 /// branch of the log. Terms never decrease along a log, so neighbours that break this order are abandoned too, and are
 /// removed as Raft would at the first append. Later rows with the same or a higher term are left to Raft.
 enum LogRepair {
-    static func write(_ entry: RaftEntry, _ partition: PartitionID, _ db: Database) throws {
+    static func write(
+        _ entry: RaftEntry, _ partition: PartitionID, to log: LogWriter, at time: Int64, _ db: Database
+    ) throws {
+        func remove(from index: UInt64) throws { try log.remove(index...UInt64.max, of: partition, db) }
         if let before = try term(entry.index - 1, partition, db), before > entry.term {
-            return try remove(from: try firstAbove(entry.term, entry.index - 1, partition, db), partition, db)
+            return try remove(from: try firstAbove(entry.term, entry.index - 1, partition, db))
         }
         // An intact row with another term is on an abandoned branch, and so is everything after it.
-        if let own = try term(entry.index, partition, db), own != entry.term {
-            try remove(from: entry.index, partition, db)
-        }
-        var statement = try BoundStatement(db, LogRow.replace)
-        try LogRow.write(entry, partition: partition, with: &statement)
+        if let own = try term(entry.index, partition, db), own != entry.term { try remove(from: entry.index) }
+        try log.replace(entry, of: partition, at: time, db)
         if let after = try term(entry.index + 1, partition, db), after < entry.term {
-            try remove(from: entry.index + 1, partition, db)
+            try remove(from: entry.index + 1)
         }
         try raiseTerm(to: entry.term, partition, db)
     }
 
-    static func remove(from index: UInt64, _ partition: PartitionID, _ db: Database) throws {
-        try db.run(
-            "DELETE FROM log WHERE position BETWEEN ? AND ?", LogPosition(partition, index),
-            LogPosition(partition, .max))
-    }
-
     /// Nil if the row is missing or damaged.
     private static func term(_ index: UInt64, _ partition: PartitionID, _ db: Database) throws -> UInt64? {
-        let position = LogPosition(partition, index)
-        let rows = try db.rows("SELECT \(LogRow.columns) FROM log WHERE position = ?", position)
-        guard let row = try rows.next() else { return nil }
-        return try? LogRow.read(row, position: position).term
+        try LogRow.intact(index, of: partition, db)?.term
     }
 
     /// The start of the run of rows up to `index` with a term above `term`. They are uncommitted, so there are few.

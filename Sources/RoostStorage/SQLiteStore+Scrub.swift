@@ -1,4 +1,3 @@
-import Foundation
 import GRDB
 import NIOCore
 import RoostModel
@@ -28,12 +27,11 @@ extension SQLiteStore {
     ) throws -> ScrubStep {
         var last: Int64 = 0
         if case .integer(let row)? = place.key.first { last = row }
-        let rows = try db.rows(
-            "SELECT \(LogRow.columns) FROM log WHERE position > ? ORDER BY position LIMIT ?", last, limit)
+        let rows = try db.rows(LogRow.selectIndexed, last + 1, Int64.max)
         var step = ScrubStep()
         var bytes = 0
-        while let row = try rows.next(), bytes < maxBytes {
-            let position = LogPosition(rowID: try row.integer(0))
+        while step.rows < limit, bytes < maxBytes, let row = try rows.next() {
+            let position = LogPosition(rowID: try row.integer(LogRow.columnCount))
             let before = LogPosition(rowID: last)
             let first = position.partition == before.partition ? before.index + 1 : 1
             // Report only the start of a wide gap. The next pass finds the rest.
@@ -49,7 +47,23 @@ extension SQLiteStore {
             step.rows += 1
             last = position.rowID
         }
-        step.next = step.rows == 0 ? ScrubPlace(table: 1) : ScrubPlace(table: 0, key: [.integer(last)])
+        guard step.rows > 0 else { return try scrubUnindexed(db) }
+        step.next = ScrubPlace(table: 0, key: [.integer(last)])
+        return step
+    }
+
+    /// They are few, so one step checks them all.
+    private static func scrubUnindexed(_ db: Database) throws -> ScrubStep {
+        var step = ScrubStep()
+        step.next = ScrubPlace(table: 1)
+        let rows = try LogRow.unindexed(db)
+        while let row = try rows.next() {
+            step.rows += 1
+            guard let position = try? LogPosition(rowID: row.integer(0)) else { continue }
+            if (try? LogRow.read(row, position: position)) == nil {
+                step.entries.append(LogDamage(position.partition, position.index, .checksum))
+            }
+        }
         return step
     }
 
@@ -59,21 +73,23 @@ extension SQLiteStore {
         let keys = table.columns.prefix(table.keyCount).joined(separator: ", ")
         let marks = Array(repeating: "?", count: table.keyCount).joined(separator: ", ")
         let condition = place.key.isEmpty ? "" : "WHERE (\(keys)) > (\(marks))"
-        let arguments = place.key.map { key -> any DatabaseValueConvertible in
+        var statement = try BoundStatement(
+            db, "SELECT \(table.selected(as: "t")) FROM \(table.name) t \(condition) ORDER BY \(keys) LIMIT ?")
+        statement.reset()
+        for key in place.key {
             switch key {
-            case .integer(let value): value
-            case .text(let text): text
-            case .blob(let bytes): Data(bytes)
+            case .integer(let value): try statement.bind(value)
+            case .text(let text): try statement.bind(text)
+            case .blob(let bytes): try statement.bind(ByteBuffer(bytes: bytes))
             }
         }
-        let statement = try db.cachedStatement(
-            sql: "SELECT \(table.selected(as: "t")) FROM \(table.name) t \(condition) ORDER BY \(keys) LIMIT ?")
-        let rows = try Row.fetchCursor(statement, arguments: StatementArguments(arguments + [limit]))
+        try statement.bind(Int64(limit))
+        let rows = try statement.rows()
         var step = ScrubStep()
         var last: [ScrubPlace.Key] = []
         while let row = try rows.next() {
             step.rows += 1
-            last = (0..<table.keyCount).map { key(row[$0] as DatabaseValue) }
+            last = (0..<table.keyCount).map { key(row[$0]) }
             guard !row.isWhole(table) else { continue }
             try note(row, of: table, in: &step, db)
         }
@@ -82,12 +98,12 @@ extension SQLiteStore {
         return step
     }
 
-    private static func key(_ value: DatabaseValue) -> ScrubPlace.Key {
-        switch value.storage {
-        case .string(let text): .text(text)
-        case .blob(let data): .blob([UInt8](data))
-        case .int64(let integer): .integer(integer)
-        case .null, .double: .integer(0)
+    private static func key(_ value: Row.Value) -> ScrubPlace.Key {
+        switch value {
+        case .text(let bytes): .text(String(decoding: bytes, as: UTF8.self))
+        case .blob(let bytes): .blob([UInt8](bytes))
+        case .integer(let integer): .integer(integer)
+        case .null, .real: .integer(0)
         }
     }
 
@@ -95,7 +111,7 @@ extension SQLiteStore {
         let first = try? row.integer(0)
         switch table {
         case .facts: step.isIdentityDamaged = true
-        // The next commit writes it again.
+        // It is soon written again.
         case .commits: break
         case .hardState:
             if let id = first.flatMap({ UInt16(exactly: $0) }) { step.hardStates.append(PartitionID(id)) }

@@ -98,7 +98,7 @@ extension SQLiteStore {
     private func indexNext(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int {
         let (store, applied) = try readSnapshot { db in
             (
-                try Int64.fetchOne(db.cachedStatement(sql: "SELECT store FROM facts")) ?? 0,
+                try db.firstInteger("SELECT store FROM facts") ?? 0,
                 UInt64(bitPattern: try Self.applied(partition, db)?.index ?? 0)
             )
         }
@@ -115,7 +115,10 @@ extension SQLiteStore {
             throw error
         }
         guard let last = entries.last else { return 0 }
-        let changes = try readSnapshot { db in try entries.flatMap { try self.changes(by: $0, partition, db) } }
+        let changes = try readSnapshot { db in
+            var seqs = EntrySeqs(db: db, partition: partition, indexes: indexed + 1...last.index)
+            return try entries.flatMap { try self.changes(by: $0, partition, &seqs, db) }
+        }
         try searchIndex.write(changes, partition, through: last.index, of: store)
         return entries.reduce(0) { $0 + $1.payload.readableBytes + 1 }
     }
@@ -123,7 +126,7 @@ extension SQLiteStore {
     package func dropSearchIndex() { searchIndex.drop() }
 
     private func changes(
-        by entry: RaftEntry, _ partition: PartitionID, _ db: Database
+        by entry: RaftEntry, _ partition: PartitionID, _ seqs: inout EntrySeqs, _ db: Database
     ) throws -> [SearchIndex.Change] {
         guard let command = entry.stamped?.command else { return [] }
         if case .raiseFloors(let command) = command {
@@ -136,7 +139,7 @@ extension SQLiteStore {
         // A stripped entry is replaced or removed by a later one.
         guard let send = command.sending, send.removedHash == nil,
             let key = try keys.key(ConversationKey(partition: partition, id: send.conversation), db),
-            let seq = try seq(of: send, at: entry.index, key, db)
+            let seq = try seqs.seq(at: entry.index, in: key)
         else { return [] }
         let target = send.change?.target ?? seq
         switch send.change?.kind {
@@ -145,14 +148,31 @@ extension SQLiteStore {
         default: return []
         }
     }
+}
+
+/// Finds the seqs of a range of log entries, reading each conversation's rows once.
+private struct EntrySeqs {
+    let db: Database
+    let partition: PartitionID
+    let indexes: ClosedRange<UInt64>
+    var loaded: Set<Int64> = []
+    var seqs: [UInt64: UInt64] = [:]
 
     /// Nil if the entry was refused, or is a copy.
-    private func seq(of send: SendCommand, at index: UInt64, _ key: Int64, _ db: Database) throws -> UInt64? {
-        return try db.firstInteger(
-            """
-            SELECT m.seq FROM message_ids i JOIN messages m ON m.conversation = i.conversation AND m.seq = i.seq
-            WHERE i.conversation = ? AND i.hash = ? AND m.idx = ?
-            """, key, StableHash.of(send.id.uuid), index
-        ).map { UInt64(bitPattern: $0) }
+    mutating func seq(at index: UInt64, in key: Int64) throws -> UInt64? {
+        if loaded.insert(key).inserted { try load(key) }
+        return seqs[index]
+    }
+
+    private mutating func load(_ key: Int64) throws {
+        let newest = try db.firstInteger("SELECT idx FROM messages WHERE conversation = ? ORDER BY seq DESC", key) ?? 0
+        let end = indexes.upperBound
+        let last = newest <= end ? UInt64(Int64.max) : try SeqSearch(db, partition, key).last { $0.index <= end }
+        let rows = try db.rows(
+            "SELECT idx, seq FROM messages WHERE conversation = ? AND seq <= ? AND target != seq ORDER BY seq DESC",
+            key, last)
+        while let row = try rows.next(), try row.bits(0) >= indexes.lowerBound {
+            seqs[try row.bits(0)] = try row.bits(1)
+        }
     }
 }

@@ -12,11 +12,12 @@ package final class SQLiteStore: NodeStore {
     package struct Options: Sendable {
         /// Connections for reads beside the writer's and that of `knownMessage`.
         package var readers = 2
-        /// Page cache in KiB, for the writer and for each reader. More does not help: the kernel caches the file too.
-        package var writerCacheKiB = 16 << 10
+        /// Page cache in KiB, for the writer and for each reader. More does not help: the kernel caches the file too,
+        /// and SQLite walks its whole cache after many commits that split a page.
+        package var writerCacheKiB = 2 << 10
         package var readerCacheKiB = 4 << 10
-        /// Checkpoint once the write-ahead log has this many 4 KiB pages (16 MiB).
-        package var checkpointPages = 4096
+        /// Checkpoint once the write-ahead log has this many 4 KiB pages (8 MiB).
+        package var checkpointPages = 2048
         /// Longest wait for another connection's lock, in seconds. Only opening and checkpoints take one.
         package var busySeconds = 5.0
         /// Conversations whose integer key is held in memory, about 100 bytes each.
@@ -37,17 +38,20 @@ package final class SQLiteStore: NodeStore {
     /// Once set, every commit fails with this error. See `knownMessage`.
     let poison = Mutex<StoreError?>(nil)
     let wall: @Sendable () -> Int64
-    let syncTimes = Mutex(SyncTimes())
+    /// Nil before the first commit and after a failed one.
+    let logWriter = Mutex<LogWriter?>(nil)
     let distrusted: Distrusted
     /// Nil for an in-memory database.
     let mark: CommitMark?
-    /// The number of the newest commit.
-    let commits: Mutex<UInt64>
+    /// The last slot that is committed: see `LogWriter`.
+    let lastSlot: Mutex<UInt64>
     let givenBack = Atomic<UInt64>(0)
     let searchIndex: SearchIndex
     private let isClosed = Atomic(false)
     private let condemnation = Mutex<String?>(nil)
     private let lookupFailed: @Sendable (StoreError) -> Void
+    /// The writer's connection calls it without retaining it.
+    private let writeAheadLog: WriteAheadLog?
     private let lock: DirectoryLock?
 
     /// Opens the database in `directory`, creating both if needed. Throws `.failed` if another node has it open,
@@ -77,28 +81,29 @@ package final class SQLiteStore: NodeStore {
         let mark = CommitMark(directory: directory)
         self.mark = mark
         searchIndex = SearchIndex(directory: directory)
+        let writeAheadLog = WriteAheadLog(checkpointPages: options.checkpointPages)
+        self.writeAheadLog = writeAheadLog
         let path = directory + "/" + DataDirectory.database
         let opened = try mappingErrors(directory: directory) {
-            let writer = try Connections.openWriter(path: path, options: options)
+            let writer = try Connections.openWriter(path: path, log: writeAheadLog, options: options)
             try Schema.prepare(writer)
             try Connections.assertDurable(writer)
             let readers = try (0..<max(1, options.readers) + 1).map { _ in
                 try Connections.openReader(path: path, options: options)
             }
-            // The next commit rewrites a damaged number.
-            let number = try writer.inDatabase { try Self.commitNumber($0) } ?? mark.read()?.commit ?? 0
-            return (writer, readers, number)
+            return (writer, readers, try writer.inDatabase { try LogWriter($0, marked: mark.read()?.slot).lastSlot })
         }
         writer = opened.0
         lookups = opened.1[0]
         readers = ReaderPool(Array(opened.1.dropFirst()))
-        commits = Mutex(opened.2)
+        lastSlot = Mutex(opened.2)
         try DirectoryLock.syncNames(directory)
     }
 
     /// A database in memory, on one connection, for simulations: nothing outlives it.
     package init(inMemory options: Options = Options()) throws(StoreError) {
         lock = nil
+        writeAheadLog = nil
         directory = nil
         lookupFailed = { _ in }
         wall = options.wall
@@ -113,7 +118,7 @@ package final class SQLiteStore: NodeStore {
         distrusted = Distrusted(directory: nil)
         mark = nil
         searchIndex = SearchIndex(directory: nil)
-        commits = Mutex(0)
+        lastSlot = Mutex(0)
         readers = ReaderPool([queue])
     }
 
@@ -138,12 +143,7 @@ package final class SQLiteStore: NodeStore {
 
     /// One read in which all statements see the same state of the database.
     func readSnapshot<T>(_ body: (Database) throws -> T) throws(StoreError) -> T {
-        try readers.use { connection throws(StoreError) in
-            try mappingErrors(directory: directory, connection) {
-                // In memory there is one connection. GRDB would make it read-only, which expires all its statements.
-                try directory == nil ? connection.inDatabase(body) : connection.read(body)
-            }
-        }
+        try read { db in try db.transaction { try body(db) } }
     }
 
     package func condemn(_ reason: String) {

@@ -2,9 +2,9 @@ import GRDB
 
 /// The tables of `roost.db`, shared by all partitions.
 ///
-/// `log`, `hard_state` and `facts` are the source of truth. `syncs` records when entries were synced, and `commits`
-/// counts commits. All other tables are derived from the log up to the entry in `applied`: replaying the log recreates
-/// the same rows. Rows carry a CRC-32C (see `LogRow` and `CheckedTable`).
+/// `log` with `log_index`, `hard_state` and `facts` are the source of truth, and `commits` tells how much was written.
+/// All other tables are derived from the log up to the entry in `applied`: replaying the log recreates the same rows.
+/// Rows carry a CRC-32C (see `LogRow` and `CheckedTable`).
 ///
 /// Unsigned integers are stored by bit pattern, UUIDs as 16 bytes in network order. Each conversation has a small
 /// integer key, local to this database, to keep big tables narrow. Its last seq and time come from its newest message,
@@ -38,15 +38,15 @@ enum Schema {
         CREATE TABLE hard_state (
             partition INTEGER PRIMARY KEY, term INTEGER NOT NULL, vote_node TEXT, vote_store INTEGER,
             crc INTEGER NOT NULL);
-        -- position: see LogPosition. body: NULL where it is empty.
+        -- Entries of all partitions in order of arrival: see LogWriter. position: see LogPosition. synced_at: by the
+        -- wall clock, in microseconds. body: NULL where it is empty.
         CREATE TABLE log (
-            position INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind INTEGER NOT NULL, crc INTEGER NOT NULL,
-            body BLOB);
+            slot INTEGER PRIMARY KEY, position INTEGER NOT NULL, term INTEGER NOT NULL, kind INTEGER NOT NULL,
+            crc INTEGER NOT NULL, synced_at INTEGER NOT NULL, body BLOB);
         CREATE INDEX log_configurations ON log (position) WHERE kind = 2;
-        -- The entries from position (see LogPosition) to that of the next row were committed here at `at`, by the wall
-        -- clock in microseconds, or up to a second later.
-        CREATE TABLE syncs (position INTEGER PRIMARY KEY, at INTEGER NOT NULL);
-        -- One row: how many commits there were. See CommitMark.
+        -- Needs no checksum: that of the row it points to covers the position.
+        CREATE TABLE log_index (position INTEGER PRIMARY KEY, slot INTEGER NOT NULL);
+        -- One row: the slot up to which the whole log is indexed.
         CREATE TABLE commits (
             id INTEGER PRIMARY KEY CHECK (id = 1), number INTEGER NOT NULL, crc INTEGER NOT NULL);
         """
@@ -137,11 +137,10 @@ enum Schema {
             expires_at INTEGER NOT NULL, sender BLOB NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (conversation, seq)) WITHOUT ROWID;
         CREATE INDEX expiring_at ON expiring (partition, expires_at);
-        -- hash: StableHash of the message's id. Id and sender are read from the log. By conversation first, so that
-        -- random ids touch few pages.
+        -- Hashes of message ids: see MessageIDIndex. Id and sender are read from the log.
         CREATE TABLE message_ids (
-            conversation INTEGER NOT NULL, hash INTEGER NOT NULL, seq INTEGER NOT NULL, crc INTEGER NOT NULL,
-            PRIMARY KEY (conversation, hash, seq)) WITHOUT ROWID;
+            conversation INTEGER NOT NULL, bucket INTEGER NOT NULL, last_seq INTEGER NOT NULL, ids BLOB,
+            crc INTEGER NOT NULL, PRIMARY KEY (conversation, bucket, last_seq)) WITHOUT ROWID;
         """
 
     /// The tables with a column `partition` that hold state derived from the log.

@@ -29,10 +29,9 @@ final class SearchIndex: Sendable {
     init(directory: String?) { self.directory = directory }
 
     static func change(_ seqs: ClosedRange<UInt64>, in key: Int64, text: String? = nil) -> Change {
-        let words = text.map(SearchWords.of) ?? []
-        return Change(
+        Change(
             rows: row(seqs.lowerBound, key)...row(seqs.upperBound, key),
-            words: words.sorted().map { term($0, key) }.joined(separator: " "))
+            words: text.map { SearchWords.joined($0, prefix: term("", key)) } ?? "")
     }
 
     private static func row(_ seq: UInt64, _ key: Int64) -> Int64 { key << seqBits | Int64(min(seq, maxSeq)) }
@@ -45,10 +44,13 @@ final class SearchIndex: Sendable {
     /// The last indexed entry of a partition's log. Drops an index that belongs to another store or is ahead of `applied`.
     func lastIndexed(_ partition: PartitionID, applied: UInt64, of store: Int64) throws(StoreError) -> UInt64 {
         try use { db in
-            let select = try db.cachedStatement(sql: "SELECT store, idx FROM places WHERE partition = ?")
-            guard let row = try Row.fetchOne(select, arguments: [partition.value]) else { return 0 }
-            let index = try row.bits(1)
-            if try row.integer(0) == store, index <= applied { return index }
+            let select = "SELECT store, idx FROM places WHERE partition = ?"
+            guard
+                let place = try db.rows(select, partition).next().map({
+                    (store: try $0.integer(0), index: try $0.bits(1))
+                })
+            else { return 0 }
+            if place.store == store, place.index <= applied { return place.index }
             try db.inTransaction {
                 try db.execute(sql: "DROP TABLE IF EXISTS \(Self.table(partition))")
                 try db.execute(sql: "DELETE FROM places WHERE partition = ?", arguments: [partition.value])
@@ -60,36 +62,38 @@ final class SearchIndex: Sendable {
 
     func write(_ changes: [Change], _ partition: PartitionID, through index: UInt64, of store: Int64) throws(StoreError)
     {
-        let table = Self.table(partition)
         try use { db in
-            try db.inTransaction {
-                try db.execute(
-                    sql: """
-                        CREATE VIRTUAL TABLE IF NOT EXISTS \(table)
-                        USING fts5(words, detail = none, columnsize = 0, tokenize = 'ascii')
-                        """)
-                var delete = try BoundStatement(db, "DELETE FROM \(table) WHERE rowid BETWEEN ? AND ?")
-                var insert = try BoundStatement(db, "INSERT OR REPLACE INTO \(table) (rowid, words) VALUES (?, ?)")
-                // FTS5 writes a new segment whenever a rowid is not above the last. The sort is stable.
-                for change in changes.sorted(by: { $0.rows.upperBound < $1.rows.upperBound }) {
-                    if change.words.isEmpty {
-                        delete.reset()
-                        try delete.bind(change.rows.lowerBound)
-                        try delete.bind(change.rows.upperBound)
-                        try delete.run()
-                    } else {
-                        insert.reset()
-                        try insert.bind(change.rows.upperBound)
-                        try insert.bind(change.words)
-                        try insert.run()
-                    }
-                }
-                try db.execute(
-                    sql: "INSERT OR REPLACE INTO places (partition, store, idx) VALUES (?, ?, ?)",
-                    arguments: [partition.value, store, Int64(bitPattern: index)])
-                return .commit
+            try db.transaction(writing: true) {
+                if !changes.isEmpty { try Self.write(changes, to: Self.table(partition), db) }
+                try db.run("INSERT OR REPLACE INTO places VALUES (?, ?, ?)", partition, store, index)
             }
         }
+    }
+
+    private static func write(_ changes: [Change], to table: String, _ db: Database) throws {
+        if try !exists(table, db) {
+            try db.execute(
+                sql:
+                    "CREATE VIRTUAL TABLE \(table) USING fts5(words, detail = none, columnsize = 0, tokenize = 'ascii')"
+            )
+        }
+        var insert = try BoundStatement(db, "INSERT OR REPLACE INTO \(table) (rowid, words) VALUES (?, ?)")
+        // FTS5 writes a new segment whenever a rowid is not above the last. The sort is stable.
+        for change in changes.sorted(by: { $0.rows.upperBound < $1.rows.upperBound }) {
+            let (first, last) = (change.rows.lowerBound, change.rows.upperBound)
+            if change.words.isEmpty {
+                try db.run("DELETE FROM \(table) WHERE rowid BETWEEN ? AND ?", first, last)
+            } else {
+                insert.reset()
+                try insert.bind(last)
+                try insert.bind(change.words)
+                try insert.run()
+            }
+        }
+    }
+
+    private static func exists(_ table: String, _ db: Database) throws -> Bool {
+        try db.firstInteger("SELECT 1 FROM sqlite_master WHERE name = ?", table) != nil
     }
 
     /// Seqs of messages that match all prefixes, within `ranges` and up to `last`, highest first.
@@ -100,7 +104,7 @@ final class SearchIndex: Sendable {
         let table = Self.table(partition)
         let wanted = beginnings.sorted().map { "\"\(Self.term($0, key))\" *" }.joined(separator: " ")
         return try use { db in
-            guard try db.tableExists(table) else { return [] }
+            guard try Self.exists(table, db) else { return [] }
             var seqs: [UInt64] = []
             for range in ranges.reversed() where seqs.count < limit && range.after < last {
                 var statement = try BoundStatement(
@@ -158,6 +162,7 @@ final class SearchIndex: Sendable {
                 try db.execute(
                     sql: """
                         PRAGMA journal_mode = WAL;
+                        PRAGMA secure_delete = ON;
                         PRAGMA synchronous = NORMAL;
                         CREATE TABLE IF NOT EXISTS places (
                             partition INTEGER PRIMARY KEY, store INTEGER NOT NULL, idx INTEGER NOT NULL);

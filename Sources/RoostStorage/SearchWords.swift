@@ -5,19 +5,34 @@ package enum SearchWords {
     private static let maxWord = 64
 
     package static func of(_ text: String) -> Set<String> {
-        text.utf8.allSatisfy { $0 < 0x80 } ? ofASCII(text) : ofUnicode(text)
+        Set(joined(text, prefix: "").utf8.split(separator: space).map { String(decoding: $0, as: UTF8.self) })
     }
 
+    /// The words, each after a space and `prefix`. A word may occur more than once.
+    static func joined(_ text: String, prefix: String) -> String {
+        var text = text
+        let ascii = text.withUTF8 { $0.reduce(0, |) < 0x80 ? joined(ascii: $0, [space] + prefix.utf8) : nil }
+        return ascii ?? ofUnicode(text).sorted().map { " " + prefix + $0 }.joined()
+    }
+
+    private static let space = UInt8(ascii: " ")
+
     /// The same words as `ofUnicode`, without looking up each character's properties.
-    private static func ofASCII(_ text: String) -> Set<String> {
-        let folded = text.utf8.prefix(maxText).map { byte -> UInt8 in
-            switch Unicode.Scalar(byte) {
-            case "a"..."z", "0"..."9": byte
-            case "A"..."Z": byte | 0x20
-            default: 0
+    private static func joined(ascii text: UnsafeBufferPointer<UInt8>, _ prefix: [UInt8]) -> String {
+        var words: [UInt8] = []
+        words.reserveCapacity(2 * min(text.count, maxText))
+        var length = 0
+        for byte in text.prefix(maxText) {
+            let isLetter = (byte | 0x20) &- UInt8(ascii: "a") < 26
+            guard isLetter || byte &- UInt8(ascii: "0") < 10 else {
+                length = 0
+                continue
             }
+            if length == 0 { words += prefix }
+            if length < maxWord { words.append(byte | 0x20) }
+            length += 1
         }
-        return Set(folded.split(separator: 0).map { String(decoding: $0.prefix(maxWord), as: UTF8.self) })
+        return String(decoding: words, as: UTF8.self)
     }
 
     static func ofUnicode(_ text: String) -> Set<String> {

@@ -13,24 +13,35 @@ struct StateRowWriter {
     var hasRemoved = false
 
     let db: Database
+    let log: LogWriter
     private let keys: ConversationKeys
     private var freshPositions: [ConversationKey: Int] = [:]
     /// The conversation looked up last: a message comes with other rows of its conversation.
     private var latest: (conversation: ConversationKey, known: ConversationKeys.Known)?
+    /// By conversation key. They share rows, so they are written together.
+    private var newIDs: [Int64: [MessageIDIndex.Item]] = [:]
     private var insertMessage: BoundStatement
-    private var insertMessageID: BoundStatement
     private var insertSendOrder: BoundStatement
 
-    init(_ db: Database, keys: ConversationKeys) throws {
+    init(_ db: Database, keys: ConversationKeys, log: LogWriter) throws {
         self.db = db
+        self.log = log
         self.keys = keys
         insertMessage = try BoundStatement(db, CheckedTable.messages.insert)
-        insertMessageID = try BoundStatement(db, CheckedTable.messageIDs.insert)
         insertSendOrder = try BoundStatement(db, CheckedTable.sendOrders.insert)
     }
 
     mutating func write(_ changes: [StateChange], partition: PartitionID) throws {
         for change in StateChange.coalesced(changes) { try write(change, partition) }
+        for key in newIDs.keys.sorted() { try writeIDs(of: key, partition) }
+    }
+
+    /// Brings a conversation's index of message ids up to date, and returns it.
+    @discardableResult
+    mutating func writeIDs(of key: Int64, _ partition: PartitionID) throws -> MessageIDIndex {
+        let index = MessageIDIndex(db: db, partition: partition, key: key)
+        if let items = newIDs.removeValue(forKey: key) { try index.add(items) }
+        return index
     }
 
     private mutating func write(_ change: StateChange, _ partition: PartitionID) throws {
@@ -89,13 +100,8 @@ struct StateRowWriter {
         try insertMessage.bindChecksum()
         try insertMessage.run()
         // A change of the conversation itself is never looked up by its id.
-        guard row.target != row.seq else { return }
-        insertMessageID.reset(.messageIDs)
-        try insertMessageID.bind(key)
-        try insertMessageID.bind(bits: StableHash.of(row.id.uuid))
-        try insertMessageID.bind(bits: row.seq)
-        try insertMessageID.bindChecksum()
-        try insertMessageID.run()
+        if row.target != row.seq { newIDs[key, default: []].append(.init(hash: row.id.storedHash, seq: row.seq)) }
+        if MessageIDIndex.endsRun(row.seq) { try writeIDs(of: key, partition).merge(through: row.seq) }
         if !row.mentions.isEmpty { try write(mentions: row.mentions, key, seq: row.seq) }
         if row.expiresAt > 0 { try writeExpiry(of: row, key, partition) }
     }

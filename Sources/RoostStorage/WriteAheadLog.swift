@@ -1,13 +1,14 @@
 import Foundation
 import GRDB
 import GRDBSQLite
+import Synchronization
 
 /// Runs after each commit, before it is reported as done.
 ///
 /// The write-ahead log is padded with synced zeros ahead of its contents. A commit's sync then never changes the file's
 /// size or blocks, which is when ext4 can report success on a failing disk
 /// ([0015](../../docs/decisions/0015-room-in-the-write-ahead-log.md)).
-enum WriteAheadLog {
+final class WriteAheadLog: Sendable {
     /// The minimum padding after a commit.
     private static let room: sqlite3_int64 = 1 << 20
     /// The padding after the file is extended.
@@ -15,17 +16,29 @@ enum WriteAheadLog {
     private static let headerBytes = 32
     private static let frameBytes = 24 + 4_096
 
+    /// How many frames may be written before the file's size is checked again.
+    private static let checkedFrames = 256
+
+    private let checkpointPages: Int
+    /// Lengths of the log, in frames, that are known to leave enough padding. Asking for the size after each commit is
+    /// costly: Linux then gives the next write a new timestamp, and the sync may have to write the inode too.
+    private let padded = Mutex(0..<0)
+
+    init(checkpointPages: Int) { self.checkpointPages = checkpointPages }
+
     /// Starts an empty log. What the previous process wrote may only be in the page cache, so checkpoint it first.
-    static func begin(_ db: Database, checkpointPages: Int) throws {
+    func begin(_ db: Database) throws {
         try db.execute(sql: "PRAGMA wal_checkpoint(TRUNCATE)")
         // Automatic checkpoints ignore errors, even a failed sync, and the log would grow for ever. This hook makes the
         // commit throw instead.
         sqlite3_wal_hook(
             db.sqliteConnection,
-            { pages, connection, _, count in
-                guard WriteAheadLog.makeRoom(connection, after: Int(count)) else { return WriteAheadLog.unknown }
-                return count < Int(bitPattern: pages) ? SQLITE_OK : WriteAheadLog.checkpoint(connection)
-            }, UnsafeMutableRawPointer(bitPattern: checkpointPages))
+            { context, connection, _, count in
+                guard let log = context.map({ Unmanaged<WriteAheadLog>.fromOpaque($0).takeUnretainedValue() }),
+                    log.makeRoom(connection, after: Int(count))
+                else { return WriteAheadLog.unknown }
+                return count < log.checkpointPages ? SQLITE_OK : WriteAheadLog.checkpoint(connection)
+            }, Unmanaged.passUnretained(self).toOpaque())
         guard makeRoom(db.sqliteConnection, after: 0) else { throw DatabaseError(resultCode: .SQLITE_IOERR_FSYNC) }
     }
 
@@ -34,25 +47,35 @@ enum WriteAheadLog {
 
     /// - Parameter frames: pages that are in the log.
     /// - Returns: whether what is in it is synced. A disk without space for more room is no error.
-    private static func makeRoom(_ connection: OpaquePointer?, after frames: Int) -> Bool {
+    private func makeRoom(_ connection: OpaquePointer?, after frames: Int) -> Bool {
+        let isPadded = padded.withLock { padded in
+            // A log that got shorter has begun anew, and its file may have been truncated.
+            padded = padded.contains(frames) ? frames + 1..<padded.upperBound : 0..<0
+            return !padded.isEmpty
+        }
+        if isPadded { return true }
         var pointer: UnsafeMutablePointer<sqlite3_file>?
         sqlite3_file_control(connection, "main", SQLITE_FCNTL_JOURNAL_POINTER, &pointer)
         guard let file = pointer, let calls = file.pointee.pMethods?.pointee else { return false }
-        let end = sqlite3_int64(headerBytes + frames * frameBytes)
+        let end = sqlite3_int64(Self.headerBytes + frames * Self.frameBytes)
         var size: sqlite3_int64 = 0
         guard calls.xFileSize(file, &size) == SQLITE_OK else { return false }
-        if size >= end + room { return true }
+        if size >= end + Self.room {
+            let spare = min(Self.checkedFrames, Int(size - end - Self.room) / Self.frameBytes)
+            padded.withLock { $0 = frames + 1..<frames + 1 + spare }
+            return true
+        }
 
         let zeros = [UInt8](repeating: 0, count: 1 << 16)
         var filled = size
-        while filled < end + step, calls.xWrite(file, zeros, CInt(zeros.count), filled) == SQLITE_OK {
+        while filled < end + Self.step, calls.xWrite(file, zeros, CInt(zeros.count), filled) == SQLITE_OK {
             filled += sqlite3_int64(zeros.count)
         }
         // A full disk may have accepted part of the last write.
         guard calls.xFileSize(file, &filled) == SQLITE_OK else { return false }
         // Neither the padding nor the commit grew the file.
         if filled == size, size > end { return true }
-        return calls.xSync(file, SQLITE_SYNC_NORMAL | SQLITE_SYNC_DATAONLY) == SQLITE_OK && isProven(connection)
+        return calls.xSync(file, SQLITE_SYNC_NORMAL | SQLITE_SYNC_DATAONLY) == SQLITE_OK && Self.isProven(connection)
     }
 
     /// Moves pages from the log to the database. Without space the log grows, until it has none either and commits throw

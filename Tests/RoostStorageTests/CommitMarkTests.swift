@@ -74,7 +74,7 @@ import Testing
         let directory = try TemporaryDirectory()
         try killed(directory)
         try FileManager.default.removeItem(atPath: directory.path("roost.db-wal"))
-        try expectSetAside(directory, because: "it is blank, and had confirmed 21 commits")
+        try expectSetAside(directory, because: "it is blank, and had confirmed 61 writes")
     }
 
     /// A checkpoint has moved some of it: SQLite opens an older state without a word.
@@ -96,7 +96,7 @@ import Testing
         try FileManager.default.copyItem(atPath: living + "/roost.mark", toPath: directory.path("roost.mark"))
         try database.close()
         try FileManager.default.removeItem(atPath: directory.path("roost.db-wal"))
-        try expectSetAside(directory, because: "commits that it had confirmed")
+        try expectSetAside(directory, because: "writes that it had confirmed")
     }
 
     @Test(arguments: [1, 40, 4_096, 50_000] as [UInt64])
@@ -105,7 +105,7 @@ import Testing
         try killed(directory)
         let log = directory.path("roost.db-wal")
         try truncate(log, to: try endOfLog(log) - bytes)
-        try expectSetAside(directory, because: "of the 21 commits that it had confirmed")
+        try expectSetAside(directory, because: "of the 61 writes that it had confirmed")
     }
 
     @Test func anOlderDatabasePutBack() throws {
@@ -119,7 +119,7 @@ import Testing
             try store.close()
         }
         try old.write(to: URL(fileURLWithPath: directory.path("roost.db")))
-        try expectSetAside(directory, because: "it has only 21 of the 22 commits")
+        try expectSetAside(directory, because: "it has only 61 of the 62 writes")
     }
 
     /// Its number may be the higher one.
@@ -151,7 +151,7 @@ import Testing
         let directory = try TemporaryDirectory()
         try killed(directory)
         try FileManager.default.removeItem(atPath: directory.path("roost.db"))
-        try expectSetAside(directory, because: "it is blank, and had confirmed 21 commits")
+        try expectSetAside(directory, because: "it is blank, and had confirmed 61 writes")
     }
 
     /// Then nothing is known of the past; and a mark that is older, as after a power cut, is no loss.
@@ -200,7 +200,7 @@ import Testing
         var last: UInt64 = 0
         do {
             let store = try SQLiteStore(directory: directory.path)
-            #expect(try store.loss()?.contains("commits that it had confirmed") == true)
+            #expect(try store.loss()?.contains("writes that it had confirmed") == true)
             let facts = try #require(try store.loadFacts())
             last = try store.loadPartition(1).lastIndex
             try store.saveFacts(facts)

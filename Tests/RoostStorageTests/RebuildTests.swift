@@ -95,7 +95,7 @@ import Testing
         let entries = history(&generator, length: 600)
         try replay(entries, from: .init(), into: store, batch: 7, logged: true)
         let dump = try store.stateDump(Self.partition)
-        #expect(dump.filter { $0.hasPrefix("message_ids") }.count > 30)
+        #expect(dump.filter { $0.hasPrefix("messages") }.count > 30 && dump.contains { $0.hasPrefix("message_ids") })
         #expect(dump.contains { $0.hasPrefix("members") } && dump.contains { $0.hasPrefix("send_orders") })
         #expect(dump.contains { $0.hasPrefix("calls") })
         #expect(dump.contains { $0.hasPrefix("cursors") } && dump.contains { $0.hasPrefix("accounts") })

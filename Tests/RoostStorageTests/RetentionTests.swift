@@ -115,7 +115,6 @@ import Testing
                 partition: Self.partition, conversation: conversation(1), sender: user(1), id: message(n))?.seq
         }
         #expect(known(9) == nil && known(10) == 10)
-        #expect(try store.messageHashes(partition: Self.partition).count == 1)
         // The last seq is still told by the last row; a start before it is below all that is left.
         let state = try store.loadPartition(Self.partition).state
         #expect(state.conversations.first?.lastSeq == 10 && state.conversations.first?.retention == retention)

@@ -58,9 +58,9 @@ import Testing
     @Test(arguments: [1, 3, 7, 1000])
     func allRowsAreReadOnceWhateverTheStep(limit: Int) throws {
         let found = try scrub(try makeStore(), limit: limit)
-        // Of each partition: 20 entries, 20 messages, 20 ids and one row each in twelve tables; the facts, and the count of
+        // Of each partition: 20 entries, 20 messages and one row each in thirteen tables; the facts, and the count of
         // commits.
-        #expect(found.rows == 2 * (60 + 12) + 2)
+        #expect(found.rows == 2 * (40 + 13) + 2)
         #expect(found.entries.isEmpty && found.states.isEmpty && found.rest.isEmpty)
     }
 

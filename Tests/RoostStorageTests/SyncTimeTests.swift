@@ -23,7 +23,7 @@ import Testing
         PartitionWrite(partition: 3, entries: range.map { entry($0) })
     }
 
-    @Test func eachEntryHasItsSecond() throws {
+    @Test func eachEntryHasItsTime() throws {
         let store = try SQLiteStore(inMemory: options())
         #expect(try store.syncedAt(partition: 3, index: 1) == nil)
         var truth: [UInt64: Int64] = [:]
@@ -40,7 +40,7 @@ import Testing
         }
         for (index, time) in truth {
             let told = try #require(try store.syncedAt(partition: 3, index: index))
-            #expect(told <= time && time < told + 1_000_000, "index \(index)")
+            #expect(told == time, "index \(index)")
         }
     }
 

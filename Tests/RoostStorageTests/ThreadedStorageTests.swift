@@ -56,7 +56,7 @@ private final class GatedStore: NodeStore {
     { 0 }
     func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
     { EventPage(through: after) }
-    func messageHashes(partition: PartitionID) throws(StoreError) -> [UInt64] { [] }
+    func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter { .init() }
     func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64 { 0 }
     func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep { ScrubStep() }
     func condemn(_ reason: String) {}

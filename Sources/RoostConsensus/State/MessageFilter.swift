@@ -1,65 +1,85 @@
 package import RoostModel
 
-/// Which message ids may be in the tables: a Bloom filter (Bloom, "Space/time trade-offs in hash coding", 1970) of 12
-/// bits and 4 probes an id, about one false "may be" in 200. Most ids are new, and for those it spares the lookup.
+/// Saves looking up new message ids in the tables, with a Bloom filter for each recently active conversation. Ids of
+/// other conversations are looked up, so nothing has to be read when a node starts.
 ///
 /// A class, so that one partition's lookups see what it has just inserted; it belongs to that partition alone.
 package final class MessageFilter: KnownMessages {
-    private var words: [UInt64]
-    private let mask: UInt64
-    private var count = 0
-    /// Beyond this many ids the filter loses its effect, and should be replaced by one twice the size.
+    /// Asks for the ids that a conversation has in the tables.
+    package struct Request: Sendable, Equatable {
+        package var conversation: ConversationID
+        /// The log index from which the filter has seen the conversation's messages.
+        var since: UInt64
+    }
+
+    private final class Entry {
+        let since: UInt64
+        var recent = BloomFilter()
+        /// Nil until it is loaded.
+        var stored: BloomFilter?
+        var isRequested = false
+        init(since: UInt64) { self.since = since }
+    }
+
+    /// A conversation with a new message moves to `young`. When that is full, `old` is dropped.
+    private var young: [ConversationID: Entry] = [:]
+    private var old: [ConversationID: Entry] = [:]
+    private var requests: [Request] = []
     private let capacity: Int
-    /// False until every id in the tables has been inserted: till then everything may be known.
-    package private(set) var isComplete = false
     private let known: any KnownMessages
 
-    /// - Parameter capacity: ids, rounded up so that the bits are a power of two.
+    /// - Parameter capacity: the most conversations that have a filter.
     package init(capacity: Int, known: any KnownMessages) {
-        var bits = 1 << 16
-        while bits < capacity * 12 && bits < 1 << 36 { bits <<= 1 }
-        words = Array(repeating: 0, count: bits / 64)
-        mask = UInt64(bits - 1)
-        self.capacity = bits / 12
+        self.capacity = capacity
         self.known = known
     }
 
-    package var isFull: Bool { count > capacity }
-    package var idCount: Int { count }
-
-    package func insert(_ id: MessageID) { insert(hash: StableHash.of(id.uuid)) }
-
-    package func insert(hash: UInt64) {
-        count += 1
-        forEachProbe(hash) { word, bit in
-            words[word] |= bit
-            return true
-        }
+    /// Call for every message that is applied, with the index of its entry.
+    package func insert(_ id: MessageID, in conversation: ConversationID, at index: UInt64) {
+        let entry = young[conversation] ?? promote(conversation, at: index)
+        entry.recent.insert(id.storedHash)
+        // For a single message, a lookup is cheaper than loading the ids.
+        guard !entry.isRequested, index > entry.since, requests.count < capacity else { return }
+        entry.isRequested = true
+        requests.append(Request(conversation: conversation, since: entry.since))
     }
 
-    /// All ids that the tables held when it was made are in.
-    package func complete() { isComplete = true }
+    private func promote(_ conversation: ConversationID, at index: UInt64) -> Entry {
+        let entry = old.removeValue(forKey: conversation) ?? Entry(since: index)
+        if young.count >= capacity / 2 { (old, young) = (young, [:]) }
+        young[conversation] = entry
+        return entry
+    }
 
-    package func mayContain(_ id: MessageID) -> Bool {
-        guard isComplete else { return true }
-        return forEachProbe(StableHash.of(id.uuid)) { word, bit in words[word] & bit != 0 }
+    /// The requests that the tables can answer, now that they have everything up to `index`.
+    package func takeRequests(writtenThrough index: UInt64) -> [Request] {
+        defer { requests.removeAll { $0.since <= index } }
+        return requests.filter { $0.since <= index }
+    }
+
+    /// Pass nil if the read failed: the conversation's next message asks again.
+    package func answer(_ request: Request, with stored: BloomFilter?) {
+        guard let entry = entry(of: request.conversation), entry.since == request.since else { return }
+        entry.stored = stored
+        entry.isRequested = stored != nil
+    }
+
+    package func mayContain(_ id: MessageID, in conversation: ConversationID) -> Bool {
+        guard let entry = entry(of: conversation), let stored = entry.stored else { return true }
+        return stored.mayContain(id.storedHash) || entry.recent.mayContain(id.storedHash)
     }
 
     package func knownMessage(
         partition: PartitionID, conversation: ConversationID, sender: UserID, id: MessageID
     ) -> MessageRow? {
-        guard mayContain(id) else { return nil }
+        guard mayContain(id, in: conversation) else { return nil }
         return known.knownMessage(partition: partition, conversation: conversation, sender: sender, id: id)
     }
 
-    /// Double hashing (Kirsch, Mitzenmacher, 2006); stops where `body` says false, and says whether it did not.
-    @discardableResult
-    private func forEachProbe(_ hash: UInt64, _ body: (Int, UInt64) -> Bool) -> Bool {
-        let step = StableHash.mix(hash) | 1
-        for probe in 0..<UInt64(4) {
-            let position = (hash &+ probe &* step) & mask
-            guard body(Int(position >> 6), 1 << (position & 63)) else { return false }
-        }
-        return true
-    }
+    private func entry(of conversation: ConversationID) -> Entry? { young[conversation] ?? old[conversation] }
+}
+
+extension MessageID {
+    /// The 48 bits by which the tables know this id. The low 16 are zero.
+    package var storedHash: UInt64 { StableHash.of(uuid) & ~0xffff }
 }

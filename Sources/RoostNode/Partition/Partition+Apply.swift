@@ -40,10 +40,6 @@ extension Partition {
         unwritten.append(contentsOf: output.changes)
         if !output.changes.allSatisfy(\.isRoutine) { promptIndex = state.appliedIndex }
         for change in output.changes { note(change) }
-        if filter.isFull && filter.isComplete {
-            filter = MessageFilter(capacity: filter.idCount * 2, known: context.storage.store)
-            fillFilter()
-        }
         if isLeader || !waiting.isEmpty {
             let term = entries.last?.term ?? raft.term
             for (index, result) in output.results {
@@ -79,7 +75,7 @@ extension Partition {
         func length(_ range: SeqRange) -> UInt64 { (range.through ?? range.after) - range.after }
         switch change {
         case .message(let row):
-            filter.insert(row.id)
+            filter.insert(row.id, in: row.conversation, at: row.index)
             typing.remove(row.sender, in: row.conversation)
             if row.expiresAt > 0 { expiry.next = min(expiry.next, row.expiresAt) }
         case .stripped(_, let range):
@@ -105,40 +101,23 @@ extension Partition {
         return true
     }
 
-    /// Loads all stored message ids into the filter in the background. Applying an entry adds its own id.
-    func fillFilter() {
-        fills += 1
-        let fill = fills
+    /// Loads the stored message ids of conversations that have become active. Until then, each id is looked up.
+    private func fillFilter() {
+        let requests = filter.takeRequests(writtenThrough: writtenIndex)
+        guard !requests.isEmpty else { return }
         let partition = id
-        whenWritten { part in
-            part.readStorage({ (store: any NodeStore) throws(StoreError) -> [UInt64] in
-                try store.messageHashes(partition: partition)
-            }) { part, result in
-                switch result {
-                case .success(let hashes): part.insert(hashes[...], fill)
-                case .failure(let error):
-                    // Without it every id is looked up: slower, not wrong.
-                    part.node.onCore {
-                        $0.storageFailed(error, doing: "reading message ids of partition \(partition)")
-                    }
-                    part.schedule(afterMilliseconds: 1_000) { if fill == $0.fills { $0.fillFilter() } }
-                }
+        readStorage({ (store: any NodeStore) throws(StoreError) -> [BloomFilter] in
+            try requests.map { request throws(StoreError) in
+                try store.messageIDs(partition: partition, conversation: request.conversation)
             }
+        }) { part, result in
+            for (number, request) in requests.enumerated() {
+                part.filter.answer(request, with: try? result.get()[number])
+            }
+            guard case .failure(let error) = result else { return }
+            part.node.onCore { $0.storageFailed(error, doing: "reading message ids of partition \(partition)") }
         }
     }
-
-    /// Works in slices, so that millions of ids do not block the node.
-    private func insert(_ hashes: ArraySlice<UInt64>, _ fill: UInt64) {
-        // A later fill is for a larger filter.
-        guard fill == fills else { return }
-        for hash in hashes.prefix(Self.idsATurn) { filter.insert(hash: hash) }
-        let rest = hashes.dropFirst(Self.idsATurn)
-        guard !rest.isEmpty else { return filter.complete() }
-        schedule(after: 0) { $0.insert(rest, fill) }
-    }
-
-    /// About 50 µs of work.
-    private static let idsATurn = 1 << 10
 
     /// Whether rows must go to the writer now. Routine rows wait up to a second, and then share pages.
     var hasRowsDue: Bool { promptIndex > submittedIndex || unwritten.count >= Self.maxUnwrittenRows }
@@ -172,6 +151,7 @@ extension Partition {
     private func stateWritten(through index: UInt64) {
         writtenIndex = max(writtenIndex, index)
         state.stateDurable(through: index)
+        fillFilter()
         let ready = writeWaiters.filter { $0.index <= index }
         writeWaiters.removeAll { $0.index <= index }
         for waiter in ready { waiter.body(self) }

@@ -56,8 +56,7 @@ actor Partition: CoreActor {
     var generations: UInt64 = 0
 
     /// Spares most lookups of message ids.
-    var filter: MessageFilter
-    var fills: UInt64 = 0
+    let filter: MessageFilter
 
     // State rows on their way to the tables.
     var output = ApplyOutput()
@@ -116,7 +115,8 @@ actor Partition: CoreActor {
         stateLimits.planted = context.configuration.planted
         state = PartitionState(partition: id, limits: stateLimits, restoring: restored.state)
         hlc = HybridLogicalClock(last: restored.state.lastStamp)
-        filter = MessageFilter(capacity: 16_384, known: context.storage.store)
+        filter = MessageFilter(
+            capacity: max(64, 32_768 / max(1, context.configuration.partitions)), known: context.storage.store)
         writtenIndex = restored.state.appliedIndex
         submittedIndex = restored.state.appliedIndex
         lastEventIndex = restored.state.appliedIndex
@@ -150,7 +150,6 @@ actor Partition: CoreActor {
     /// Starts the timers; called once.
     func start() {
         reschedule()
-        fillFilter()
     }
 
     func stop() {

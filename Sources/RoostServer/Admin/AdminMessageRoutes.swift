@@ -104,8 +104,7 @@ struct ReplicaFate: Sendable, Equatable {
         self.holds = holds
         applied = status.map { holds == true && $0.appliedIndex >= location.index }
         lastIndex = status?.lastIndex
-        // The recorded time may be up to a second early. Within that second, do not show it before the send.
-        syncedAt = holds == true ? status?.syncedAt.map { max($0, min(location.sentAt, $0 + 1_000_000)) } : nil
+        syncedAt = holds == true ? status?.syncedAt : nil
     }
 }
 

@@ -10,22 +10,41 @@ import Testing
         { nil }
     }
 
-    @Test func neverForgetsAnIdAndSparesMostLookups() {
-        let filter = MessageFilter(capacity: 10_000, known: Nobody())
-        var generator = SeededGenerator(seed: 7)
-        let ids = (0..<10_000).map { _ in MessageID(.version4(using: &generator)) }
-        for id in ids { filter.insert(id) }
-        #expect(filter.mayContain(MessageID(.version4(using: &generator))), "incomplete: anything may be known")
-        filter.complete()
-        #expect(ids.allSatisfy { filter.mayContain($0) })
-        let wrong = (0..<10_000).count { _ in filter.mayContain(MessageID(.version4(using: &generator))) }
-        #expect(wrong < 200, "\(wrong) of 10,000 new ids would be looked up")
+    private let filter = MessageFilter(capacity: 4, known: Nobody())
+    private func id(_ number: UInt64) -> MessageID { MessageID(UUID128(high: 1, low: number)) }
+    private func chat(_ number: UInt64) -> ConversationID { ConversationID(UUID128(high: 2, low: number)) }
+
+    private func send(_ indexes: ClosedRange<UInt64>, in number: UInt64) {
+        for index in indexes { filter.insert(id(index), in: chat(number), at: index) }
     }
 
-    @Test func saysWhenItIsTooSmall() {
-        let filter = MessageFilter(capacity: 100, known: Nobody())
-        var generator = SeededGenerator(seed: 8)
-        while !filter.isFull && filter.idCount < 1_000_000 { filter.insert(hash: generator.next()) }
-        #expect(filter.idCount > 100 && filter.idCount < 10_000)
+    @Test func neverForgetsAnIdAndSparesMostLookups() throws {
+        send(1_001...5_000, in: 1)
+        #expect(filter.mayContain(id(0), in: chat(1)), "not loaded: anything may be known")
+        let request = try #require(filter.takeRequests(writtenThrough: 5_000).first)
+        filter.answer(request, with: BloomFilter((1...1_000).map { id($0).storedHash }))
+        #expect((1...5_000).allSatisfy { filter.mayContain(id($0), in: chat(1)) })
+        #expect((5_001...15_000).count { filter.mayContain(id($0), in: chat(1)) } < 100)
+        #expect(filter.mayContain(id(0), in: chat(2)))
+    }
+
+    @Test func asksOnceEarlierMessagesAreWrittenAndAgainAfterAFailure() throws {
+        send(10...12, in: 1)
+        #expect(filter.takeRequests(writtenThrough: 8).isEmpty)
+        filter.answer(try #require(filter.takeRequests(writtenThrough: 12).first), with: nil)
+        #expect(filter.mayContain(id(0), in: chat(1)))
+        send(13...15, in: 1)
+        #expect(filter.takeRequests(writtenThrough: 15).count == 1)
+    }
+
+    @Test func ignoresAnAnswerForAFilterThatWasDropped() throws {
+        send(1...2, in: 1)
+        let request = try #require(filter.takeRequests(writtenThrough: 2).first)
+        send(3...3, in: 1)
+        for number in 4...9 as ClosedRange<UInt64> { send(number...number, in: number) }
+        send(10...11, in: 1)
+        filter.answer(request, with: BloomFilter([id(1).storedHash, id(2).storedHash]))
+        #expect(filter.mayContain(id(3), in: chat(1)))
+        #expect(filter.takeRequests(writtenThrough: 11).map(\.conversation) == [chat(1)])
     }
 }

@@ -1,0 +1,163 @@
+import GRDB
+import NIOCore
+import RoostModel
+import RoostProtocol
+
+/// Writes `log`, `log_index` and `commits` ([0023](../../docs/decisions/0023-log-in-order-of-arrival.md)).
+///
+/// Entries of all partitions go to the end of `log`, so that most commits change one page. They enter `log_index` later,
+/// many at a time. Readers rely on three rules:
+///
+/// 1. Applied entries are indexed.
+/// 2. Rows up to the slot in `commits` are indexed. The rows after it are the *tail*.
+/// 3. A partition's unindexed rows continue its indexed ones, in order and without a gap.
+///
+/// After a failed transaction, discard the writer and make a new one.
+final class LogWriter: @unchecked Sendable {
+    // @unchecked: it is used only with `SQLiteStore.logWriter` locked.
+    private struct Unindexed {
+        var rows: [(position: Int64, slot: UInt64)] = []
+        /// The position that would continue the log; nil if it is not known.
+        var next: Int64?
+    }
+
+    /// Readers of unindexed entries scan the tail, so it is kept short.
+    private static let maxTailRows: UInt64 = 4_096
+    private static let maxTailBytes = 4 << 20
+
+    /// Rises with every commit, and is what `CommitMark` records.
+    private(set) var lastSlot: UInt64
+    private var committedSlot: UInt64
+    private var tailStart: UInt64
+    private var tailBytes = 0
+    /// Whether this transaction must leave the tail empty.
+    private var endsTail = true
+    private var unindexed: [PartitionID: Unindexed] = [:]
+
+    /// - Parameter marked: the slot in `roost.mark`, used if the row of `commits` is damaged.
+    init(_ db: Database, marked: UInt64?) throws {
+        let start = try LogRow.tailStart(db)
+        let newest = try db.firstInteger("SELECT max(slot) FROM log") ?? 0
+        tailStart = start ?? 0
+        lastSlot = max(UInt64(clamping: newest), start ?? marked ?? 0)
+        committedSlot = lastSlot
+        let rows = try LogRow.unindexed(db)
+        while let row = try rows.next() { try recover(row, db) }
+    }
+
+    /// A damaged row can be repaired only if its position is credible. Otherwise any partition may have lost an entry.
+    private func recover(_ row: Row, _ db: Database) throws {
+        func isIndexed(_ position: Int64) throws -> Bool {
+            try db.firstInteger("SELECT 1 FROM log_index WHERE position = ?", position) != nil
+        }
+        let position = LogPosition(rowID: (try? row.integer(0)) ?? 0)
+        let isTaken = try isIndexed(position.rowID)
+        if (try? LogRow.read(row, position: position)) == nil {
+            let before = position.rowID &- 1
+            let last = unindexed[position.partition]?.rows.last?.position
+            guard !isTaken, try last.map({ $0 == before }) ?? isIndexed(before) else {
+                throw StoreError.corrupt("a recent log row is damaged, and its partition and index are unknown")
+            }
+        }
+        guard !isTaken else { return }
+        let slot = try row.bits(LogRow.columnCount)
+        unindexed[position.partition, default: Unindexed()].rows.append((position.rowID, slot))
+    }
+
+    /// - Parameter time: microseconds since 1970.
+    func append(_ entries: [RaftEntry], to partition: PartitionID, at time: Int64, _ db: Database) throws {
+        guard !entries.isEmpty else { return }
+        var insert = try BoundStatement(db, "INSERT INTO log VALUES (?, ?, ?, ?, ?, ?, ?)")
+        func append(to log: inout Unindexed) throws {
+            for entry in entries {
+                guard entry.index > 0 && entry.index <= LogPosition.maxIndex else {
+                    throw StoreError.internalError("partition \(partition): no row for index \(entry.index)")
+                }
+                let position = LogPosition(partition, entry.index).rowID
+                // Keeps rule 3. It also lets the index refuse a position that is taken.
+                if position != log.next { endsTail = true }
+                lastSlot += 1
+                tailBytes += entry.payload.readableBytes
+                log.rows.append((position, lastSlot))
+                log.next = position &+ 1
+                insert.reset()
+                try insert.bind(bits: lastSlot)
+                try insert.bind(position)
+                try insert.bind(bits: entry.term)
+                try insert.bind(Int64(entry.kind.rawValue))
+                try insert.bind(Int64(EntryChecksum.of(entry, partition: partition)))
+                try insert.bind(time)
+                try insert.bind(entry.payload)
+                try insert.run()
+            }
+        }
+        try append(to: &unindexed[partition, default: Unindexed()])
+    }
+
+    /// Call before the partition's entries are recorded as applied.
+    func index(_ partition: PartitionID, _ db: Database) throws {
+        guard let rows = unindexed[partition]?.rows, !rows.isEmpty else { return }
+        unindexed[partition]?.rows = []
+        var insert = try BoundStatement(db, "INSERT INTO log_index VALUES (?, ?)")
+        for (position, slot) in rows {
+            insert.reset()
+            try insert.bind(position)
+            try insert.bind(bits: slot)
+            try insert.run()
+        }
+    }
+
+    /// Rewrites an indexed entry whose row was just read intact. The row moves to the end of the table, where stripped
+    /// rows lie densely: SQLite frees pages when rows are deleted, but not when they shrink.
+    func rewrite(_ entry: RaftEntry, of partition: PartitionID, _ db: Database) throws {
+        let position = LogPosition(partition, entry.index)
+        lastSlot += 1
+        try db.run(
+            "UPDATE log SET slot = ?, crc = ?, body = ? WHERE slot = (SELECT slot FROM log_index WHERE position = ?)",
+            lastSlot, Int64(EntryChecksum.of(entry, partition: partition)), entry.payload, position)
+        try db.run("UPDATE log_index SET slot = ? WHERE position = ?", lastSlot, position)
+    }
+
+    /// Writes an entry in the place of a row that may be damaged or missing.
+    func replace(_ entry: RaftEntry, of partition: PartitionID, at time: Int64, _ db: Database) throws {
+        try remove(entry.index...entry.index, of: partition, db)
+        try append([entry], to: partition, at: time, db)
+        try index(partition, db)
+        unindexed[partition] = nil
+    }
+
+    func remove(_ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database) throws {
+        try indexAll(db)
+        endsTail = true
+        unindexed[partition] = nil
+        let (first, last) = (LogPosition(partition, indexes.lowerBound), LogPosition(partition, indexes.upperBound))
+        // A damaged index may point to the row of another entry, which must stay.
+        try db.run(
+            """
+            DELETE FROM log WHERE slot IN (SELECT slot FROM log_index WHERE position BETWEEN ?1 AND ?2)
+            AND (position BETWEEN ?1 AND ?2
+                OR slot IS NOT (SELECT x.slot FROM log_index x WHERE x.position = log.position))
+            """, first, last)
+        // Configurations are also found without `log_index`.
+        try db.run("DELETE FROM log WHERE kind = 2 AND position BETWEEN ? AND ?", first, last)
+        try db.run("DELETE FROM log_index WHERE position BETWEEN ? AND ?", first, last)
+    }
+
+    /// Call at the end of each transaction.
+    func finish(_ db: Database) throws {
+        // A commit without entries, such as a vote, uses up a slot so that its loss can be noticed too.
+        if lastSlot == committedSlot {
+            lastSlot += 1
+            endsTail = true
+        }
+        committedSlot = lastSlot
+        guard endsTail || lastSlot - tailStart >= Self.maxTailRows || tailBytes >= Self.maxTailBytes else { return }
+        try indexAll(db)
+        try db.insert(.commits, 1, lastSlot)
+        (tailStart, tailBytes, endsTail) = (lastSlot, 0, false)
+    }
+
+    private func indexAll(_ db: Database) throws {
+        for partition in unindexed.compactMap({ $1.rows.isEmpty ? nil : $0 }).sorted() { try index(partition, db) }
+    }
+}

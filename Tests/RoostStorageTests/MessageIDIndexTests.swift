@@ -1,0 +1,65 @@
+import GRDB
+import RoostConsensus
+import RoostModel
+import RoostProtocol
+import Testing
+
+@testable import RoostStorage
+
+@Suite struct MessageIDIndexTests {
+    private let store: SQLiteStore
+    init() throws { store = try SQLiteStore() }
+
+    private func known(_ id: UInt64, in store: SQLiteStore) -> UInt64? {
+        store.knownMessage(partition: 1, conversation: conversation(1), sender: user(1), id: message(id))?.seq
+    }
+
+    @Test func idsAreFoundAtEveryLevelUntilTheirRunIsForgotten() throws {
+        try store.writer.inDatabase { db in
+            let index = MessageIDIndex(db: db, partition: 1, key: 1)
+            let last: UInt64 = 32_768 + 4_096 + 512 + 256
+            for end in stride(from: 256, through: last, by: 256) {
+                try index.add((end - 255...end).map { .init(hash: message($0).storedHash, seq: $0) })
+                if MessageIDIndex.endsRun(end) { try index.merge(through: end) }
+            }
+            let samples = Array(stride(from: 1, to: last, by: 397)) + [32_768, 32_769, last]
+            #expect(try samples.flatMap { try index.seqs(of: message($0)) } == samples)
+            #expect(try index.seqs(of: message(last + 1)).isEmpty)
+            #expect(try db.firstInteger("SELECT count(DISTINCT last_seq) FROM message_ids") == 3 + 4)
+
+            func count() throws -> UInt64 {
+                var count: UInt64 = 0
+                try index.forEach { _ in count += 1 }
+                return count
+            }
+            try index.forget(after: 0, through: 32_767)
+            #expect(try count() == last)
+            try index.forget(after: 32_767, through: 32_768)
+            #expect(try count() == last - 32_768)
+            try index.forget(after: 32_768, through: last - 1)
+            #expect(try count() == 64)
+        }
+    }
+
+    @Test func rowsDoNotDependOnHowMessagesAreBatched() throws {
+        let other = try SQLiteStore()
+        for (store, batch) in [(store, 600), (other, 25)] {
+            var log = MessageLog()
+            while log.lastIndex < 600 {
+                try store.commit([log.write(conversation(1), count: batch, firstID: log.lastIndex + 1)])
+            }
+            #expect([1, 512, 513, 600, 601].map { known($0, in: store) } == [1, 512, 513, 600, nil])
+            let filter = try store.messageIDs(partition: 1, conversation: conversation(1))
+            #expect((1...600).allSatisfy { filter.mayContain(message($0).storedHash) })
+        }
+        #expect(try store.stateDump(1) == other.stateDump(1))
+    }
+
+    @Test func writesDoNotHideDamage() throws {
+        var log = MessageLog()
+        try store.commit([log.write(conversation(1), count: 10, firstID: 1)])
+        #expect(try store.damageState(partition: 1, table: "message_ids"))
+        try store.commit([log.write(conversation(1), count: 510, firstID: 11)])
+        #expect(known(11, in: store) == nil && store.distrust(of: 1) != nil)
+    }
+}
