@@ -14,7 +14,7 @@ struct Roost: AsyncParsableCommand {
             RemoveCommand.self, UsersCommand.self, KeysCommand.self, APIKeysCommand.self,
             RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateCommand.self,
-            TortureCommand.self,
+            TortureCommand.self, PopulateCommand.self,
         ])
 
     static func main() async {

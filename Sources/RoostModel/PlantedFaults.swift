@@ -34,6 +34,8 @@ package struct PlantedFaults: OptionSet, Sendable, Hashable {
     package static let ignoresFailedSync = Self(bit: 10)
     /// The applied index is written one too high.
     package static let appliedAhead = Self(bit: 11)
+    /// Accounts and conversations are evicted from memory before their rows are written.
+    package static let evictsUnwritten = Self(bit: 37)
 
     // Messages.
     /// The order of a session's sends is not looked at.

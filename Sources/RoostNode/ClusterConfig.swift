@@ -62,6 +62,8 @@ package struct ClusterConfig: Sendable, Equatable {
         package var deliveriesPerSecondUser = 10_000
         /// HTTP calls of one user at one node; 0: no limit. Ten seconds' worth may come at once.
         package var callsPerSecondUser = 100
+        /// Rows read on the core executor to load conversations that a user writes to.
+        package var coldRowsPerSecondUser = 20_000
         /// Of one address at one node; 0: no limit. A minute's worth may come at once.
         package var loginsPerMinuteAddress = 120
         package var registrationsPerMinuteAddress = 60
@@ -203,6 +205,8 @@ package struct ClusterConfig: Sendable, Equatable {
         /// Under load a batch may gather this long before it is synced.
         package var gatherMicroseconds = 0
         package var readerThreads = 2
+        /// Memory for accounts and conversations, of all partitions together.
+        package var cacheBytes = 33_554_432
         /// Rate limit for log entries that are read from disk for lagging replicas.
         package var catchUpBytesPerSecond = 16_777_216
         /// Every row is checked once in this many days. 0 turns scrubbing off.

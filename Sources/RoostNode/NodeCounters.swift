@@ -35,6 +35,8 @@ package final class NodeCounters: Sendable {
     package let floorsRaised = Atomic<UInt64>(0)
     package let messagesRemoved = Atomic<UInt64>(0)
     package let idsForgotten = Atomic<UInt64>(0)
+    /// The sum of `StateRows.cost`.
+    package let stateRowsRead = Atomic<UInt64>(0)
     /// Partitions whose tables were rebuilt from their log.
     package let statesRebuilt = Atomic<UInt64>(0)
     /// Impossible results of database reads and writes, which indicate a bug.

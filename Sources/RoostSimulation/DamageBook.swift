@@ -86,7 +86,8 @@ struct DamageBook {
         do throws(StoreError) {
             guard let index = damage.index else {
                 let loaded = try disk.loadPartition(damage.partition)
-                return loaded.stateDamage == nil && loaded.state.appliedIndex > 0
+                let applied = try disk.wholeState(damage.partition).appliedIndex
+                return loaded.stateDamage == nil && applied > 0
             }
             _ = try disk.entries(partition: damage.partition, from: index, through: index, maxBytes: .max)
             return true

@@ -50,6 +50,10 @@ package struct SimulationRun {
         ) {
             $0.limits.window = window
             $0.durability = plan.durability
+            // Every third seed caches nothing, or only a few conversations.
+            if seed % 3 == 0 || planted.contains(.evictsUnwritten) {
+                $0.durability.cacheBytes = seed % 2 == 0 ? 16_384 : 0
+            }
             if let expiry = plan.deviceExpiry { $0.limits.deviceExpirySeconds = expiry }
             $0.planted = planted
             if hasHook { $0.hooks = [HookWatch.hook] }

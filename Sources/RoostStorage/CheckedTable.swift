@@ -7,12 +7,13 @@ import RoostModel
 enum CheckedTable: UInt64, CaseIterable, Sendable {
     case facts = 1
     case hardState, applied, accounts, devices, signingKeys, apiKeys
-    case conversationKeys, conversations, members, cursors, sendOrders, messages, messageChanges, reactions, mentions,
+    case conversationKeys, conversations, members, cursors, messages, messageChanges, reactions, mentions,
         expiring
     case pushMarks
     case messageIDs
     case calls, commits, feeds
     case ring, names, reports, receiptsHidden, files, pushSetup
+    case sendOrders, memberships, quotas, totals
 
     var name: String { layout.name }
     var columns: [String] { layout.columns }
@@ -26,7 +27,10 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .facts: ("facts", 1, ["id", "store", "epoch", "promised", "founded", "ring", "given_back", "joins_only"])
         case .hardState: ("hard_state", 1, ["partition", "term", "vote_node", "vote_store"])
         case .applied: ("applied", 1, ["partition", "idx", "last_stamp"])
-        case .accounts: ("accounts", 2, ["partition", "user", "record"])
+        case .accounts: ("accounts", 2, ["partition", "user", "record", "needs_cleanup"])
+        case .memberships: ("memberships", 3, ["partition", "user", "id"])
+        case .quotas: ("quotas", 2, ["partition", "user", "conversations", "members"])
+        case .totals: ("totals", 1, ["partition", "accounts", "conversations", "last_sent_at"])
         case .files: ("files", 2, ["partition", "id", "record"])
         case .names: ("names", 3, ["partition", "key", "user"])
         case .devices:
@@ -46,7 +50,7 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
         case .cursors: ("cursors", 3, ["conversation", "user", "device", "seq"])
         case .pushSetup: ("push_setup", 1, ["partition", "key", "is_on"])
         case .pushMarks: ("push_marks", 3, ["conversation", "user", "device", "settled", "shown", "cleared"])
-        case .sendOrders: ("send_orders", 2, ["conversation", "session", "run", "counter", "idx"])
+        case .sendOrders: ("send_orders", 3, ["partition", "id", "session", "run", "counter", "idx"])
         case .messages:
             (
                 "messages", 2,
@@ -69,6 +73,8 @@ enum CheckedTable: UInt64, CaseIterable, Sendable {
 
     /// Its columns and the checksum, for a SELECT.
     func selected(as alias: String) -> String { (columns + ["crc"]).map { "\(alias).\($0)" }.joined(separator: ", ") }
+
+    func select(_ condition: String) -> String { "SELECT \(selected(as: "t")) FROM \(name) t WHERE \(condition)" }
 
     /// Built once, because the statement cache is keyed by SQL text.
     var insert: String { Self.inserts[Int(rawValue) - 1] }

@@ -76,6 +76,7 @@ package struct RestoredPartition: Sendable {
     package var termRuns: [(firstIndex: UInt64, term: UInt64)]
     /// Configuration entries in the log, ascending.
     package var configurations: [RaftEntry]
+    /// Without accounts and conversations, which are loaded when they are needed.
     package var state: StateSnapshot
     /// Set if a state row is damaged. `state` is then empty, and the tables must be rebuilt.
     package var stateDamage: String?
@@ -96,6 +97,10 @@ package protocol NodeStore: KnownMessages, Sendable {
     // Readers.
     func loadFacts() throws(StoreError) -> NodeFacts?
     func loadPartition(_ partition: PartitionID) throws(StoreError) -> RestoredPartition
+    /// Runs `body` on one snapshot of the partition's state tables.
+    func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T
+    /// For the core executor: like `knownMessage`, it never waits for another read.
+    func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows
     /// Entries `from ... through` in order. Stops before a damaged one, or before exceeding `maxBytes` once it has one.
     func entries(
         partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int

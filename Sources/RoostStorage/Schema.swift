@@ -55,8 +55,19 @@ enum Schema {
         CREATE TABLE applied (
             partition INTEGER PRIMARY KEY, idx INTEGER NOT NULL, last_stamp INTEGER NOT NULL, crc INTEGER NOT NULL);
         CREATE TABLE accounts (
-            partition INTEGER NOT NULL, user BLOB NOT NULL, record BLOB, crc INTEGER NOT NULL,
-            PRIMARY KEY (partition, user)) WITHOUT ROWID;
+            partition INTEGER NOT NULL, user BLOB NOT NULL, record BLOB, needs_cleanup INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (partition, user)) WITHOUT ROWID;
+        CREATE INDEX accounts_to_clean ON accounts (partition) WHERE needs_cleanup;
+        -- The conversations that a user is or was in. A table, not an index, so that it has checksums.
+        CREATE TABLE memberships (
+            partition INTEGER NOT NULL, user BLOB NOT NULL, id BLOB NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, user, id)) WITHOUT ROWID;
+        CREATE TABLE quotas (
+            partition INTEGER NOT NULL, user BLOB NOT NULL, conversations INTEGER NOT NULL, members INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (partition, user)) WITHOUT ROWID;
+        CREATE TABLE totals (
+            partition INTEGER PRIMARY KEY, accounts INTEGER NOT NULL, conversations INTEGER NOT NULL,
+            last_sent_at INTEGER NOT NULL, crc INTEGER NOT NULL);
         -- Where accounts are found by the beginning of a name: see SearchKey.
         CREATE TABLE names (
             partition INTEGER NOT NULL, key TEXT NOT NULL, user BLOB NOT NULL, crc INTEGER NOT NULL,
@@ -110,9 +121,11 @@ enum Schema {
             conversation INTEGER NOT NULL, user BLOB NOT NULL, device TEXT NOT NULL, settled INTEGER NOT NULL,
             shown INTEGER NOT NULL, cleared INTEGER NOT NULL, crc INTEGER NOT NULL,
             PRIMARY KEY (conversation, user, device)) WITHOUT ROWID;
+        -- id: the conversation's, which need not exist.
         CREATE TABLE send_orders (
-            conversation INTEGER NOT NULL, session INTEGER NOT NULL, run INTEGER NOT NULL, counter INTEGER NOT NULL,
-            idx INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (conversation, session)) WITHOUT ROWID;
+            partition INTEGER NOT NULL, id BLOB NOT NULL, session INTEGER NOT NULL, run INTEGER NOT NULL,
+            counter INTEGER NOT NULL, idx INTEGER NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, id, session)) WITHOUT ROWID;
         """
 
     private static let messages = """
@@ -146,11 +159,11 @@ enum Schema {
     /// The tables with a column `partition` that hold state derived from the log.
     static let partitionedStateTables = [
         "applied", "accounts", "names", "devices", "signing_keys", "calls", "ring", "reports", "receipts_hidden",
-        "api_keys", "feeds", "push_setup", "files",
+        "api_keys", "feeds", "push_setup", "files", "send_orders", "memberships", "quotas", "totals",
     ]
     /// The tables with a column `conversation`.
     static let conversationTables = [
-        "conversations", "members", "cursors", "send_orders", "messages", "message_changes", "reactions", "mentions",
+        "conversations", "members", "cursors", "messages", "message_changes", "reactions", "mentions",
         "expiring", "message_ids", "push_marks",
     ]
 }

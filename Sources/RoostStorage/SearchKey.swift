@@ -28,7 +28,7 @@ enum SearchKey {
 
 extension StateRowWriter {
     func writeNames(of account: AccountRecord, _ partition: PartitionID) throws {
-        try db.run("DELETE FROM names WHERE partition = ? AND user = ?", partition, account.user)
+        try db.run("DELETE FROM names INDEXED BY names_users WHERE partition = ? AND user = ?", partition, account.user)
         for key in SearchKey.keys(of: account).sorted() {
             try db.insert(.names, partition, key, account.user)
         }

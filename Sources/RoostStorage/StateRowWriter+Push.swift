@@ -18,11 +18,4 @@ extension StateRowWriter {
         try statement.bindChecksum()
         try statement.run()
     }
-
-    mutating func dropPushMark(of target: PushTarget, _ partition: PartitionID) throws {
-        let key = try known(target.conversation, partition).key
-        try db.run(
-            "DELETE FROM push_marks WHERE conversation = ? AND user = ? AND device = ?", key, target.user,
-            target.device.text)
-    }
 }

@@ -17,10 +17,16 @@ extension StateRowWriter {
             report.conversation, report.seq, report.reporter)
     }
 
-    mutating func dropCursor(
-        of user: UserID, _ device: DeviceID, in conversation: ConversationID, _ partition: PartitionID
-    ) throws {
-        let key = try known(conversation, partition).key
-        try db.run("DELETE FROM cursors WHERE conversation = ? AND user = ? AND device = ?", key, user, device.text)
+    func dropCursors(of devices: [UserID: [DeviceID]], _ partition: PartitionID) throws {
+        for table in ["cursors", "push_marks"] {
+            let sql = """
+                DELETE FROM \(table) WHERE user = ?2 AND device = ?3 AND conversation IN (
+                    SELECT k.key FROM memberships m CROSS JOIN conversation_keys k USING (partition, id)
+                    WHERE m.partition = ?1 AND m.user = ?2)
+                """
+            for (user, own) in devices {
+                for device in own { try db.run(sql, partition, user, device.text) }
+            }
+        }
     }
 }

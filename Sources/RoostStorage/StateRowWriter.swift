@@ -12,6 +12,9 @@ struct StateRowWriter {
     /// Something was removed: there may be pages to give back.
     var hasRemoved = false
 
+    /// What the rows of the partition being written add to its totals.
+    private var added = StateTotals()
+
     let db: Database
     let log: LogWriter
     private let keys: ConversationKeys
@@ -34,6 +37,16 @@ struct StateRowWriter {
     mutating func write(_ changes: [StateChange], partition: PartitionID) throws {
         for change in StateChange.coalesced(changes) { try write(change, partition) }
         for key in newIDs.keys.sorted() { try writeIDs(of: key, partition) }
+        try writeTotals(partition)
+    }
+
+    private mutating func writeTotals(_ partition: PartitionID) throws {
+        guard added != StateTotals() else { return }
+        let former = try StateReader(db, partition).totals()
+        try db.insert(
+            .totals, partition, former.accounts + added.accounts, former.conversations + added.conversations,
+            max(former.lastSentAt, added.lastSentAt))
+        added = StateTotals()
     }
 
     /// Brings a conversation's index of message ids up to date, and returns it.
@@ -67,9 +80,8 @@ struct StateRowWriter {
                 "DELETE FROM devices WHERE partition = ? AND user = ? AND device = ?", partition, user, device.text)
         case .pushSetup(let setup): try write(setup, partition)
         case .pushMark(let mark): try write(mark, partition)
-        case .pushMarkDropped(let target): try dropPushMark(of: target, partition)
-        case .cursorDropped(let user, let device, let conversation):
-            try dropCursor(of: user, device, in: conversation, partition)
+        case .cursorsDropped(let devices): try dropCursors(of: devices, partition)
+        case .quota(let user, let quota): try db.insert(.quotas, partition, user, quota.conversations, quota.members)
         case .signingKey(let key): try write(key, partition)
         case .signingKeyRemoved(let id):
             try db.run("DELETE FROM signing_keys WHERE partition = ? AND id = ?", partition, id)
@@ -110,7 +122,11 @@ struct StateRowWriter {
     private mutating func write(_ row: ConversationRow, _ partition: PartitionID) throws {
         var known = try known(row.id, partition)
         let fingerprint = Self.fingerprint(row)
+        added.lastSentAt = max(added.lastSentAt, row.lastSentAt)
         guard known.fingerprint != fingerprint else { return }
+        if try db.firstInteger("SELECT 1 FROM conversations WHERE conversation = ?", known.key) == nil {
+            added.conversations += 1
+        }
         try db.insert(
             .conversations, known.key, Int64(row.type.rawValue), row.name, row.avatar, row.createdAt, row.creator,
             row.parametersHash, row.retention.floor, row.retention.idFloor, row.retention.markSeq, row.retention.markAt,
@@ -120,9 +136,9 @@ struct StateRowWriter {
     }
 
     private mutating func write(_ row: SendOrderRow, _ partition: PartitionID) throws {
-        let key = try known(row.conversation, partition).key
         insertSendOrder.reset(.sendOrders)
-        try insertSendOrder.bind(key)
+        try insertSendOrder.bind(Int64(partition.value))
+        try insertSendOrder.bind(row.conversation.uuid)
         try insertSendOrder.bind(bits: row.session.value)
         try insertSendOrder.bind(Int64(row.run))
         try insertSendOrder.bind(bits: row.counter)
@@ -134,8 +150,9 @@ struct StateRowWriter {
     private mutating func expire(
         _ session: SessionID, _ conversation: ConversationID, _ partition: PartitionID
     ) throws {
-        let key = try known(conversation, partition).key
-        try db.run("DELETE FROM send_orders WHERE conversation = ? AND session = ?", key, session.value)
+        try db.run(
+            "DELETE FROM send_orders WHERE partition = ? AND id = ? AND session = ?", partition, conversation,
+            session.value)
     }
 
     private mutating func write(_ cursor: CursorAdvance, _ partition: PartitionID) throws {
@@ -148,10 +165,15 @@ struct StateRowWriter {
         try db.insert(
             .members, key, row.user, Int64(row.role.rawValue), SeqRange.encode(row.ranges), row.hasWritten ? 1 : 0,
             row.settings == MemberSettings() ? nil : row.settings.encoded)
+        try db.insert(.memberships, partition, row.user, conversation)
     }
 
-    private func write(_ record: AccountRecord, _ partition: PartitionID) throws {
-        try db.insert(.accounts, partition, record.user, record.encoded)
+    private mutating func write(_ record: AccountRecord, _ partition: PartitionID) throws {
+        if try db.firstInteger("SELECT 1 FROM accounts WHERE partition = ? AND user = ?", partition, record.user) == nil
+        {
+            added.accounts += 1
+        }
+        try db.insert(.accounts, partition, record.user, record.encoded, record.cleanup == nil ? 0 : 1)
         try writeNames(of: record, partition)
     }
 

@@ -29,7 +29,7 @@ package struct PendingWrite: Sendable {
 /// Non-blocking access to a node's database. Completions run on the core executor in submission order, except refusals,
 /// which come at once. `ThreadedStorage` implements it in production; the simulator has its own.
 package protocol Storage: AnyObject, Sendable {
-    /// For synchronous lookups by key only (`knownMessage`), and for loading before the node runs.
+    /// For synchronous lookups by key only (`knownMessage`, `lookUp`), and for loading before the node runs.
     var store: any NodeStore { get }
 
     /// Queues writes, to be batched into transactions.

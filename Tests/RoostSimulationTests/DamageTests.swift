@@ -122,7 +122,7 @@ import Testing
         #expect(world.run(60_000) { storage(world, victim)?.statesRebuilt == 1 }, "\(table)")
         send(world, anna, group, 5)
         world.expectWhole()
-        #expect(try disk.database.loadPartition(partition).stateDamage == nil)
+        #expect(try disk.database.wholeState(partition).appliedIndex > 0)
     }
 
     /// However short it took to make its tables anew, it leads again, and leadership rests.

@@ -23,6 +23,8 @@ import Testing
         world.run(2_000)
         let node = try #require(world.cluster.running[world.node(2)]).node
 
+        // The first read of any kind fetches the list of their conversations.
+        _ = world.cluster.await { await node.readAll(ConversationCountRead(of: ada)) }
         var before = storageReads(world)
         let list = world.cluster.await { await node.readAll(ConversationListRead(of: ada, after: nil, limit: 50)) }
         let places = try (list ?? []).flatMap { try $0.get() }

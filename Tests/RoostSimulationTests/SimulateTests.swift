@@ -59,7 +59,7 @@ import Testing
     /// That the checkers bite: some of the rules of `roost simulate --planted`, each within a few seeds.
     @Test(arguments: [
         "accept-before-commit", "majority-off-by-one", "confirm-not-synced", "id-forgotten", "applied-ahead",
-        "account-overwritten", "window-ignored", "gap-ignored", "feed-cursor-ahead",
+        "account-overwritten", "window-ignored", "gap-ignored", "feed-cursor-ahead", "evicts-unwritten",
     ])
     func aBrokenRuleIsNoticed(name: String) throws {
         let rule = try #require(PlantedRule.all.first { $0.name == name })

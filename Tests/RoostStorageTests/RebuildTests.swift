@@ -113,7 +113,7 @@ import Testing
             #expect(sending?.removedHash != nil && sending?.content.readableBytes == 0)
             #expect(try StampedCommand(decoding: &before).command.sending?.id == sending?.id)
         }
-        try replay(logged, from: try store.loadPartition(Self.partition).state, into: store, batch: 50, logged: false)
+        try replay(logged, from: try store.wholeState(Self.partition), into: store, batch: 50, logged: false)
         #expect(try store.stateDump(Self.partition) == dump)
     }
 
@@ -124,7 +124,7 @@ import Testing
         try replay(entries, from: .init(), into: whole, batch: 13, logged: true)
         let restarted = try SQLiteStore(inMemory: .init())
         for part in [0..<200, 200..<201, 201..<600] {
-            let snapshot = try restarted.loadPartition(Self.partition).state
+            let snapshot = try restarted.wholeState(Self.partition)
             #expect(snapshot.appliedIndex == UInt64(part.lowerBound))
             try replay(Array(entries[part]), from: snapshot, into: restarted, batch: 13, logged: true)
         }

@@ -95,7 +95,7 @@ import Testing
         let known = store.knownMessage(
             partition: Self.partition, conversation: conversation(1), sender: user(1), id: message(3))
         #expect(known?.seq == 3 && known?.contentHash == UInt64.max - 3)
-        #expect(try store.loadPartition(Self.partition).state.conversations.first?.retention.floor == 6)
+        #expect(try store.wholeState(Self.partition).conversations.first?.retention.floor == 6)
     }
 
     @Test func idsGoLater() throws {
@@ -116,7 +116,7 @@ import Testing
         }
         #expect(known(9) == nil && known(10) == 10)
         // The last seq is still told by the last row; a start before it is below all that is left.
-        let state = try store.loadPartition(Self.partition).state
+        let state = try store.wholeState(Self.partition)
         #expect(state.conversations.first?.lastSeq == 10 && state.conversations.first?.retention == retention)
         #expect(
             try store.lastSeq(partition: Self.partition, conversation: conversation(1), sentBefore: 5_000) == 9)

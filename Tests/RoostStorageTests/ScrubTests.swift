@@ -58,9 +58,9 @@ import Testing
     @Test(arguments: [1, 3, 7, 1000])
     func allRowsAreReadOnceWhateverTheStep(limit: Int) throws {
         let found = try scrub(try makeStore(), limit: limit)
-        // Of each partition: 20 entries, 20 messages and one row each in thirteen tables; the facts, and the count of
+        // Of each partition: 20 entries, 20 messages and one row each in fifteen tables; the facts, and the count of
         // commits.
-        #expect(found.rows == 2 * (40 + 13) + 2)
+        #expect(found.rows == 2 * (40 + 15) + 2)
         #expect(found.entries.isEmpty && found.states.isEmpty && found.rest.isEmpty)
     }
 
@@ -88,7 +88,7 @@ import Testing
     }
 
     @Test func damagedTablesAreToldAtTheStartAndClearedForTheReplay() throws {
-        for table in ["applied", "members", "cursors", "conversations", "accounts"] {
+        for table in ["applied", "totals", "send_orders"] {
             let store = try makeStore()
             let before = try store.stateDump(1)
             #expect(try store.damageState(partition: 1, table: table))

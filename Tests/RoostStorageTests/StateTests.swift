@@ -73,7 +73,7 @@ import Testing
                     .report(report), .apiKeys([apiKey]),
                 ] + calls.map { .call($0) }, appliedIndex: 8, lastStamp: 99)
         ])
-        let state = try store.loadPartition(4).state
+        let state = try store.wholeState(4)
         #expect(state.appliedIndex == 8)
         #expect(state.lastStamp == 99)
         #expect(state.accounts == [account])
@@ -86,7 +86,7 @@ import Testing
         #expect(state.reports == [report])
         #expect(state.sendOrders == [order])
         #expect(state.calls == calls)
-        let other = try store.loadPartition(5).state
+        let other = try store.wholeState(5)
         #expect(other.conversations.isEmpty && other.accounts.isEmpty && other.appliedIndex == 0)
     }
 
@@ -98,10 +98,11 @@ import Testing
             SendOrderRow(session: SessionID(1), conversation: conversation(1), run: 1, counter: counter, index: counter)
         }
         try store.commit([
+            PartitionWrite(partition: 0, changes: [.conversation(row(conversation(1)))]),
             PartitionWrite(partition: 0, changes: [cursor(1), .sendOrder(order(1))], appliedIndex: 1, lastStamp: 10),
             PartitionWrite(partition: 0, changes: [cursor(2), .sendOrder(order(2))], appliedIndex: 2),
         ])
-        var state = try store.loadPartition(0).state
+        var state = try store.wholeState(0)
         #expect(state.cursors.map(\.seq) == [2])
         #expect(state.sendOrders == [order(2)])
         #expect(state.appliedIndex == 2)
@@ -114,7 +115,7 @@ import Testing
                     .sendOrderExpired(session: SessionID(2), conversation: conversation(1)),
                 ], appliedIndex: 3, lastStamp: 11)
         ])
-        state = try store.loadPartition(0).state
+        state = try store.wholeState(0)
         #expect(state.cursors.map(\.seq) == [5])
         #expect(state.sendOrders.isEmpty)
         #expect(state.lastStamp == 11)
@@ -126,7 +127,7 @@ import Testing
                     .sendOrder(order(4)),
                 ])
         ])
-        #expect(try store.loadPartition(0).state.sendOrders == [order(4)])
+        #expect(try store.wholeState(0).sendOrders == [order(4)])
     }
 
     @Test func lastSeqAndTimeAreTheNewestMessages() throws {
@@ -135,17 +136,17 @@ import Testing
         write.changes.insert(.conversation(row(conversation(1), lastSeq: 1)), at: 1)
         write.changes.append(.conversation(row(conversation(1), lastSeq: 3)))
         try store.commit([write])
-        #expect(try store.loadPartition(0).state.conversations == [row(conversation(1), lastSeq: 3)])
+        #expect(try store.wholeState(0).conversations == [row(conversation(1), lastSeq: 3)])
         var next = log.write(conversation(1), count: 1, firstID: 9)
         next.changes.append(.conversation(row(conversation(1), lastSeq: 4)))
         try store.commit([next])
-        #expect(try store.loadPartition(0).state.conversations == [row(conversation(1), lastSeq: 4)])
+        #expect(try store.wholeState(0).conversations == [row(conversation(1), lastSeq: 4)])
     }
 
     @Test func aChangedConversationIsWritten() throws {
         try store.commit([PartitionWrite(partition: 0, changes: [.conversation(row(conversation(1), name: "old"))])])
         try store.commit([PartitionWrite(partition: 0, changes: [.conversation(row(conversation(1), name: "new"))])])
-        #expect(try store.loadPartition(0).state.conversations.map(\.name) == ["new"])
+        #expect(try store.wholeState(0).conversations.map(\.name) == ["new"])
     }
 
     @Test func keysOfARefusedCommitAreForgotten() throws {
@@ -159,6 +160,6 @@ import Testing
         #expect(throws: StoreError.self) { try store.commit([refused]) }
         try store.commit([PartitionWrite(partition: 0, changes: [.conversation(row(conversation(2), name: "m"))])])
         try store.commit([PartitionWrite(partition: 0, changes: [.conversation(row(conversation(1), name: "n"))])])
-        #expect(try store.loadPartition(0).state.conversations.map(\.name) == ["n", "m"])
+        #expect(try store.wholeState(0).conversations.map(\.name) == ["n", "m"])
     }
 }

@@ -59,6 +59,10 @@ private final class GatedStore: NodeStore {
     func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter { .init() }
     func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64 { 0 }
     func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep { ScrubStep() }
+    func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T {
+        throw .failed("none")
+    }
+    func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows { StateRows() }
     func condemn(_ reason: String) {}
     func distrust(of partition: PartitionID) -> String? { nil }
     func size() throws(StoreError) -> UInt64 { 0 }

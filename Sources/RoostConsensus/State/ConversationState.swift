@@ -1,8 +1,8 @@
 internal import RoostModel
-internal import RoostProtocol
+package import RoostProtocol
 
-/// One conversation in memory; there may be hundreds of thousands.
-struct ConversationState: Sendable {
+/// One conversation in memory.
+package struct ConversationState: Sendable, Cacheable {
     let id: ConversationID
     let type: ConversationType
     var name: String?
@@ -19,8 +19,9 @@ struct ConversationState: Sendable {
     var retention: ConversationRetention
     var members = MemberTable()
     var cursors = CursorTable()
+    var pushMarks: [UserID: [PushMark]] = [:]
 
-    init(_ row: ConversationRow) {
+    package init(_ row: ConversationRow) {
         id = row.id
         type = row.type
         name = row.name
@@ -34,6 +35,55 @@ struct ConversationState: Sendable {
         lastNumber = row.lastNumber
         lastMessageAt = row.lastMessageAt
         retention = row.retention
+    }
+
+    package mutating func restore(_ member: MemberRow) { members.restore(member) }
+
+    package mutating func restore(_ cursor: CursorAdvance) {
+        _ = cursors.advance(user: cursor.user, device: cursor.device, to: cursor.seq)
+    }
+
+    /// Returns the mark as it is now.
+    @discardableResult
+    package mutating func merge(_ mark: PushMark) -> PushMark {
+        let merged = pushMark(mark.target).merged(with: mark)
+        pushMarks[mark.target.user, default: []].removeAll { $0.target == mark.target }
+        pushMarks[mark.target.user]?.append(merged)
+        return merged
+    }
+
+    func pushMark(_ target: PushTarget) -> PushMark {
+        pushMarks[target.user]?.first { $0.target == target } ?? PushMark(target)
+    }
+
+    /// Former members count too.
+    func hasMember(among devices: [UserID: [DeviceID]]) -> Bool {
+        members.everCount < devices.count
+            ? members.everyone.contains { devices[$0] != nil } : devices.keys.contains(where: members.isCurrentOrFormer)
+    }
+
+    /// Removes their push marks too.
+    mutating func dropCursors(of devices: [UserID: [DeviceID]]) {
+        guard hasMember(among: devices) else { return }
+        for (user, own) in devices {
+            for device in own {
+                _ = cursors.remove(user: user, device: device)
+                pushMarks[user]?.removeAll { $0.target.device == device }
+            }
+        }
+    }
+
+    /// Without push marks, and without the other members and their cursors.
+    func view(for user: UserID) -> ConversationState {
+        var view = ConversationState(row)
+        if let member = members.row(of: user) { view.restore(member) }
+        for slot in cursors.slots(of: user) { _ = view.cursors.advance(user: user, device: slot.device, to: slot.seq) }
+        return view
+    }
+
+    var heapBytes: Int {
+        let texts = (name?.heapBytes ?? 0) + (avatar?.heapBytes ?? 0)
+        return texts + members.heapBytes + cursors.slots.count * 80 + pushMarks.count * 320
     }
 
     var row: ConversationRow {
@@ -80,7 +130,7 @@ struct ConversationState: Sendable {
         let slots = cursors.slots(of: user)
         return MemberMark(
             user: user, delivered: slots.map(\.seq).max() ?? 0,
-            read: slots.first { $0.device == DeviceNames.reader }?.seq ?? 0)
+            read: slots.first { $0.device == .reader }?.seq ?? 0)
     }
 
     /// What the user may read above `after`, ascending, every range closed at the head. Nothing below the floor.

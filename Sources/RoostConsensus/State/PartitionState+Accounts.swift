@@ -6,14 +6,15 @@ extension PartitionState {
 
     mutating func createAccount(_ record: AccountRecord, into output: inout ApplyOutput) -> CommandResult {
         if let answer = answer(toCreating: record) { return answer }
-        accountsByUser[record.user] = record
+        self[user: record.user].record = record
+        accountCount += 1
         output.changes.append(.account(record))
         return .created(at: record.createdAt)
     }
 
     /// An identical record is a retry: no other request has the same salted hash and time.
     func answer(toCreating record: AccountRecord) -> CommandResult? {
-        guard let present = accountsByUser[record.user], !limits.planted.contains(.accountOverwritten) else {
+        guard let present = self[user: record.user].record, !limits.planted.contains(.accountOverwritten) else {
             return nil
         }
         let same =
@@ -23,12 +24,12 @@ extension PartitionState {
     }
 
     func refusal(ofUnknown user: UserID) -> CommandResult? {
-        accountsByUser[user] == nil ? .rejected(.unknownUser) : nil
+        self[user: user].record == nil ? .rejected(.unknownUser) : nil
     }
 
     mutating func changeAccount(_ command: ChangeAccountCommand, into output: inout ApplyOutput) -> CommandResult {
         let user = command.user
-        guard var record = accountsByUser[user] else { return .rejected(.unknownUser) }
+        guard var record = self[user: user].record else { return .rejected(.unknownUser) }
         switch command.change {
         case .deleted, .cleanedUp, .disabled(true): break
         default: if record.isDeleted { return .rejected(.unknownUser) }
@@ -81,7 +82,7 @@ extension PartitionState {
         // All devices are signed out.
         if record.revocations.floor > former.revocations.floor { endPush(of: user, into: &output) }
         guard record != former else { return .done }
-        accountsByUser[user] = record
+        self[user: user].record = record
         cleanups[user] = record.cleanup
         output.changes.append(.account(record))
         return .done

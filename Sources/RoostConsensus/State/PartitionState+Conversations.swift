@@ -47,14 +47,14 @@ extension PartitionState {
 
     /// Counts only conversations that the user created, so that nobody can use up another's quota.
     func isAtConversationLimit(_ user: UserID) -> Bool {
-        created[user]?.conversations ?? 0 >= limits.conversationsPerUser
+        self[quotaOf: user].conversations >= limits.conversationsPerUser
     }
 
-    /// A user's quota of members per partition, in full-size conversations. Each member takes memory on every replica.
+    /// A user's quota of members per partition, in full-size conversations. Each member takes space on every replica.
     private static let largestConversations = 16
 
     func mayGather(_ added: Int, in creator: UserID) -> Bool {
-        (created[creator]?.members ?? 0) + added <= limits.members * Self.largestConversations
+        self[quotaOf: creator].members + added <= limits.members * Self.largestConversations
     }
 
     /// The caller writes the conversation's row, once it has what else the entry changes in it.
@@ -70,31 +70,24 @@ extension PartitionState {
     private mutating func open(
         _ row: ConversationRow, owner: UserID, others: [UserID], into output: inout ApplyOutput
     ) -> Int {
-        let position = add(row)
+        let position = conversations.insert(ConversationState(row), for: row.id)
+        conversationCount += 1
+        self[quotaOf: row.creator].conversations += 1
         join(owner, role: .owner, at: position, into: &output)
         for user in others { join(user, role: .member, at: position, into: &output) }
         output.news.append((row.id, conversations[position].members.receivers))
         return position
     }
 
-    /// Returns its position.
-    mutating func add(_ row: ConversationRow) -> Int {
-        let position = conversations.count
-        let conversation = ConversationState(row)
-        conversations.append(conversation)
-        activity.append(conversation.activeAt)
-        positions[row.id] = UInt32(position)
-        created[row.creator, default: (0, 0)].conversations += 1
-        return position
-    }
-
     mutating func join(_ user: UserID, role: MemberRole, at position: Int, into output: inout ApplyOutput) {
-        memberships[user, default: Memberships()].join(position)
-        if !conversations[position].members.isCurrentOrFormer(user) {
-            created[conversations[position].creator, default: (0, 0)].members += 1
-        }
+        let isNew = !conversations[position].members.isCurrentOrFormer(user)
         conversations[position].members.join(user, role: role, after: conversations[position].lastSeq)
         memberChanged(user, at: position, into: &output)
+        guard isNew else { return }
+        noteMembership(of: user, at: position)
+        let creator = conversations[position].creator
+        self[quotaOf: creator].members += 1
+        output.changes.append(.quota(creator, self[quotaOf: creator]))
     }
 
     func memberChanged(_ user: UserID, at position: Int, into output: inout ApplyOutput) {

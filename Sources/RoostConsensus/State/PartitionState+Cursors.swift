@@ -10,8 +10,7 @@ extension PartitionState {
                 advance.seq <= conversations[position].lastSeq,
                 conversations[position].members.isCurrentOrFormer(advance.user)
             else { continue }
-            let device = deviceNames.intern(advance.device)
-            if conversations[position].cursors.advance(user: advance.user, device: device, to: advance.seq) {
+            if conversations[position].cursors.advance(user: advance.user, device: advance.device, to: advance.seq) {
                 output.changes.append(.cursor(advance))
             }
         }
@@ -19,10 +18,7 @@ extension PartitionState {
 
     /// Nil if the device has never acknowledged anything there. Its start time applies then.
     package func cursor(_ user: UserID, _ device: DeviceID, _ conversation: ConversationID) -> UInt64? {
-        guard let position = position(of: conversation), let number = deviceNames.number(of: device) else {
-            return nil
-        }
-        return conversations[position].cursors.seq(user: user, device: number)
+        viewing(conversation, as: user) { $0.cursors.seq(user: user, device: device) }
     }
 
     /// Sorted by user, then device.
@@ -43,7 +39,7 @@ extension PartitionState {
 
     private func advances(_ slots: [CursorTable.Slot], _ conversation: ConversationID) -> [CursorAdvance] {
         let cursors = slots.map { slot in
-            CursorAdvance(user: slot.user, device: deviceNames[slot.device], conversation: conversation, seq: slot.seq)
+            CursorAdvance(user: slot.user, device: slot.device, conversation: conversation, seq: slot.seq)
         }
         return cursors.sorted { $0.user != $1.user ? $0.user < $1.user : $0.device < $1.device }
     }
@@ -54,20 +50,17 @@ extension PartitionState {
     package func unread(
         user: UserID, device: DeviceID, initialCursor: (ConversationID) -> UInt64
     ) -> [Unread] {
-        let number = deviceNames.number(of: device)
         var unread: [Unread] = []
-        for position in memberships[user]?.all ?? [] {
-            let conversation = conversations[Int(position)]
-            guard let head = conversation.lastReadable(by: user) else { continue }
-            let acknowledged = number.flatMap { conversation.cursors.seq(user: user, device: $0) }
-            let cursor = acknowledged ?? initialCursor(conversation.id)
-            guard cursor < head else { continue }
+        forEachConversation(of: user) { conversation in
+            guard let head = conversation.lastReadable(by: user) else { return }
+            let cursor = conversation.cursors.seq(user: user, device: device) ?? initialCursor(conversation.id)
+            guard cursor < head else { return }
             unread.append(
                 Unread(
                     conversation: conversation.id, cursor: cursor, head: head,
                     lost: conversation.lost(by: user, after: cursor)))
         }
-        return unread.sorted { $0.conversation < $1.conversation }
+        return unread
     }
 }
 

@@ -1,5 +1,5 @@
 internal import RoostModel
-package import RoostProtocol
+internal import RoostProtocol
 
 /// A user's devices. A device keeps its backlog until it has been away for `deviceExpiry`, and may be removed after
 /// that. It is evicted earlier only by `Node.makeRoom`.
@@ -16,24 +16,24 @@ extension PartitionState {
         var record = DeviceRecord(
             user: command.user, device: command.device, startAt: command.startAt, createdAt: stamp)
         if let token = command.token { _ = record.tokens.note(token, now: stamp / 1_000_000) }
-        let devices = devicesByUser[record.user] ?? []
+        let devices = self[user: record.user].devices
         if devices.count >= limits.devicesPerUser, let oldest = expired(devices, at: stamp) {
             forget(oldest, of: record.user, into: &output)
         }
-        let position = devicesByUser[record.user, default: []].lowerBound { $0.device < record.device }
-        devicesByUser[record.user, default: []].insert(record, at: position)
+        let position = self[user: record.user].devices.lowerBound { $0.device < record.device }
+        self[user: record.user].devices.insert(record, at: position)
         output.changes.append(.device(record))
         return .done
     }
 
     /// Nil if the registration is allowed.
     func refusal(ofRegistering command: RegisterDeviceCommand, at stamp: Int64) -> CommandResult? {
-        guard let account = accountsByUser[command.user] else { return .rejected(.unknownUser) }
+        guard let account = self[user: command.user].record else { return .rejected(.unknownUser) }
         if account.disabled { return .rejected(.accountDisabled) }
         if let token = command.token, !account.revocations.permits(token, on: command.device) {
             return .rejected(.tokenRevoked)
         }
-        let devices = devicesByUser[command.user] ?? []
+        let devices = self[user: command.user].devices
         if devices.count < limits.devicesPerUser || place(of: command.device, of: command.user) != nil { return nil }
         return expired(devices, at: stamp) == nil ? .rejected(.limitExceeded) : nil
     }
@@ -56,7 +56,7 @@ extension PartitionState {
     mutating func forgetDevices(_ sightings: [DeviceSighting], into output: inout ApplyOutput) {
         for sighting in sightings {
             guard let position = place(of: sighting.device, of: sighting.user),
-                let record = devicesByUser[sighting.user]?[position], record.seenAt <= sighting.seenAt
+                devices(of: sighting.user)[position].seenAt <= sighting.seenAt
             else { continue }
             forget(position, of: sighting.user, into: &output)
         }
@@ -65,50 +65,38 @@ extension PartitionState {
     private mutating func see(
         _ position: Int, of user: UserID, _ token: TokenStamp? = nil, at stamp: Int64, into output: inout ApplyOutput
     ) {
-        guard var record = devicesByUser[user]?[position] else { return }
+        var record = devices(of: user)[position]
         let isNew = token.map { record.tokens.note($0, now: stamp / 1_000_000) } ?? false
         guard isNew || record.seenAt < stamp else { return }
         record.seenAt = max(record.seenAt, stamp)
-        devicesByUser[user]?[position] = record
+        self[user: user].devices[position] = record
         output.changes.append(.device(record))
     }
 
     mutating func forget(_ position: Int, of user: UserID, into output: inout ApplyOutput) {
-        guard let record = devicesByUser[user]?.remove(at: position) else { return }
-        if devicesByUser[user]?.isEmpty == true { devicesByUser[user] = nil }
+        let record = self[user: user].devices.remove(at: position)
         output.changes.append(.deviceForgotten(user: user, device: record.device))
         output.forgotten.append(DeviceSighting(user: user, device: record.device, seenAt: record.seenAt))
     }
 
     func place(of device: DeviceID, of user: UserID) -> Int? {
-        guard let devices = devicesByUser[user] else { return nil }
+        let devices = devices(of: user)
         let position = devices.lowerBound { $0.device < device }
         return position < devices.count && devices[position].device == device ? position : nil
     }
 
-    /// Devices last seen before `stamp`, the longest unseen first.
-    package func devices(unseenSince stamp: Int64) -> [DeviceSighting] {
-        var found: [DeviceSighting] = []
-        for (user, devices) in devicesByUser {
-            for record in devices where record.seenAt < stamp {
-                found.append(DeviceSighting(user: user, device: record.device, seenAt: record.seenAt))
-            }
-        }
-        return found.sorted { ($0.seenAt, $0.user, $0.device) < ($1.seenAt, $1.user, $1.device) }
-    }
-
     // MARK: What they leave in conversations
 
+    /// Loads nothing. The writer finds the rows, and until it has, they are left out of whatever is loaded.
     mutating func dropCursors(of sightings: [DeviceSighting], into output: inout ApplyOutput) {
-        dropPushMarks(of: sightings, into: &output)
-        for sighting in sightings {
-            guard let device = deviceNames.number(of: sighting.device) else { continue }
-            for position in memberships[sighting.user]?.all ?? [] {
-                guard conversations[Int(position)].cursors.remove(user: sighting.user, device: device) else { continue }
-                output.changes.append(
-                    .cursorDropped(
-                        user: sighting.user, device: sighting.device, conversation: conversations[Int(position)].id))
-            }
+        let devices = Dictionary(sightings.map { ($0.user, [$0.device]) }, uniquingKeysWith: +)
+        for position in conversations.values.indices where conversations[position].hasMember(among: devices) {
+            conversations.refresh(position) { $0.dropCursors(of: devices) }
         }
+        for list in devices.keys.compactMap(memberships.peek) {
+            memberships.refresh(list) { for place in $0.views.indices { $0.views[place].dropCursors(of: devices) } }
+        }
+        unwrittenDrops.append((appliedIndex, devices))
+        output.changes.append(.cursorsDropped(devices))
     }
 }

@@ -2,47 +2,36 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension PartitionState {
-    /// Returns one line per violated invariant. For tests and simulations: it walks everything.
+    /// Returns one line per violated invariant. For tests and simulations: it walks everything in memory.
     package func checkInvariants() -> [String] {
         var problems = sendOrders.checkInvariants() + calls.checkInvariants(limit: limits.callsRemembered)
-        if positions.count != conversations.count || activity.count != conversations.count {
-            problems.append("conversations: index and rows differ in number")
-        }
-        var listed: [UserID: Int] = [:]
-        var made: [UserID: [Int]] = [:]
-        for (at, conversation) in conversations.enumerated() {
-            if position(of: conversation.id) != at { problems.append("\(conversation.id): not found at its place") }
+        var made: [UserID: Quota] = [:]
+        for (at, conversation) in conversations.values.enumerated() {
+            if conversations.peek(conversation.id) != at {
+                problems.append("\(conversation.id): not found at its place")
+            }
             for problem in self.problems(in: conversation) { problems.append("\(conversation.id): \(problem)") }
-            let everyone = conversation.members.everyone
-            made[conversation.creator, default: [0, 0]][0] += 1
-            made[conversation.creator]?[1] += everyone.count
-            for user in everyone {
-                listed[user, default: 0] += 1
-                let isCurrent = conversation.members.isCurrent(user)
-                let places = isCurrent ? memberships[user]?.current : memberships[user]?.former
-                if !(places ?? []).contains(UInt32(at)) {
+            made[conversation.creator, default: Quota()].conversations += 1
+            made[conversation.creator]?.members += conversation.members.everCount
+            for user in conversation.members.everyone where source == nil || memberships.knows(user) {
+                if memberships.peek(user).flatMap({ memberships[$0].place(of: conversation.id) }) == nil {
                     problems.append("\(conversation.id): not among those of \(user)")
                 }
             }
-            if activity[at] != conversation.activeAt || conversation.lastSentAt > lastSentAt {
-                problems.append("\(conversation.id): active at another time")
-            }
+            if conversation.lastSentAt > lastSentAt { problems.append("\(conversation.id): active in the future") }
         }
-        if made != created.mapValues({ [$0.conversations, $0.members] }) {
-            problems.append("conversations and members are not counted right by creator")
+        if conversations.values.count > conversationCount { problems.append("conversations are miscounted") }
+        for (user, quota) in zip(quotas.keys, quotas.values) where conversations.values.count == conversationCount {
+            if quota != made[user] ?? Quota() { problems.append("\(user): what they created is miscounted") }
         }
-        for (user, places) in memberships.sorted(by: { $0.key < $1.key }) {
-            if places.count != listed[user] ?? 0 {
-                problems.append("\(user): \(places.count) conversations listed, member in \(listed[user] ?? 0)")
-            }
-            for list in [places.current, places.former] where zip(list, list.dropFirst()).contains(where: { $0 >= $1 })
-            {
+        for (user, list) in zip(memberships.keys, memberships.values) {
+            for (a, b) in zip(list.views, list.views.dropFirst()) where a.id >= b.id {
                 problems.append("\(user): conversations not in order")
             }
         }
-        for (user, devices) in devicesByUser.sorted(by: { $0.key < $1.key }) {
-            if accountsByUser[user] == nil { problems.append("\(user): devices without an account") }
-            for (a, b) in zip(devices, devices.dropFirst()) where a.device >= b.device {
+        for (user, account) in zip(users.keys, users.values) where !account.devices.isEmpty {
+            if account.record == nil { problems.append("\(user): devices without an account") }
+            for (a, b) in zip(account.devices, account.devices.dropFirst()) where a.device >= b.device {
                 problems.append("\(user): devices not sorted")
             }
         }

@@ -22,7 +22,6 @@ extension PartitionState {
         }
         for user in change.removed {
             conversations[position].members.leave(user, at: conversations[position].lastSeq)
-            memberships[user]?.leave(position)
             memberChanged(user, at: position, into: &output)
         }
         for new in change.roles {

@@ -26,7 +26,7 @@ extension PartitionState {
         var record = devices(of: user)[place]
         subscription.since = record.push?.since ?? stamp
         record.push = subscription
-        devicesByUser[user]?[place] = record
+        self[user: user].devices[place] = record
         output.changes.append(.device(record))
         return .done
     }
@@ -42,7 +42,7 @@ extension PartitionState {
     ) {
         for (place, var record) in devices(of: user).enumerated() where record.push != nil && ends(record) {
             record.push = nil
-            devicesByUser[user]?[place] = record
+            self[user: user].devices[place] = record
             output.changes.append(.device(record))
         }
     }
@@ -52,29 +52,29 @@ extension PartitionState {
         let subscribed = devices(of: user).compactMap { record in
             record.push.map { PushRecipient.Device(record.device, $0) }
         }
-        guard !subscribed.isEmpty, let account = accountsByUser[user] else { return nil }
+        guard !subscribed.isEmpty, let account = self[user: user].record else { return nil }
         return PushRecipient(user: user, blocked: account.blocked, devices: subscribed)
     }
 
     // MARK: Marks
 
     mutating func advancePushMarks(_ marks: [PushMark], into output: inout ApplyOutput) {
-        for mark in marks where position(of: mark.target.conversation) != nil {
-            output.changes.append(.pushMark(pushMarks.merge(mark)))
+        for mark in marks {
+            guard let position = position(of: mark.target.conversation),
+                conversations[position].members.isCurrentOrFormer(mark.target.user)
+            else { continue }
+            output.changes.append(.pushMark(conversations[position].merge(mark)))
         }
     }
 
-    mutating func dropPushMarks(of sightings: [DeviceSighting], into output: inout ApplyOutput) {
-        for sighting in sightings {
-            output.changes += pushMarks.remove(sighting.user, sighting.device).map { .pushMarkDropped($0) }
-        }
+    package func pushMark(_ target: PushTarget) -> PushMark {
+        position(of: target.conversation).map { conversations[$0].pushMark(target) } ?? PushMark(target)
     }
-
-    package func pushMark(_ target: PushTarget) -> PushMark { pushMarks[target] }
 
     /// Whether a device of the user still shows a message of the conversation that they have read.
     package func needsClearing(_ user: UserID, in conversation: ConversationID) -> Bool {
-        pushMarks.marks(of: user, in: conversation).contains {
+        let marks = position(of: conversation).flatMap { conversations[$0].pushMarks[user] } ?? []
+        return marks.contains {
             $0.needsClearing(read: cursor(user, .reader, conversation) ?? 0)
         }
     }
@@ -99,21 +99,18 @@ extension PartitionState {
         return (users, last)
     }
 
-    /// Where a former leader may have left something undone, latest activity first.
+    /// Cached conversations in which a former leader may have left something undone, latest activity first.
     package func conversationsToPush(activeSince stamp: Int64) -> [ConversationID] {
-        var found = Set(activity.indices.filter { activity[$0] >= stamp })
-        for mark in pushMarks.all where mark.cleared < mark.shown {
-            let conversation = mark.target.conversation
-            guard needsClearing(mark.target.user, in: conversation), let position = position(of: conversation)
-            else { continue }
-            found.insert(position)
+        let found = conversations.values.filter { conversation in
+            conversation.activeAt >= stamp
+                || conversation.pushMarks.keys.contains { needsClearing($0, in: conversation.id) }
         }
-        return found.sorted { (activity[$1], $0) < (activity[$0], $1) }.map { conversations[$0].id }
+        return found.map { ConversationPlace(activeAt: $0.activeAt, conversation: $0.id) }.sorted().map(\.conversation)
     }
 
     /// Microseconds since 1970.
     package func mutedUntil(_ user: UserID, in conversation: ConversationID) -> Int64 {
-        position(of: conversation).map { conversations[$0].members.settings(of: user).mutedUntil } ?? 0
+        viewing(conversation, as: user) { $0.members.settings(of: user).mutedUntil } ?? 0
     }
 
     /// What a member can see above their read mark. What they missed before they came back is not unread.

@@ -3,49 +3,28 @@ package import RoostModel
 package import RoostProtocol
 
 extension PartitionState {
-    package func account(_ user: UserID) -> AccountRecord? { accountsByUser[user] }
-
-    /// Sorted by user.
-    package var accounts: [AccountRecord] { accountsByUser.values.sorted { $0.user < $1.user } }
-
-    /// Those above `user`, sorted by user, at most `limit`; without their revocations, so that a thousand fit a frame.
-    package func accounts(after user: UserID?, limit: Int) -> [AccountRecord] {
-        var lowest = Lowest<UserID>(limit)
-        for key in accountsByUser.keys where user.map({ key > $0 }) ?? true { lowest.insert(key) }
-        return lowest.take().compactMap { key in
-            guard var account = accountsByUser[key] else { return nil }
-            account.revocations = TokenRevocations()
-            return account
-        }
-    }
+    package func account(_ user: UserID) -> AccountRecord? { self[user: user].record }
 
     /// Sorted by device.
-    package func devices(of user: UserID) -> [DeviceRecord] { devicesByUser[user] ?? [] }
+    package func devices(of user: UserID) -> [DeviceRecord] { self[user: user].devices }
 
     package func lastSeen(of user: UserID) -> UserLastSeen? {
-        accountsByUser[user].map {
+        self[user: user].record.map {
             UserLastSeen(user: user, isHidden: $0.hidesLastSeen, devices: devices(of: user))
-        }
-    }
-
-    /// Those of `users`, in their order, whose presence `user` may see: both are members of some conversation now, and
-    /// they have written in it. So nobody sees a stranger's by writing to them or putting them
-    /// into a group.
-    package func contacts(of user: UserID, among users: [UserID]) -> [UserID] {
-        guard let own = memberships[user] else { return [] }
-        return users.filter { other in
-            memberships[other]?.shares(with: own) { conversations[$0].members.hasWritten(other) } ?? false
         }
     }
 
     /// Sorted by id.
     package var signingKeys: [SigningKey] { keys }
 
-    package var accountCount: Int { accountsByUser.count }
-    package var conversationCount: Int { conversations.count }
     /// Conversations that the user is or was in.
-    package func conversationCount(of user: UserID) -> Int { memberships[user]?.count ?? 0 }
-    package func currentConversationCount(of user: UserID) -> Int { memberships[user]?.current.count ?? 0 }
+    package func conversationCount(of user: UserID) -> Int { views(of: user).count }
+
+    package func currentConversationCount(of user: UserID) -> Int {
+        var count = 0
+        forEachConversation(of: user) { if $0.members.isCurrent(user) { count += 1 } }
+        return count
+    }
 
     /// As `viewer` may see it; nil: an operator.
     package func conversation(_ id: ConversationID, for viewer: UserID? = nil) -> ConversationSnapshot? {
@@ -57,14 +36,12 @@ extension PartitionState {
         of user: UserID, after place: ConversationPlace? = nil, limit: Int
     ) -> [ConversationPlace] {
         var first = Lowest<ConversationPlace>(limit)
-        for position in memberships[user]?.current ?? [] {
-            var next = ConversationPlace(activeAt: activity[Int(position)], conversation: ConversationID(.zero))
-            // This check rejects most conversations, and reads only one contiguous array.
-            guard next.activeAt <= place?.activeAt ?? .max, first.hasRoom(for: next),
-                !conversations[Int(position)].isHidden(from: user)
-            else { continue }
-            next.conversation = conversations[Int(position)].id
-            if place.map({ $0 < next }) ?? true { first.insert(next) }
+        forEachConversation(of: user) { conversation in
+            let next = ConversationPlace(activeAt: conversation.activeAt, conversation: conversation.id)
+            guard place.map({ $0 < next }) ?? true, first.hasRoom(for: next), conversation.members.isCurrent(user),
+                !conversation.isHidden(from: user)
+            else { return }
+            first.insert(next)
         }
         return first.take()
     }
@@ -74,16 +51,17 @@ extension PartitionState {
     package func changedConversations(
         of user: UserID, after stamp: Int64, from first: ConversationID?, among wanted: [ConversationID], limit: Int
     ) -> [ConversationID] {
-        var lowest = Lowest<ConversationID>(limit)
-        let candidates = wanted.isEmpty ? memberships[user]?.all ?? [] : wanted.compactMap { positions[$0] }
-        for position in candidates.lazy.map({ Int($0) }) where activity[position] > stamp {
-            let id = conversations[position].id
-            guard conversations[position].lastSentAt > stamp, first.map({ id >= $0 }) ?? true,
-                lowest.hasRoom(for: id), conversations[position].lastReadable(by: user) != nil
-            else { continue }
-            lowest.insert(id)
+        var found: [ConversationID] = []
+        let wanted = Set(wanted)
+        forEachConversation(of: user) { conversation in
+            let id = conversation.id
+            guard found.count < limit, conversation.activeAt > stamp, conversation.lastSentAt > stamp,
+                id >= first ?? id,
+                wanted.isEmpty || wanted.contains(id), conversation.lastReadable(by: user) != nil
+            else { return }
+            found.append(id)
         }
-        return lowest.take()
+        return found
     }
 
     /// Members above `user`, sorted.
@@ -110,9 +88,9 @@ extension PartitionState {
     }
 
     /// The highest seq whose message was sent before `stamp`; 0 if there is none, nil if only the tables tell.
-    package func lastSeq(of conversation: ConversationID, sentBefore stamp: Int64) -> UInt64? {
-        guard let position = position(of: conversation) else { return 0 }
-        let known = conversations[position]
+    /// - Parameter user: whose view of the conversation may answer.
+    package func lastSeq(of conversation: ConversationID, sentBefore stamp: Int64, for user: UserID? = nil) -> UInt64? {
+        guard let known = viewing(conversation, as: user, { $0.row }) else { return 0 }
         if known.lastSeq == 0 || known.createdAt >= stamp { return 0 }
         if known.lastSentAt < stamp { return known.lastSeq }
         return pending.lastSeq(of: conversation, sentBefore: stamp)
@@ -160,31 +138,31 @@ extension PartitionState {
 
     /// The messages that the user has deleted for themselves; sorted. `readable` does not leave them out.
     package func hidden(by user: UserID, in conversation: ConversationID) -> [UInt64] {
-        position(of: conversation).map { conversations[$0].members.settings(of: user).hidden } ?? []
+        viewing(conversation, as: user) { $0.members.settings(of: user).hidden } ?? []
     }
 
     /// Whether to give the user an event that was read from their `readable` ranges.
     package func shows(_ event: Message, to user: UserID) -> Bool {
-        guard let position = position(of: event.conversation) else { return false }
-        guard let change = event.change else { return !conversations[position].members.hasHidden(user, event.seq) }
-        // A change reveals something about its message.
-        return change.kind == .hide
-            ? event.sender == user : conversations[position].members.canRead(user, change.target)
+        viewing(event.conversation, as: user) { conversation in
+            guard let change = event.change else { return !conversation.members.hasHidden(user, event.seq) }
+            // A change reveals something about its message.
+            return change.kind == .hide ? event.sender == user : conversation.members.canRead(user, change.target)
+        } ?? false
     }
 
     /// The next conversation that a deleted account must leave or search for its messages, and the seqs to search.
     package func nextToClean(_ read: LeftoversRead) -> (id: ConversationID, mustLeave: Bool, seqs: SeqRange)? {
         var next: (id: ConversationID, mustLeave: Bool, seqs: SeqRange)?
-        for position in memberships[read.user]?.all ?? [] {
-            let conversation = conversations[Int(position)]
+        forEachConversation(of: read.user) { conversation in
             let id = conversation.id
-            guard id >= read.after?.conversation ?? id, id <= next?.id ?? id else { continue }
+            guard next == nil, id >= read.after?.conversation ?? id else { return }
             let ranges = conversation.members.ranges(of: read.user)
             let done = read.after?.conversation == id ? read.after?.seq ?? 0 : 0
             let after = max(done, ranges.first?.after ?? 0, conversation.retention.floor)
             let through = ranges.last?.through ?? conversation.lastSeq
             let mustLeave =
-                conversation.isDirect ? !conversation.members.isClosed : conversation.members.isCurrent(read.user)
+                conversation.isDirect
+                ? !conversation.members.settings(of: read.user).isGone : conversation.members.isCurrent(read.user)
             if mustLeave || read.cleanup == .removeMessages && after < through {
                 next = (id, mustLeave, SeqRange(after: after, through: through))
             }
@@ -194,7 +172,7 @@ extension PartitionState {
 
     /// The last seq of a change that the user may learn of.
     package func changesEnd(for user: UserID, in conversation: ConversationID) -> UInt64 {
-        position(of: conversation).map { conversations[$0].members.changesEnd(for: user) } ?? 0
+        viewing(conversation, as: user) { $0.members.changesEnd(for: user) } ?? 0
     }
 
     /// Users who may read the message, sorted; former members too. Of `users` only, where there are any.
@@ -206,17 +184,18 @@ extension PartitionState {
 
     /// The user's memberships in order. The last is open for a current member. Empty if they never were one.
     package func readableRanges(_ user: UserID, _ conversation: ConversationID) -> [SeqRange] {
-        position(of: conversation).map { conversations[$0].members.ranges(of: user) } ?? []
+        viewing(conversation, as: user) { $0.members.ranges(of: user) } ?? []
     }
 
     /// What the user may read above `after`, ascending, none empty, all closed (the head at most).
     package func readable(_ user: UserID, _ conversation: ConversationID, after seq: UInt64) -> [SeqRange] {
-        guard let position = position(of: conversation) else { return [] }
-        if limits.planted.contains(.rangesIgnored), conversations[position].lastSeq > seq,
-            conversations[position].members.isCurrentOrFormer(user)
-        {
-            return [SeqRange(after: seq, through: conversations[position].lastSeq)]
-        }
-        return conversations[position].readable(by: user, after: seq)
+        viewing(conversation, as: user) { conversation in
+            if limits.planted.contains(.rangesIgnored), conversation.lastSeq > seq,
+                conversation.members.isCurrentOrFormer(user)
+            {
+                return [SeqRange(after: seq, through: conversation.lastSeq)]
+            }
+            return conversation.readable(by: user, after: seq)
+        } ?? []
     }
 }

@@ -60,27 +60,18 @@ extension PartitionState {
 
     // MARK: What the leader proposes
 
-    package func retention(of conversation: ConversationID) -> ConversationRetention {
-        position(of: conversation).map { conversations[$0].retention } ?? ConversationRetention()
+    /// - Parameter user: whose view of the conversation may answer.
+    package func retention(of conversation: ConversationID, for user: UserID? = nil) -> ConversationRetention {
+        viewing(conversation, as: user) { $0.retention } ?? ConversationRetention()
     }
 
-    /// Of `count` conversations from a place on, those with messages above the floor that may be older than `cutoff`.
-    package func retentionCandidates(from place: Int, count: Int, olderThan cutoff: Int64) -> [ConversationID] {
-        guard place < conversations.count else { return [] }
-        return conversations[place..<min(place + count, conversations.count)].compactMap { conversation in
-            conversation.retention.floor < conversation.lastSeq && conversation.createdAt < cutoff
-                ? conversation.id : nil
-        }
-    }
-
-    /// Of `count` conversations from a place on, the ids that were kept long enough: of messages removed at `cutoff` or
-    /// before. At most `limit` messages.
-    package func forgettableIDs(from place: Int, count: Int, removedBefore cutoff: Int64, limit: UInt64) -> [FloorRaise]
+    /// The ids that were kept long enough: of messages removed at `cutoff` or before. At most `limit` messages.
+    package static func forgettableIDs(in conversations: [ConversationRow], removedBefore cutoff: Int64, limit: UInt64)
+        -> [FloorRaise]
     {
-        guard place < conversations.count else { return [] }
         var left = limit
         var raises: [FloorRaise] = []
-        for conversation in conversations[place..<min(place + count, conversations.count)] where left > 0 {
+        for conversation in conversations where left > 0 {
             let retention = conversation.retention
             guard retention.markSeq > 0, retention.markAt <= cutoff else { continue }
             let last = min(retention.markSeq, conversation.lastSeq &- 1)

@@ -126,7 +126,6 @@ extension PartitionState {
         if isMessage {
             conversations[position].lastNumber += 1
             conversations[position].lastMessageAt = sentAt
-            activity[position] = conversations[position].activeAt
         }
         let number = conversations[position].lastNumber
         let details = details(of: command, at: position)
@@ -176,7 +175,7 @@ extension PartitionState {
         }
         if limits.planted.contains(.ownUnread) { return }
         let conversation = conversations[position].id
-        if conversations[position].cursors.advance(user: sender, device: DeviceNames.reader, to: seq) {
+        if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
             output.changes.append(
                 .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))
         }

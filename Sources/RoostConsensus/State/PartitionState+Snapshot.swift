@@ -3,24 +3,12 @@ internal import RoostProtocol
 
 extension PartitionState {
     /// Everything in a fixed order, so that equal states have equal snapshots: by id, members and cursors by
-    /// conversation first, sends by index.
+    /// conversation first, sends by index. For tests and simulations: it reads all tables.
     package func snapshot() -> StateSnapshot {
-        let byID = conversations.indices.sorted { conversations[$0].id < conversations[$1].id }
-        return StateSnapshot(
+        var snapshot = StateSnapshot(
             appliedIndex: appliedIndex,
-            accounts: accounts,
-            devices: devicesByUser.keys.sorted().flatMap { devices(of: $0) },
             files: files.records,
             pushSetup: pushSetup,
-            pushMarks: pushMarks.all.sorted { $0.target < $1.target },
-            conversations: byID.map { conversations[$0].row },
-            members: byID.flatMap { position in
-                let conversation = conversations[position]
-                return conversation.members.everyone.compactMap { user in
-                    conversation.members.row(of: user).map { (conversation.id, $0) }
-                }
-            },
-            cursors: byID.flatMap { cursors(at: $0) },
             feeds: feeds.values.sorted { $0.name < $1.name },
             sendOrders: sendOrders.rows,
             calls: calls.rows,
@@ -30,19 +18,28 @@ extension PartitionState {
             reports: reports,
             hidingReceipts: hidingReceipts.sorted(),
             lastStamp: lastStamp)
+        snapshot.totals = StateTotals(accounts: accountCount, conversations: conversationCount, lastSentAt: lastSentAt)
+        snapshot.cleanups = cleanups
+        var request = source?.everything() ?? StateRequest()
+        request.accounts.removeAll { users.peek($0) != nil }
+        request.conversations.removeAll { conversations.peek($0) != nil }
+        var rows = source?.rows(for: request) ?? StateRows()
+        rows.accounts += zip(users.keys, users.values).map { ($0, $1) }
+        rows.conversations = rows.conversations.map { ($0.id, $0.conversation.map(withoutDropped)) }
+        rows.conversations += conversations.values.map { ($0.id, $0) }
+        snapshot.add(rows)
+        return snapshot
     }
 
     /// Rows in any order; of two with one key the first counts, and those without their conversation are left out.
     mutating func restore(_ snapshot: StateSnapshot) {
-        for record in snapshot.accounts where accountsByUser[record.user] == nil {
-            accountsByUser[record.user] = record
-            cleanups[record.user] = record.cleanup
-        }
-        for record in snapshot.devices {
-            let position = devicesByUser[record.user, default: []].lowerBound { $0.device < record.device }
-            let present = devicesByUser[record.user, default: []]
-            if position < present.count && present[position].device == record.device { continue }
-            devicesByUser[record.user, default: []].insert(record, at: position)
+        if source == nil {
+            restoreAccounts(snapshot)
+            restoreConversations(snapshot)
+        } else {
+            (accountCount, conversationCount) = (snapshot.totals.accounts, snapshot.totals.conversations)
+            lastSentAt = snapshot.totals.lastSentAt
+            cleanups = snapshot.cleanups
         }
         for key in snapshot.signingKeys where !keys.contains(where: { $0.id == key.id }) {
             keys.insert(key, at: keys.lowerBound { $0.id < key.id })
@@ -51,41 +48,70 @@ extension PartitionState {
         ring = snapshot.ring
         reports = snapshot.reports.sorted(by: Self.isReportedBefore)
         hidingReceipts = Set(snapshot.hidingReceipts)
-        conversations.reserveCapacity(snapshot.conversations.count)
-        activity.reserveCapacity(snapshot.conversations.count)
-        positions.reserveCapacity(snapshot.conversations.count)
-        for row in snapshot.conversations where positions[row.id] == nil {
-            _ = add(row)
+        files = FileTable(snapshot.files)
+        pushSetup = snapshot.pushSetup
+        sendOrders.restore(snapshot.sendOrders)
+        calls.restore(snapshot.calls)
+        feeds = Dictionary(snapshot.feeds.map { ($0.name, $0) }) { first, _ in first }
+    }
+
+    private mutating func restoreAccounts(_ snapshot: StateSnapshot) {
+        for record in snapshot.accounts where account(record.user) == nil {
+            self[user: record.user].record = record
+            cleanups[record.user] = record.cleanup
+            accountCount += 1
+        }
+        for record in snapshot.devices where place(of: record.device, of: record.user) == nil {
+            let place = devices(of: record.user).lowerBound { $0.device < record.device }
+            self[user: record.user].devices.insert(record, at: place)
+        }
+    }
+
+    private mutating func restoreConversations(_ snapshot: StateSnapshot) {
+        for row in snapshot.conversations where position(of: row.id) == nil {
+            conversations.insert(ConversationState(row), for: row.id)
+            conversationCount += 1
+            self[quotaOf: row.creator].conversations += 1
             lastSentAt = max(lastSentAt, row.lastSentAt)
         }
         for (id, row) in snapshot.members {
             guard let position = position(of: id), !conversations[position].members.isCurrentOrFormer(row.user) else {
                 continue
             }
-            conversations[position].members.restore(row)
-            created[conversations[position].creator, default: (0, 0)].members += 1
-            memberships[row.user, default: Memberships()].join(position)
-            if !row.isCurrent { memberships[row.user]?.leave(position) }
+            conversations[position].restore(row)
+            self[quotaOf: conversations[position].creator].members += 1
+            noteMembership(of: row.user, at: position)
         }
         for cursor in snapshot.cursors {
-            guard let position = position(of: cursor.conversation) else { continue }
-            let device = deviceNames.intern(cursor.device)
-            _ = conversations[position].cursors.advance(user: cursor.user, device: device, to: cursor.seq)
+            if let position = position(of: cursor.conversation) { conversations[position].restore(cursor) }
         }
-        files = FileTable(snapshot.files)
-        pushSetup = snapshot.pushSetup
-        for mark in snapshot.pushMarks { pushMarks.merge(mark) }
-        sendOrders.restore(snapshot.sendOrders)
-        calls.restore(snapshot.calls)
-        feeds = Dictionary(snapshot.feeds.map { ($0.name, $0) }) { first, _ in first }
+        for mark in snapshot.pushMarks {
+            if let position = position(of: mark.target.conversation) { conversations[position].merge(mark) }
+        }
     }
 }
 
 extension StateSnapshot: Equatable {
+    /// Adds the accounts and conversations, sorted.
+    package mutating func add(_ rows: StateRows) {
+        for (_, account) in rows.accounts.sorted(by: { $0.user < $1.user }) {
+            if let record = account.record { accounts.append(record) }
+            devices += account.devices
+        }
+        for conversation in rows.conversations.compactMap(\.conversation).sorted(by: { $0.id < $1.id }) {
+            conversations.append(conversation.row)
+            members += conversation.members.everyone.compactMap(conversation.members.row).map { (conversation.id, $0) }
+            cursors += conversation.cursors.slots.map {
+                CursorAdvance(user: $0.user, device: $0.device, conversation: conversation.id, seq: $0.seq)
+            }
+            pushMarks += conversation.pushMarks.values.joined().sorted { $0.target < $1.target }
+        }
+    }
+
     package static func == (a: StateSnapshot, b: StateSnapshot) -> Bool {
         a.appliedIndex == b.appliedIndex && a.lastStamp == b.lastStamp && a.accounts == b.accounts
             && a.devices == b.devices && a.files == b.files && a.conversations == b.conversations
-            && a.apiKeys == b.apiKeys
+            && a.apiKeys == b.apiKeys && a.totals == b.totals && a.cleanups == b.cleanups
             && a.pushSetup == b.pushSetup && a.pushMarks == b.pushMarks
             && a.members.elementsEqual(b.members, by: ==) && a.cursors == b.cursors && a.sendOrders == b.sendOrders
             && a.calls == b.calls && a.signingKeys == b.signingKeys && a.ring == b.ring && a.feeds == b.feeds

@@ -5,24 +5,24 @@ package import RoostProtocol
 extension PartitionState {
     /// False for a user who is not here.
     package func permits(_ token: TokenStamp, of user: UserID, on device: DeviceID?) -> Bool {
-        accountsByUser[user]?.revocations.permits(token, on: device) ?? false
+        self[user: user].record?.revocations.permits(token, on: device) ?? false
     }
 
     mutating func revokeTokens(
         _ command: RevokeTokensCommand, at stamp: Int64, into output: inout ApplyOutput
     ) -> CommandResult {
         let user = command.user
-        guard var account = accountsByUser[user] else { return .rejected(.unknownUser) }
+        guard var account = self[user: user].record else { return .rejected(.unknownUser) }
         let now = stamp / 1_000_000
         account.dateRevocations(stamp)
         switch command.revocation {
         case .token(let token): account.revocations.revoke(token, now: now)
         case .all: account.revocations.revokeAll()
         case .device(let device, let kept):
-            guard let position = place(of: device, of: user), let record = devicesByUser[user]?[position] else {
+            guard let position = place(of: device, of: user) else {
                 return .rejected(.unknownDevice)
             }
-            account.revocations.remove(device, record.tokens, keeping: kept, now: now)
+            account.revocations.remove(device, devices(of: user)[position].tokens, keeping: kept, now: now)
             forget(position, of: user, into: &output)
         }
         // A device that is signed out must not go on showing messages.
@@ -31,7 +31,7 @@ extension PartitionState {
             let isSignedIn = record.tokens.recent.last.map { account.revocations.permits($0, on: record.device) }
             return command.revocation == .all || isSignedIn == false
         }
-        accountsByUser[user] = account
+        self[user: user].record = account
         output.changes.append(.account(account))
         output.tokensRevoked.append(UserRevocations(user: user, revocations: account.revocations))
         return .done

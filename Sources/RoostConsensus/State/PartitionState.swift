@@ -9,7 +9,10 @@ package import RoostProtocol
 /// 1. Entries come once each, ascending by index, and only when committed; those without a command go to `pass`.
 /// 2. `changes` are written together with `appliedIndex`, in order; after that, `stateDurable`.
 /// 3. A `KnownMessages` knows at least the rows up to the last `stateDurable` index, and up to the restored index.
-package struct PartitionState: Sendable {
+/// 4. The same holds for the `StateSource`, which has no rows of entries that this state has not applied.
+///
+/// Copies share their caches, so only one of them may be used after a change.
+package struct PartitionState {
     package let partition: PartitionID
     /// From this node's configuration. Limits recorded in an entry take precedence.
     package private(set) var limits: StateLimits
@@ -19,11 +22,25 @@ package struct PartitionState: Sendable {
     /// The newest HLC stamp in the log up to `appliedIndex`, in microseconds.
     package internal(set) var lastStamp: Int64
 
-    var accountsByUser: [UserID: AccountRecord] = [:]
+    /// Nil if everything is in memory.
+    let source: (any StateSource)?
+    let users = RowCache<UserID, AccountState>()
+    let conversations = RowCache<ConversationID, ConversationState>()
+    let memberships = RowCache<UserID, Memberships>()
+    let quotas = RowCache<UserID, Quota>()
+    /// The tables have the rows of all entries up to this one.
+    var durableIndex: UInt64
+    /// The last entry whose effect may be in the tables only.
+    var forgottenIndex: UInt64 = 0
+    /// Conversations with new members whom the tables lack, and the entry that added the last one.
+    var unwrittenJoins: [ConversationID: UInt64] = [:]
+    /// Removed devices whose cursors the tables still have, ascending by index.
+    var unwrittenDrops: [(index: UInt64, devices: [UserID: [DeviceID]])] = []
+
+    package internal(set) var accountCount = 0
+    package internal(set) var conversationCount = 0
     /// Deleted accounts whose conversations are not cleaned up yet.
     package internal(set) var cleanups: [UserID: AccountCleanup] = [:]
-    /// Sorted by device.
-    var devicesByUser: [UserID: [DeviceRecord]] = [:]
     /// Sorted by id.
     var keys: [SigningKey] = []
     /// Of partition 0; the oldest first.
@@ -35,25 +52,21 @@ package struct PartitionState: Sendable {
     /// The oldest first.
     package internal(set) var reports: [MessageReport] = []
     package internal(set) var files = FileTable()
-    /// Positions in `conversations`, which never shrinks.
-    var positions: [ConversationID: UInt32] = [:]
-    var conversations: ContiguousArray<ConversationState> = []
-    /// Each conversation's `activeAt`, contiguous for fast scans of a user's list.
-    var activity: ContiguousArray<Int64> = []
-    var memberships: [UserID: Memberships] = [:]
-    /// Quota use per creator: conversations, and their current and former members.
-    var created: [UserID: (conversations: Int, members: Int)] = [:]
     /// When the newest message here was sent: every later one is sent later.
     package internal(set) var lastSentAt: Int64 = 0
-    var deviceNames = DeviceNames()
     package internal(set) var pushSetup: PushSetup?
-    var pushMarks = PushMarkTable()
     var sendOrders = SendOrderTable()
     var calls = AnsweredCalls()
     var feeds: [String: FeedCursor] = [:]
     var pending = PendingMessages()
 
-    package init(partition: PartitionID, limits: StateLimits, restoring snapshot: StateSnapshot = .init()) {
+    /// With a `source`, the snapshot's accounts and conversations are not needed.
+    package init(
+        partition: PartitionID, limits: StateLimits, restoring snapshot: StateSnapshot = .init(),
+        source: (any StateSource)? = nil
+    ) {
+        self.source = source
+        durableIndex = snapshot.appliedIndex
         self.partition = partition
         self.limits = limits
         appliedIndex = snapshot.appliedIndex
@@ -129,6 +142,7 @@ package struct PartitionState: Sendable {
         guard index > appliedIndex else { return }
         appliedIndex = index
         appliedTerm = term
+        (users.index, conversations.index, quotas.index) = (index, index, index)
     }
 
     /// The leader's early check against the applied state. Returns the answer if no entry is needed, otherwise nil. A
@@ -154,11 +168,6 @@ package struct PartitionState: Sendable {
         }
     }
 
-    /// The rows of all entries up to `index` are in the tables: `KnownMessages` is asked for them from now on.
-    package mutating func stateDurable(through index: UInt64) {
-        pending.forget(through: index)
-    }
-
     /// Whether messages of these conversations, or of any, are not in the tables yet.
     package func hasPendingMessages(in conversations: [ConversationID]?) -> Bool {
         guard let conversations else { return pending.count > 0 }
@@ -174,6 +183,4 @@ package struct PartitionState: Sendable {
             output.changes.append(.sendOrderExpired(session: row.session, conversation: row.conversation))
         }
     }
-
-    func position(of conversation: ConversationID) -> Int? { positions[conversation].map(Int.init) }
 }

@@ -10,6 +10,7 @@ extension StateChange {
         case pushMark(PushTarget)
         case sendOrder(ConversationID, SessionID)
         case account(UserID)
+        case quota(UserID)
         case device(UserID, DeviceID)
         case call(RaftPeer, UInt64)
         case file(FileID)
@@ -54,10 +55,9 @@ extension StateChange {
         case .feed(let cursor): .feed(cursor.name)
         case .sendOrder(let row): .sendOrder(row.conversation, row.session)
         case .sendOrderExpired(let session, let conversation): .sendOrder(conversation, session)
-        case .cursorDropped(let user, let device, let conversation): .cursor(conversation, user, device)
+        case .quota(let user, _): .quota(user)
         case .pushMark(let mark): .pushMark(mark.target)
-        case .pushMarkDropped(let target): .pushMark(target)
-        case .pushSetup: nil
+        case .pushSetup, .cursorsDropped: nil
         case .device(let record): .device(record.user, record.device)
         case .deviceForgotten(let user, let device): .device(user, device)
         case .call(let row): .call(row.caller, row.id)

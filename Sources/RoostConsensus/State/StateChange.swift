@@ -14,11 +14,12 @@ package enum StateChange: Sendable, Equatable {
     /// A change to a message. Text that it replaces is stripped from the log.
     indirect case changed(ChangeRow)
     case cursor(CursorAdvance)
-    case cursorDropped(user: UserID, device: DeviceID, conversation: ConversationID)
+    /// Deletes these devices' cursors and push marks in all conversations.
+    case cursorsDropped([UserID: [DeviceID]])
+    case quota(UserID, Quota)
     case feed(FeedCursor)
     indirect case pushSetup(PushSetup)
     case pushMark(PushMark)
-    case pushMarkDropped(PushTarget)
     /// Strips type and content of these messages from the log.
     case stripped(conversation: ConversationID, SeqRange)
     /// Replaces type and content of a send that never became a message with `hash`. Retention would never reach it.
@@ -219,6 +220,9 @@ package struct StateSnapshot: Sendable {
     package var hidingReceipts: [UserID]
     /// The newest HLC stamp in the log up to `appliedIndex`.
     package var lastStamp: Int64
+    /// These two stand in for accounts and conversations that are left in the tables.
+    package var totals = StateTotals()
+    package var cleanups: [UserID: AccountCleanup] = [:]
     package init(
         appliedIndex: UInt64 = 0, accounts: [AccountRecord] = [], devices: [DeviceRecord] = [],
         files: [FileRecord] = [],

@@ -92,10 +92,11 @@ extension Node {
         }
     }
 
-    /// Answers from the local replica. Nil if there is none.
+    /// Answers from the local replica. Nil if there is none, or the account is not in memory.
     private func blocks(_ user: UserID, _ other: UserID) -> Bool? {
         partitions[PartitionID(of: user.uuid, count: partitionCount)]?.onCore { partition in
-            partition.state.account(user).map { Welcome($0, of: other).isBlocked }
+            guard partition.state.isCached(account: user) else { return nil }
+            return partition.state.account(user).map { Welcome($0, of: other).isBlocked }
         }
     }
 
@@ -105,7 +106,10 @@ extension Node {
     ) {
         var left = users.filter { $0 != user }
         for partition in sortedPartitions where !left.isEmpty {
-            let found = Set(partition.onCore { [left] in $0.state.contacts(of: user, among: left) })
+            let found = Set(
+                partition.onCore { [left] in
+                    $0.state.loadFewMemberships(of: user) ? $0.state.contacts(of: user, among: left) : []
+                })
             left.removeAll { found.contains($0) }
         }
         let known = Set(users).subtracting(left)

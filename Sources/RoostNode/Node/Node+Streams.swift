@@ -265,7 +265,7 @@ extension Node {
         let read = BacklogRead(
             of: conversation, for: user, after: after, since: since, limit: UInt32(limit))
         if let replica = partitions[partition], repairs.oldest(of: partition) == nil,
-            replica.onCore({ $0.state.lastSeq(of: conversation) ?? 0 >= head })
+            replica.onCore({ $0.state.isCached(conversation) && $0.state.lastSeq(of: conversation) ?? 0 >= head })
         {
             replica.onCore { replica in
                 replica.backlog(conversation, user, after: after, since: since, limit: limit) {

@@ -73,6 +73,7 @@ package actor Node: CoreActor {
     var replicas = ReplicaWork()
     var repairs = RepairTable()
     var disk: DiskState
+    var cache: CacheState
     /// The webhooks that have a feed in each partition.
     nonisolated let hooks: [HookConfig]
     var webhookActivity = WebhookActivity()
@@ -130,6 +131,7 @@ package actor Node: CoreActor {
         self.onLeft = onLeft
         let configuration = context.configuration
         me = context.id
+        cache = CacheState(configuration)
         hooks = configuration.hooks.filter(\.followsLog)
         calls = CallTable(epoch: facts.epoch)
         openings = StreamOpenings(nextID: CallTable.firstID(epoch: facts.epoch))
@@ -270,6 +272,7 @@ package actor Node: CoreActor {
         for session in sessions { session.onCore { $0.flush() } }
         if !turn.peers.isEmpty || !turn.partitions.isEmpty || !turn.sessions.isEmpty || !writes.isEmpty { needTurn() }
         scheduleStateFlush()
+        trimCachesIfGrown()
     }
 
     private func flushStates() {
@@ -343,6 +346,7 @@ package actor Node: CoreActor {
         }
         sweepDevices(tick: ticks)
         tickPush(ticks)
+        trimCaches(tick: ticks)
         if ticks % 5 == 0 { tickRepairs() }
         if ticks % 10 == 0 {
             scrubOn()

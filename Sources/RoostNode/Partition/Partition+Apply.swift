@@ -83,21 +83,29 @@ extension Partition {
             context.counters.messagesRemoved.increment(by: length(range))
         case .file(let record): node.onCore { $0.fileHost?.changed(record.id) }
         case .idsForgotten(_, let range): context.counters.idsForgotten.increment(by: length(range))
-        case .cursorDropped(let user, let device, let conversation):
+        case .cursorsDropped(let devices):
             // A new device with the same name must not inherit a pending acknowledgement.
-            cursors[CursorKey(user: user, device: device, conversation: conversation)] = nil
+            cursors.removeAll { devices[$0.key.user]?.contains($0.key.device) == true }
         default: break
         }
     }
 
     /// If a lookup hit a damaged row, decisions based on it are void. Discards them, starts a rebuild and returns true.
+    /// Also true for a retired replica, whose tables may be gone.
     func abandonsDistrusted() -> Bool {
-        guard let reason = context.storage.store.distrust(of: id) else { return false }
-        guard !isAbandoned else { return true }
+        guard !isAbandoned, !isRetired else { return true }
+        guard let failure = tables.failure ?? context.storage.store.distrust(of: id).map({ .damagedState(id, $0) })
+        else { return false }
         isAbandoned = true
         output.clear()
         unwritten = []
-        node.onCore { $0.rebuildState(of: self.id, because: reason) }
+        node.onCore { node in
+            switch failure {
+            case .internalError(let text), .full(let text):
+                node.rebuildState(of: self.id, because: "partition \(self.id): \(text)")
+            default: node.storageFailed(failure, doing: "reading the tables of partition \(self.id)")
+            }
+        }
         return true
     }
 

@@ -57,7 +57,9 @@ extension Partition {
     private func decide(
         _ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target, found message: Message?, _ sets: [UserReactions]
     ) {
-        guard isLeader else { return giveUp(jobs, of: target) }
+        // Load the conversation before anybody is answered: that may fail.
+        _ = state.lastSeq(of: target.conversation)
+        guard isLeader, !abandonsDistrusted() else { return giveUp(jobs, of: target) }
         var accepted: [ChangeDesk.Job] = []
         let now = clusterTime
         let readable = message.flatMap { ($0.expiresAt ?? .max) > now ? $0 : nil }

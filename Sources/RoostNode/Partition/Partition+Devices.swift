@@ -2,6 +2,7 @@ import RoostCluster
 import RoostConsensus
 import RoostModel
 import RoostProtocol
+import RoostStorage
 
 /// Removes devices not seen for `device_expiry_seconds`. The log records a device when it first connects, and then
 /// about once per `sightingInterval` in which it is connected.
@@ -11,22 +12,33 @@ extension Partition {
 
     /// Devices in one entry.
     private static let devicesAnEntry = 256
+    private static let devicesASweep = 4_096
 
-    /// Runs periodically on the leader.
+    /// Runs periodically on the leader. Lagging tables are safe: a device that was seen since is not forgotten.
     func sweepDevices() {
+        guard isLeader, state.accountCount > 0 else { return }
+        let place = devicePlace
+        readState({ try $0.devices(after: place, limit: Self.devicesASweep) }) { $0.sweep($1) }
+    }
+
+    private func sweep(_ page: [DeviceSighting]) {
         guard isLeader else { return }
         let now = clusterTime
         // Remove nothing until this clock has been compared with a peer's.
         let expiry = removalTime.map { $0 - context.configuration.limits.deviceExpiry }
         var seen: [DeviceSighting] = []
         var expired: [DeviceSighting] = []
-        for sighting in state.devices(unseenSince: now - sightingInterval) {
+        devicePlace = page.count < Self.devicesASweep ? nil : page.last
+        for sighting in page where sighting.seenAt < now - sightingInterval {
             if node.onCore({ $0.isOnline(sighting.user, sighting.device) }) {
                 seen.append(sighting)
             } else if let expiry, sighting.seenAt < expiry {
                 expired.append(sighting)
             }
-            if seen.count + expired.count >= Self.devicesAnEntry { break }
+            if seen.count + expired.count >= Self.devicesAnEntry {
+                devicePlace = sighting
+                break
+            }
         }
         let partition = id
         node.onCore { [seen, expired] node in

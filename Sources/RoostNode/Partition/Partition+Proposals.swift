@@ -25,6 +25,11 @@ extension Partition {
         }
         // Stripped sends exist only in the log and cannot be proposed.
         guard command.sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
+        guard load(for: command) else {
+            // Only the log may refuse a call, because a copy of it may be there. Its node will send it again.
+            if command.sending != nil { reply(.rejected(.rateLimited), to: key) }
+            return
+        }
         if let send = command.sending, let change = send.change { return self.change(send, change, from: key) }
         let early = state.rejection(of: command, call: proposed.call, known: filter, at: clusterTime)
         if abandonsDistrusted() { return refuse(key) }

@@ -112,16 +112,23 @@ extension Partition {
         guard underway.insert(key).inserted else { return }
         let finish: Finish = { partition, answer in
             partition.underway.remove(key)
+            if partition.abandonsDistrusted() { return partition.refuse(call, from: origin) }
             partition.node.onCore { $0.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
         }
+        let needs = call.request.needs
+        withCached(needs.rows, for: needs.user, failed: { finish($0, .failure(.unavailable)) }) {
+            $0.serve(call, key, finish)
+        }
+    }
+
+    private func serve(_ call: ReadCall, _ key: ReadOrigin, _ finish: @escaping Finish) {
         func answer<Read: PartitionRead>(_ read: Read, _ answer: Read.Answer) { finish(self, read.answer(answer)) }
         func answer<Read: PartitionRead>(_ read: Read, _ answer: Result<Read.Answer, Rejection>) {
             finish(self, answer.flatMap(read.answer))
         }
         switch call.request {
         case .account(let read): answer(read, state.account(read.user))
-        case .accounts(let read):
-            answer(read, state.accounts(after: read.after, limit: min(Int(read.limit), Self.maxAccounts)))
+        case .accounts(let read): accounts(read, finish)
         case .welcomes(let read):
             answer(read, read.users.compactMap { state.account($0).map { Welcome($0, of: read.guest) } })
         case .people(let read): answer(read, read.users.compactMap { state.account($0).map(Person.init) })
@@ -133,12 +140,12 @@ extension Partition {
         case .pushRecipients(let read): answer(read, read.users.compactMap { state.pushRecipient($0) })
         case .badges(let read): badges(read, finish)
         case .lastSeen(let read): answer(read, read.users.compactMap { state.lastSeen(of: $0) })
-        case .contacts(let read): answer(read, state.contacts(of: read.user, among: read.among))
+        case .contacts(let read): contacts(read, finish)
         case .session(let read):
             // Leadership may have been lost since the proof, and only the leader may issue a generation.
             guard isLeader else {
                 underway.remove(key)
-                return refuse(call, from: origin)
+                return refuse(call, from: key.node)
             }
             answer(read, grant(read))
         case .conversation(let read): conversation(read, finish)
@@ -160,9 +167,7 @@ extension Partition {
         case .outlines(let read): outlines(read, finish)
         case .events(let read): events(read, finish)
         case .feeds(let read): answer(read, feedStatuses)
-        case .sendPreview(let read):
-            let preview = state.preview(read.send, known: filter)
-            finish(self, abandonsDistrusted() ? .failure(.unavailable) : read.answer(preview))
+        case .sendPreview(let read): answer(read, state.preview(read.send, known: filter))
         case .history(let read): history(read, finish)
         case .leftovers(let read): leftovers(read, finish)
         case .search(let read): search(read, finish)
@@ -244,9 +249,13 @@ extension Partition {
                 try store.users(partition: partition, named: beginning, limit: limit)
             }, failed: { finish($0, .failure(.unavailable)) }
         ) { partition, users in
-            let accounts = users.compactMap { partition.state.account($0) }
-            let found = accounts.filter { $0.isFound(by: read.viewer) }
-            finish(partition, read.answer(found.map(Person.init)))
+            partition.withCached(
+                StateRequest(accounts: users), for: read.viewer, failed: { finish($0, .failure(.unavailable)) }
+            ) { partition in
+                let accounts = users.compactMap { partition.state.account($0) }
+                let found = accounts.filter { $0.isFound(by: read.viewer) }
+                finish(partition, read.answer(found.map(Person.init)))
+            }
         }
     }
 
@@ -305,7 +314,7 @@ extension Partition {
         var counts: [ConversationID: UInt64] = [:]
         for unread in state.unread(
             user: user, device: device.device,
-            initialCursor: { initialCursor(of: $0, startAt: device.startAt) ?? 0 })
+            initialCursor: { initialCursor(of: $0, for: user, startAt: device.startAt) ?? 0 })
         {
             for range in state.readable(user, unread.conversation, after: unread.cursor) {
                 counts[unread.conversation, default: 0] += (range.through ?? unread.head) - range.after
@@ -339,7 +348,7 @@ extension Partition {
         whenWritten(failed: failed) { $0.readStore(for: user, job, failed: failed, body) }
     }
 
-    private func readStore<T: Sendable>(
+    func readStore<T: Sendable>(
         for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         failed: @escaping @Sendable (isolated Partition) -> Void,
         _ body: @escaping @Sendable (isolated Partition, T) -> Void
@@ -485,6 +494,7 @@ extension Partition {
             let lost = partition.state.lost(
                 by: user, in: conversation, after: max(after, page.start), before: page.messages.first?.seq)
             let messages = page.messages.filter { partition.state.shows($0, to: user) }
+            if partition.abandonsDistrusted() { return finish(partition, nil) }
             finish(
                 partition, Backlog(messages: messages, through: isWhole ? head : max(after, reached), lost: lost))
         }

@@ -19,39 +19,52 @@ extension Partition {
     private static let conversationsASweep = 64
     /// Messages removed by one entry, which each replica does in the transaction that records it.
     private static let messagesAnEntry: UInt64 = 1_000
+    /// A sweep ends early once it has loaded this many rows.
+    private static let rowsASweep: UInt64 = 2_048
     /// Users asked about in one read.
     private static let usersARead = 256
 
     func sweepRetention() {
-        let durability = context.configuration.durability
-        guard durability.retentionSeconds > 0, isLeader, retentionSweep == nil else { return }
-        if retentionPlace >= state.conversationCount { retentionPlace = 0 }
-        let place = retentionPlace
-        retentionPlace += Self.conversationsASweep
+        guard context.configuration.durability.retentionSeconds > 0, isLeader, retentionSweep == nil else { return }
         guard let now = isPlanted(.floorByLocalClock) ? context.clock.wall() : removalTime else { return }
-        let ids = state.forgettableIDs(
-            from: place, count: Self.conversationsASweep,
-            removedBefore: now - Int64(durability.idRetentionSeconds) * 1_000_000, limit: Self.messagesAnEntry)
+        retentionSweeps += 1
+        let (number, place) = (retentionSweeps, retentionPlace)
+        retentionSweep = RetentionSweep(number: number, raises: [])
+        readState(
+            { try $0.conversations(after: place, limit: Self.conversationsASweep) }, failed: { $0.retentionSweep = nil }
+        ) { partition, page in
+            guard partition.retentionSweep?.number == number else { return }
+            partition.retentionPlace = page.next
+            partition.sweep(page.rows, at: now, number)
+        }
+    }
+
+    private func sweep(_ page: [ConversationRow], at now: Int64, _ number: UInt64) {
+        let durability = context.configuration.durability
+        let ids = PartitionState.forgettableIDs(
+            in: page, removedBefore: now - Int64(durability.idRetentionSeconds) * 1_000_000, limit: Self.messagesAnEntry
+        )
         if !ids.isEmpty { propose(.raiseIDFloors(.init(ids))) }
         let cutoff = now - Int64(durability.retentionSeconds) * 1_000_000
-        let candidates = state.retentionCandidates(
-            from: place, count: Self.conversationsASweep, olderThan: cutoff)
-        guard !candidates.isEmpty else { return }
-        retentionSweeps += 1
-        let number = retentionSweeps
-        retentionSweep = RetentionSweep(number: number, raises: [])
+        let candidates = page.filter { $0.retention.floor < $0.lastSeq && $0.createdAt < cutoff }.map {
+            ($0.id, $0.retention.floor)
+        }
+        guard !candidates.isEmpty else {
+            retentionSweep = nil
+            return
+        }
         let (partition, holds) = (id, feedHolds(at: now))
         // Lagging tables are safe: they only make the sweep remove less.
         readStorage({ (store: any NodeStore) throws(StoreError) -> [FloorRaise] in
             var found: [FloorRaise] = []
-            for id in candidates {
+            for (id, floor) in candidates {
                 var seq = try store.lastSeq(partition: partition, conversation: id, sentBefore: cutoff)
                 for hold in holds where hold.since < cutoff {
                     let read = try store.lastSeq(partition: partition, conversation: id, throughIndex: hold.index)
                     let old = try store.lastSeq(partition: partition, conversation: id, sentBefore: hold.since)
                     seq = min(seq, max(read, old))
                 }
-                found.append(FloorRaise(conversation: id, seq: seq))
+                if seq > floor { found.append(FloorRaise(conversation: id, seq: seq)) }
             }
             return found
         }) { partition, result in
@@ -72,7 +85,12 @@ extension Partition {
         var left = Self.messagesAnEntry
         var raises: [FloorRaise] = []
         var users: Set<UserID> = []
-        for item in found where left > 0 {
+        let rowsRead = context.counters.stateRowsRead.value
+        for (place, item) in found.enumerated() where left > 0 {
+            guard context.counters.stateRowsRead.value - rowsRead < Self.rowsASweep else {
+                retentionPlace = found[place - 1].conversation
+                break
+            }
             let floor = state.retention(of: item.conversation).floor
             let seq = min(item.seq, floor + left)
             guard seq > floor else { continue }
@@ -125,7 +143,7 @@ extension Partition {
             }
             return seq > floor ? FloorRaise(conversation: raise.conversation, seq: seq) : nil
         }
-        if !raises.isEmpty { propose(.raiseFloors(.init(raises))) }
+        if !raises.isEmpty, !abandonsDistrusted() { propose(.raiseFloors(.init(raises))) }
     }
 }
 

@@ -28,7 +28,8 @@ extension Partition {
 
     func signal(_ signal: ClientSignal, from user: UserID) {
         // A user who has blocked the other does not reveal what they are doing.
-        guard isLeader, !state.isLarge(signal.conversation), state.isMember(user, of: signal.conversation),
+        guard isLeader, load(signal.conversation, for: user), !state.isLarge(signal.conversation),
+            state.isMember(user, of: signal.conversation),
             state.changesEnd(for: user, in: signal.conversation) == .max
         else { return }
         let listeners = listeners(state.receivers(of: signal.conversation))

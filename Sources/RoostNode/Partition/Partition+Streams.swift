@@ -44,8 +44,8 @@ extension Partition {
 
     /// Where a device without a cursor starts: after the last message sent before `startAt`. Nil if that needs the
     /// database; the device then starts at 0, and its backlog read skips the earlier messages.
-    func initialCursor(of conversation: ConversationID, startAt: Int64) -> UInt64? {
-        startAt > 0 ? state.lastSeq(of: conversation, sentBefore: startAt) : 0
+    func initialCursor(of conversation: ConversationID, for user: UserID, startAt: Int64) -> UInt64? {
+        startAt > 0 ? state.lastSeq(of: conversation, sentBefore: startAt, for: user) : 0
     }
 
     /// A subscriber's cursor for a delivery, including acknowledgements that are not committed yet.
@@ -83,7 +83,7 @@ extension Partition {
     private func note(_ advances: [CursorAdvance]) {
         for advance in advances {
             let key = CursorKey(user: advance.user, device: advance.device, conversation: advance.conversation)
-            guard cursors[key] ?? 0 < advance.seq,
+            guard cursors[key] ?? 0 < advance.seq, load(advance.conversation, for: advance.user),
                 state.cursor(advance.user, advance.device, advance.conversation) ?? 0 < advance.seq
             else { continue }
             // At the limit, drop it. The device gets those messages again in its next session.

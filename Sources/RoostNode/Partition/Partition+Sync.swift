@@ -31,7 +31,7 @@ extension Partition {
             let read = request.place?.conversation == conversation ? request.place?.seq ?? 0 : 0
             return Source(
                 conversation: conversation, ranges: state.readable(request.user, conversation, after: read),
-                floor: state.retention(of: conversation).floor,
+                floor: state.retention(of: conversation, for: request.user).floor,
                 changesEnd: state.changesEnd(for: request.user, in: conversation))
         }
         let (partition, time) = (id, clusterTime)
@@ -55,7 +55,9 @@ extension Partition {
             // Rows removed during the read must not look like the end of the data.
             let isWhole =
                 !partition.isRetired
-                && sources.allSatisfy { partition.state.retention(of: $0.conversation).floor == $0.floor }
+                && sources.allSatisfy {
+                    partition.state.retention(of: $0.conversation, for: request.user).floor == $0.floor
+                }
             var reply = reply
             reply.messages = reply.messages.filter { partition.state.shows($0, to: request.user) }
             finish(partition, isWhole ? request.answer(reply) : .failure(.unavailable))

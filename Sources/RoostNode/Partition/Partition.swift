@@ -22,6 +22,7 @@ actor Partition: CoreActor {
 
     var raft: RaftGroup
     var state: PartitionState
+    let tables: StoredState
     var hlc: HybridLogicalClock
     private var actions: [RaftGroup.Action] = []
     private var alarm = Alarm()
@@ -79,7 +80,11 @@ actor Partition: CoreActor {
     var fanOuts: OrderedDictionary<ConversationID, FanOut> = [:]
     var isFanOutScheduled = false
     var openings: Deque<Opening> = []
-    var retentionPlace = 0
+    /// Sessions that wait for their user's conversations to be loaded.
+    var coldOpenings: [UserID: [Opening]] = [:]
+    /// Where the sweeps go on; nil at the beginning.
+    var devicePlace: DeviceSighting?
+    var retentionPlace: ConversationID?
     var retentionSweeps: UInt64 = 0
     var retentionSweep: RetentionSweep?
     var cursors: OrderedDictionary<CursorKey, UInt64> = [:]
@@ -113,7 +118,11 @@ actor Partition: CoreActor {
             conversationsPerUser: limits.maxConversationsPerUser, devicesPerUser: limits.maxDevicesPerUser,
             deviceExpiry: limits.deviceExpiry)
         stateLimits.planted = context.configuration.planted
-        state = PartitionState(partition: id, limits: stateLimits, restoring: restored.state)
+        let tables = StoredState(context.storage.store, partition: id) {
+            context.counters.stateRowsRead.increment(by: UInt64($0))
+        }
+        self.tables = tables
+        state = PartitionState(partition: id, limits: stateLimits, restoring: restored.state, source: tables)
         hlc = HybridLogicalClock(last: restored.state.lastStamp)
         filter = MessageFilter(
             capacity: max(64, 32_768 / max(1, context.configuration.partitions)), known: context.storage.store)
@@ -307,6 +316,7 @@ actor Partition: CoreActor {
         if role == .leader { generations = 0 } else { failWaiting() }
         if role == .leader { resumePushes() }
         openings.removeAll()
+        coldOpenings.removeAll()
         retentionSweep = nil
         resetFeeds()
         let partition = id

@@ -9,6 +9,7 @@ import RoostStorage
 extension Partition {
     /// Microseconds in which a former leader that is still alive can record the pushes it had under way.
     private static let pushTakeoverDelay: Int64 = 2_000_000
+    private static let conversationsAPage = 1_024
     private static let tailMessages = 256
     private static let tailBytes = 256 << 10
     /// Of one user in one partition.
@@ -34,7 +35,27 @@ extension Partition {
     /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through between.
     func resumePushes() {
         guard state.isPushOn, !isPlanted(.pushesNotResumed) else { return }
-        let conversations = state.conversationsToPush(activeSince: clusterTime - PushRules.lifetime)
+        // The most recent conversations are cached, and so are all that the tables lack.
+        resumePushes(in: state.conversationsToPush(activeSince: clusterTime - PushRules.lifetime))
+        resumeStoredPushes(after: nil, term: raft.term)
+    }
+
+    private func resumeStoredPushes(after place: ConversationID?, term: UInt64) {
+        guard isLeader, raft.term == term else { return }
+        let since = clusterTime - PushRules.lifetime
+        readState(
+            { try $0.conversationsToPush(activeSince: since, after: place, limit: Self.conversationsAPage) },
+            failed: { $0.schedule(afterMilliseconds: 1_000) { $0.resumeStoredPushes(after: place, term: term) } }
+        ) { partition, page in
+            partition.resumePushes(in: page.ids)
+            guard let next = page.next else { return }
+            partition.schedule(afterMilliseconds: max(250, page.ids.count * 5)) {
+                $0.resumeStoredPushes(after: next, term: term)
+            }
+        }
+    }
+
+    private func resumePushes(in conversations: [ConversationID]) {
         node.onCore { node in
             for (place, conversation) in conversations.enumerated() {
                 node.schedulePush(conversation, after: Self.pushTakeoverDelay + Int64(place) * 5_000)
@@ -44,6 +65,7 @@ extension Partition {
 
     /// For each subscribed device, by the state of now. Cursors count before they are committed.
     func pushRules(in conversation: ConversationID, _ round: PushRound) -> [PushRules] {
+        guard state.lastSeq(of: conversation) != nil else { return [] }
         let recipients = round.candidates[conversation]?.compactMap { round.recipients[$0] } ?? []
         return recipients.flatMap { recipient -> [PushRules] in
             let user = recipient.user

@@ -48,6 +48,14 @@ extension Node {
             // The removal of the older one is committed, or the leader could not have made this one.
             guard let own = facts.store.replicaNumber(of: partition.me.store), number > own else { return }
             end(partition)
+            // Its last rows must be written first, or the tables would get ahead of the new replica's state.
+            replicas.loading.insert(id)
+            write(PartitionWrite(partition: id), .now) { [weak self] in
+                self?.onCore { node in
+                    node.replicas.loading.remove(id)
+                    node.loadReplica(id)
+                }
+            }
         }
         replicas.wanted[id] = envelope.toStore
         loadReplica(id)

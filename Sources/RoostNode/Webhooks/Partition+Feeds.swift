@@ -82,6 +82,7 @@ extension Partition {
             }
         }
         let wanted = page.events.compactMap(state.webhookEvent).filter { hook.wants($0.type) }
+        if abandonsDistrusted() { return }
         node.onCore { $0.post(wanted[...], to: hook, done) }
     }
 

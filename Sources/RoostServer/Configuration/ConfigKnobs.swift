@@ -33,6 +33,7 @@ package enum ConfigKnobs {
             .init("bytes_per_second_user", \.bytesPerSecondUser, 0...1_000_000_000),
             .init("deliveries_per_second_user", \.deliveriesPerSecondUser, 0...100_000_000),
             .init("calls_per_second_user", \.callsPerSecondUser, 0...1_000_000),
+            .init("cold_rows_per_second_user", \.coldRowsPerSecondUser, 0...1_000_000_000),
             .init("logins_per_minute_address", \.loginsPerMinuteAddress, 0...1_000_000),
             .init("registrations_per_minute_address", \.registrationsPerMinuteAddress, 0...1_000_000),
             .init("failed_logins_per_minute", \.failedLoginsPerMinute, 0...1_000_000),
@@ -95,6 +96,7 @@ package enum ConfigKnobs {
         [
             .init("gather_us", \.gatherMicroseconds, 0...100_000),
             .init("reader_threads", \.readerThreads, 1...64),
+            .init("cache_bytes", \.cacheBytes, 0...1_099_511_627_776),
             .init("catch_up_bytes_per_second", \.catchUpBytesPerSecond, 65_536...4_294_967_296),
             .init("scrub_days", \.scrubDays, 0...3_650),
             .init("scrub_min_rows_per_second", \.scrubMinRowsPerSecond, 1...1_000_000),

@@ -15,7 +15,7 @@ import Testing
         #expect(machine.apply(.createAccount(account(1, createdAt: 6))) == .rejected(.conflict))
         #expect(machine.state.account(user(1)) == account(1))
         machine.apply(.createAccount(account(0)))
-        #expect(machine.state.accounts == [account(0), account(1)])
+        #expect(machine.state.snapshot().accounts == [account(0), account(1)])
     }
 
     @Test func aRetryAfterDisablingIsStillTheSameAccount() {

@@ -24,7 +24,7 @@ import Testing
             ])
         #expect(result == .conversation(expected))
         #expect(machine.state.conversations(of: c, limit: 9).map(\.conversation) == [group(1)])
-        #expect(machine.last.changes.count == 4)
+        #expect(StateChange.coalesced(machine.last.changes).count == 5)
     }
 
     @Test func aRetryGetsItAsItIsNow() {

@@ -69,7 +69,7 @@ import Testing
         machine.apply(.dropCursors(.init([sighting(1, 0)])))
         #expect(machine.state.cursors(of: group(1)).map(\.device) == [.reader, device(2)])
         #expect(machine.state.cursor(ada, device(1), group(1)) == nil)
-        let dropped = StateChange.cursorDropped(user: ada, device: device(1), conversation: group(1))
+        let dropped = StateChange.cursorsDropped([ada: [device(1)]])
         #expect(machine.last.changes == [dropped])
         #expect(machine.state.checkInvariants().isEmpty)
     }

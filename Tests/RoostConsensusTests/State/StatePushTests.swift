@@ -65,6 +65,8 @@ import Testing
                 .init([PushMark(target, settled: 5, shown: 4), PushMark(target, settled: 2, cleared: 1)])))
         #expect(machine.state.pushMark(target) == PushMark(target, settled: 5, shown: 4, cleared: 1))
         machine.apply(.dropCursors(.init([DeviceSighting(user: user(1), device: device(1), seenAt: 0)])))
-        #expect(machine.last.changes == [.pushMarkDropped(target)] && machine.state.snapshot().pushMarks.isEmpty)
+        #expect(
+            machine.last.changes == [.cursorsDropped([target.user: [target.device]])]
+                && machine.state.snapshot().pushMarks.isEmpty)
     }
 }

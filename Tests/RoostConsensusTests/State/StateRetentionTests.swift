@@ -66,9 +66,11 @@ import Testing
         machine.flush()
         machine.apply(raise(6), stamp: 5_000)
         #expect(machine.send(2, to: group(1), from: a)?.seq == 2)
-        #expect(machine.state.forgettableIDs(from: 0, count: 9, removedBefore: 4_999, limit: 99).isEmpty)
         #expect(
-            machine.state.forgettableIDs(from: 0, count: 9, removedBefore: 5_000, limit: 4)
+            PartitionState.forgettableIDs(in: machine.state.snapshot().conversations, removedBefore: 4_999, limit: 99)
+                .isEmpty)
+        #expect(
+            PartitionState.forgettableIDs(in: machine.state.snapshot().conversations, removedBefore: 5_000, limit: 4)
                 == [FloorRaise(conversation: group(1), seq: 4)])
         // Removed later: waits from then on.
         machine.apply(raise(8), stamp: 7_000)

@@ -29,13 +29,14 @@ struct StateTables {
             case .deviceForgotten(let user, let device): devices["\(user) \(device)"] = nil
             case .file(let row): files[row.id] = row
             case .fileForgotten(let id): files[id] = nil
-            case .cursorDropped(let user, let device, let id): cursors["\(id) \(user) \(device)"] = nil
+            case .cursorsDropped(let dropped):
+                cursors = cursors.filter { dropped[$1.user]?.contains($1.device) != true }
+                pushMarks = pushMarks.filter { dropped[$0.key.user]?.contains($0.key.device) != true }
             case .pushSetup(let setup): pushSetup = setup
             case .pushMark(let mark): pushMarks[mark.target] = mark
-            case .pushMarkDropped(let target): pushMarks[target] = nil
             case .conversation(let row): conversations[row.id] = row
             case .member(let conversation, let row): members["\(conversation) \(row.user)"] = (conversation, row)
-            case .message, .changed, .stripped, .sendStripped, .announcementStripped, .idsForgotten: break
+            case .message, .changed, .stripped, .sendStripped, .announcementStripped, .idsForgotten, .quota: break
             case .cursor(let row): cursors["\(row.conversation) \(row.user) \(row.device)"] = row
             case .feed(let row): feeds[row.name] = row
             case .sendOrder(let row): sendOrders["\(row.session) \(row.conversation)"] = row

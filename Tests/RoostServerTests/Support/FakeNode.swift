@@ -137,7 +137,7 @@ final class FakeNode: NodeService {
         var output = ApplyOutput()
         machine.apply(
             index: 1, term: 1, StampedCommand(stamp: state.wall, command: command), known: NoMessages(), into: &output)
-        state.accounts = Dictionary(uniqueKeysWithValues: machine.accounts.map { ($0.user, $0) })
+        state.accounts = Dictionary(uniqueKeysWithValues: machine.snapshot().accounts.map { ($0.user, $0) })
         state.devices = state.accounts.mapValues { machine.devices(of: $0.user) }
         state.keys = machine.signingKeys
         state.apiKeys = machine.apiKeys

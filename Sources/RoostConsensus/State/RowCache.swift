@@ -1,0 +1,127 @@
+protocol Cacheable {
+    /// An estimate of the memory that the value's arrays and strings take.
+    var heapBytes: Int { get }
+}
+
+/// Values of one kind from the state tables. A value that was changed stays until its rows are written, so the tables
+/// are up to date for every key that is not here.
+///
+/// Eviction is generalised CLOCK (Smith, "Sequentiality and prefetching in database systems", 1978). Positions are
+/// valid until the next `sweep`. A class, because a read that misses fills it.
+final class RowCache<Key: Hashable, Value: Cacheable> {
+    private struct Slot {
+        var key: Key
+        /// The log entry that changed it last; 0 if none has since it was loaded.
+        var changedAt: UInt64 = 0
+        var bytes = 0
+        /// How often the hand has passed since it was used.
+        var age = 0
+        var isMeasured = false
+    }
+
+    private(set) var values: ContiguousArray<Value> = []
+    private var slots: ContiguousArray<Slot> = []
+    private var positions: [Key: Int] = [:]
+    /// A few keys that were looked for in vain, because one request asks for the same key several times.
+    private var absent: Set<Key> = []
+    private var unmeasured: [Int] = []
+    private var bytes = 0
+    private var hand = 0
+    /// The position found last. It spares most hashing.
+    private var latest = 0
+    /// The log entry that is being applied.
+    var index: UInt64 = 0
+
+    var keys: [Key] { slots.map(\.key) }
+
+    /// Every change through this subscript pins the value until the current entry is written.
+    subscript(position: Int) -> Value {
+        _read { yield values[position] }
+        _modify {
+            slots[position].changedAt = index
+            resized(position)
+            yield &values[position]
+        }
+    }
+
+    /// Changes a value without pinning it. Loading it again must give the same result.
+    func refresh(_ position: Int, _ change: (inout Value) -> Void) {
+        resized(position)
+        change(&values[position])
+    }
+
+    /// Counts as a use.
+    func find(_ key: Key) -> Int? {
+        guard let position = peek(key) else { return nil }
+        latest = position
+        slots[position].age = 0
+        return position
+    }
+
+    func peek(_ key: Key) -> Int? { latest < slots.count && slots[latest].key == key ? latest : positions[key] }
+
+    /// Whether it is known without the tables what there is for this key.
+    func knows(_ key: Key) -> Bool { peek(key) != nil || absent.contains(key) }
+
+    func positions(changedAfter index: UInt64) -> [Int] { slots.indices.filter { slots[$0].changedAt > index } }
+
+    /// A value that is here already stays, because it is at least as new.
+    @discardableResult
+    func insert(_ value: Value, for key: Key) -> Int {
+        if let position = peek(key) { return position }
+        absent.remove(key)
+        positions[key] = slots.count
+        unmeasured.append(slots.count)
+        slots.append(Slot(key: key))
+        values.append(value)
+        return slots.count - 1
+    }
+
+    func noteAbsent(_ key: Key) {
+        if absent.count >= 128 { absent.removeAll(keepingCapacity: true) }
+        if peek(key) == nil { absent.insert(key) }
+    }
+
+    private func resized(_ position: Int) {
+        guard slots[position].isMeasured else { return }
+        slots[position].isMeasured = false
+        unmeasured.append(position)
+    }
+
+    /// The bytes in use. Arrays and hash tables are taken to be half full.
+    @discardableResult
+    func measure() -> Int {
+        let fixed = 2 * (MemoryLayout<Value>.stride + MemoryLayout<Slot>.stride + MemoryLayout<(Key, Int)>.stride)
+        while let position = unmeasured.popLast() {
+            let size = fixed + values[position].heapBytes
+            bytes += size - slots[position].bytes
+            slots[position].bytes = size
+            slots[position].isMeasured = true
+        }
+        return bytes
+    }
+
+    /// Moves the hand over a sixteenth of the values, and evicts those that are written and were not used lately.
+    func sweep(written: UInt64, evicted: (Value, _ changedAt: UInt64) -> Void) {
+        measure()
+        for _ in 0..<(slots.count + 15) / 16 {
+            hand = hand + 1 < slots.count ? hand + 1 : 0
+            slots[hand].age += 1
+            let slot = slots[hand]
+            // A large value is expensive to load again, so it gets more rounds.
+            guard slot.changedAt <= written, slot.age > 1 + min(64, slot.bytes >> 16) else { continue }
+            let last = slots.count - 1
+            positions[slots[last].key] = hand
+            positions[slot.key] = nil
+            slots.swapAt(hand, last)
+            values.swapAt(hand, last)
+            slots.removeLast()
+            bytes -= slot.bytes
+            evicted(values.removeLast(), slot.changedAt)
+        }
+        guard values.capacity > 4 * values.count + 64 else { return }
+        values = ContiguousArray(values.lazy.map { $0 })
+        slots = ContiguousArray(slots.lazy.map { $0 })
+        positions = positions.filter { _ in true }
+    }
+}

@@ -1,0 +1,132 @@
+import RoostCluster
+import RoostConsensus
+import RoostModel
+import RoostProtocol
+import RoostStorage
+
+/// The state loads what it lacks by itself, but on the core executor. To keep that short, reads have their rows fetched
+/// by a reader thread first, and each user may cause only so many other loads.
+extension Partition {
+    // MARK: On a reader thread
+
+    /// Runs `body` with the rows in the cache, at once if they are there.
+    func withCached(
+        _ request: StateRequest, for user: UserID?, attempts: Int = 3,
+        failed: @escaping @Sendable (isolated Partition) -> Void,
+        _ body: @escaping @Sendable (isolated Partition) -> Void
+    ) {
+        let missing = state.missing(of: request)
+        guard missing.count > 0 else { return body(self) }
+        guard attempts > 0 else { return failed(self) }
+        readState(for: user, { (try $0.rows(for: missing), try $0.applied().index) }, failed: failed) {
+            partition, found in
+            partition.context.counters.stateRowsRead.increment(by: UInt64(found.0.cost))
+            if partition.state.adopt(found.0, asOf: found.1) { return body(partition) }
+            partition.withCached(request, for: user, attempts: attempts - 1, failed: failed, body)
+        }
+    }
+
+    /// Reads the tables as they are, which may be a little behind the state.
+    func readState<T: Sendable>(
+        for user: UserID? = nil, _ job: @escaping @Sendable (StateReader) throws -> T,
+        failed: @escaping @Sendable (isolated Partition) -> Void = { _ in },
+        _ body: @escaping @Sendable (isolated Partition, T) -> Void
+    ) {
+        let id = id
+        readStore(
+            for: user, { (store: any NodeStore) throws(StoreError) -> T in try store.readState(of: id, job) },
+            failed: failed
+        ) { partition, value in
+            if partition.abandonsDistrusted() { failed(partition) } else { body(partition, value) }
+        }
+    }
+
+    /// Without their revocations, so that a thousand fit a frame.
+    func accounts(_ read: AccountsRead, _ finish: @escaping Finish) {
+        let (id, limit) = (id, min(Int(read.limit), Self.maxAccounts))
+        fromStore(
+            for: nil, of: [],
+            { (store: any NodeStore) throws(StoreError) -> [AccountRecord] in
+                var accounts = try store.readState(of: id) { try $0.accounts(after: read.after, limit: limit) }
+                for place in accounts.indices { accounts[place].revocations = TokenRevocations() }
+                return accounts
+            }, failed: { finish($0, .failure(.unavailable)) }, { finish($0, read.answer($1)) })
+    }
+
+    func contacts(_ read: ContactsRead, _ finish: @escaping Finish) {
+        let known = state.contacts(of: read.user, among: read.among)
+        let cold = known.count < read.among.count ? state.uncachedConversations(of: read.user) : []
+        guard !cold.isEmpty else { return finish(self, read.answer(known)) }
+        readState(
+            for: read.user, { try $0.writers(in: cold, among: Set(read.among).subtracting(known)).union(known) },
+            failed: { finish($0, .failure(.unavailable)) }
+        ) { partition, found in finish(partition, read.answer(read.among.filter { found.contains($0) })) }
+    }
+
+    // MARK: On the core executor
+
+    /// Loads the conversation at the user's expense. False if it is not cached and they have loaded too much lately.
+    func load(_ conversation: ConversationID, for user: UserID) -> Bool {
+        if inPlace(&state, { $0.isCached(conversation) }) { return true }
+        let (now, before) = (context.clock.now(), context.counters.stateRowsRead.value)
+        guard node.onCore({ $0.cache.loads.wait(user, now: now) == nil }) else { return false }
+        _ = state.lastSeq(of: conversation)
+        let cost = Int(context.counters.stateRowsRead.value - before)
+        node.onCore { $0.cache.loads.charge(user, cost, now: now) }
+        return true
+    }
+
+    func load(for command: Command) -> Bool {
+        switch command {
+        case .send(let command): load(command.conversation, for: command.sender)
+        case .createConversation(let command): load(command.id, for: command.creator)
+        case .changeMembers(let command): load(command.conversation, for: command.actor)
+        case .changeConversation(let command): load(command.conversation, for: command.actor)
+        case .setMemberSettings(let command): load(command.conversation, for: command.user)
+        case .reportMessage(let report): load(report.conversation, for: report.reporter)
+        default: true
+        }
+    }
+}
+
+extension ReadRequest {
+    /// What the read looks at, and in whose turn to fetch it. An omission makes a read slower, never wrong.
+    var needs: (rows: StateRequest, user: UserID?) {
+        func accounts(_ users: [UserID]) -> (StateRequest, UserID?) { (StateRequest(accounts: users), users.first) }
+        func lists(_ users: [UserID]) -> (StateRequest, UserID?) { (StateRequest(memberships: users), users.first) }
+        func one(_ id: ConversationID) -> StateRequest { StateRequest(conversations: [id]) }
+        switch self {
+        case .welcomes(let read): return (StateRequest(accounts: read.users), read.guest)
+        case .people(let read): return accounts(read.users)
+        case .knownDevices(let read): return accounts(read.users)
+        case .pushRecipients(let read): return accounts(read.users)
+        case .lastSeen(let read): return accounts(read.users)
+        case .badges(let read): return lists(read.users)
+        case .contacts(let read): return lists([read.user])
+        case .conversationList(let read): return lists([read.user])
+        case .conversationCount(let read): return lists([read.user])
+        case .unacknowledged(let read): return lists([read.user])
+        case .backlogSizes(let read): return lists([read.user])
+        case .leftovers(let read): return lists([read.user])
+        case .sync(let read): return lists([read.user])
+        case .search(let read):
+            return (
+                StateRequest(conversations: read.conversation.map { [$0] } ?? [], memberships: [read.user]), read.user
+            )
+        case .conversations(let read):
+            return (
+                StateRequest(conversations: Array(read.conversations.prefix(Partition.maxConversations))), read.viewer
+            )
+        case .fileUses(let read): return (StateRequest(conversations: read.uses.map(\.conversation)), read.reader)
+        case .conversation(let read): return (one(read.conversation), read.viewer)
+        case .members(let read): return (one(read.conversation), read.viewer)
+        case .history(let read): return (one(read.conversation), read.user)
+        case .backlog(let read): return (one(read.conversation), read.user)
+        case .reactions(let read): return (one(read.conversation), read.user)
+        case .sendPreview(let read): return (one(read.send.conversation), read.send.sender)
+        case .cursors(let read): return (one(read.conversation), nil)
+        case .outlines(let read): return (one(read.conversation), nil)
+        default: return (StateRequest(), nil)
+        }
+    }
+}

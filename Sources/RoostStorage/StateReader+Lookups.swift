@@ -1,0 +1,167 @@
+import GRDB
+import NIOCore
+package import RoostConsensus
+import RoostModel
+import RoostProtocol
+
+/// Reads accounts and conversations by key, for a partition's cache.
+extension StateReader {
+    /// Finding a key takes about as long as reading this many rows in a row.
+    private static let seekCost = 16
+
+    package func rows(for request: StateRequest) throws -> StateRows {
+        var found = StateRows()
+        found.cost = request.count * Self.seekCost
+        for user in request.accounts {
+            let record = try find(user, by: Self.accountLookup) { try $0.decoded(2) as AccountRecord }
+            let devices =
+                record == nil ? [] : try all(.devices, db.rows(Self.devicesOfUser, partition, user), Self.device)
+            found.accounts.append((user, AccountState(record, devices: devices)))
+            found.cost += devices.count
+        }
+        for user in request.quotas {
+            let quota = try find(user, by: Self.quotaLookup) {
+                Quota(conversations: Int(try $0.integer(2)), members: Int(try $0.integer(3)))
+            }
+            found.quotas.append((user, quota ?? Quota()))
+        }
+        for id in request.conversations {
+            let conversation = try conversation(id, cost: &found.cost)
+            found.conversations.append((id, conversation))
+        }
+        for user in request.memberships {
+            guard let ids = try conversations(of: user, atMost: request.membershipLimit) else { continue }
+            let views = try ids.compactMap { try conversation($0, viewOf: user, cost: &found.cost) }
+            found.memberships.append((user, Memberships(views)))
+            found.cost += ids.count * Self.seekCost
+        }
+        return found
+    }
+
+    private func conversations(of user: UserID, atMost limit: Int) throws -> [ConversationID]? {
+        let rows = try db.rows(Self.membershipsOfUser, partition, user)
+        var ids: [ConversationID] = []
+        while let row = try rows.next() {
+            guard ids.count < limit else { return nil }
+            try row.check(.memberships, of: partition)
+            ids.append(ConversationID(try row.uuid(2)))
+        }
+        return ids
+    }
+
+    private func conversation(_ id: ConversationID, viewOf user: UserID? = nil, cost: inout Int) throws
+        -> ConversationState?
+    {
+        try find(id, by: Self.keyLookup) { keyRow in
+            let key = try keyRow.integer(0)
+            guard var state = try row(of: id, key: key).map({ ConversationState($0) }) else { return nil }
+            func read(_ part: Part, _ body: (Row, UserID) throws -> Void) throws {
+                let rows = try user.map { try db.rows(part.ofUser, key, $0) } ?? db.rows(part.whole, key)
+                cost += try all(part.table, rows) { try body($0, UserID(try $0.uuid(1))) }.count
+            }
+            try read(Self.members) { row, user in
+                state.restore(
+                    MemberRow(
+                        user: user, role: try row.tag(2), ranges: try SeqRange.decode(try row.buffer(3)),
+                        hasWritten: try row.integer(4) != 0, settings: try row.decodedIfPresent(5) ?? MemberSettings()))
+            }
+            try read(Self.cursors) { row, user in
+                let device = DeviceID(validated: try row.text(2))
+                state.restore(CursorAdvance(user: user, device: device, conversation: id, seq: try row.bits(3)))
+            }
+            guard user == nil else { return state }
+            try read(Self.pushMarks) { row, user in
+                let target = PushTarget(conversation: id, user: user, device: DeviceID(validated: try row.text(2)))
+                state.merge(
+                    PushMark(target, settled: try row.bits(3), shown: try row.bits(4), cleared: try row.bits(5)))
+            }
+            return state
+        }
+    }
+
+    /// Last seq and time are those of the newest message. Nil if only the key is left, as during a rebuild.
+    func row(of id: ConversationID, key: Int64) throws -> ConversationRow? {
+        let found = try all(.conversations, db.rows(Self.conversationByKey, key)) { row in
+            ConversationRow(
+                id: id, type: try row.tag(1), name: try row.optionalText(2), avatar: try row.optionalText(3),
+                ttl: UInt32(clamping: try row.integer(11)), createdAt: try row.integer(4),
+                creator: UserID(try row.uuid(5)), parametersHash: try row.bits(6), lastSeq: 0, lastSentAt: 0,
+                retention: ConversationRetention(
+                    floor: try row.bits(7), idFloor: try row.bits(8), markSeq: try row.bits(9),
+                    markAt: try row.integer(10)))
+        }
+        guard var conversation = found.first else { return nil }
+        _ = try all(.messages, db.rows(Self.newestMessage, key)) { row in
+            conversation.lastSeq = try row.bits(1)
+            conversation.lastSentAt = try row.integer(3)
+            conversation.lastNumber = try row.bits(5)
+            conversation.lastMessageAt = try row.integer(try row.bits(6) == 0 ? 3 : 7)
+        }
+        return conversation
+    }
+
+    static func device(_ row: Row) throws -> DeviceRecord {
+        var record = DeviceRecord(
+            user: UserID(try row.uuid(1)), device: DeviceID(validated: try row.text(2)),
+            startAt: try row.integer(3), createdAt: try row.integer(4), seenAt: try row.integer(5))
+        record.tokens = try row.decodedIfPresent(6) ?? DeviceTokens()
+        record.push = try row.decodedIfPresent(7)
+        return record
+    }
+
+    /// A row with a damaged id looks absent, and its username would be free to take. A search that such a row has misled
+    /// ends next to it, so both neighbours are checked before the answer is "none".
+    private func find<Kind, Value>(_ id: Identifier<Kind>, by lookup: Lookup, _ decode: (Row) throws -> Value?) throws
+        -> Value?
+    {
+        for sql in lookup.statements {
+            let rows = try db.rows(sql, partition, id)
+            guard let row = try rows.next() else { continue }
+            try row.check(lookup.table, of: partition)
+            if try row.uuid(lookup.column) == id.uuid { return try decode(row) }
+        }
+        return nil
+    }
+
+    // MARK: Statements
+
+    private struct Lookup {
+        let table: CheckedTable
+        let column: Int
+        let statements: [String]
+
+        init(_ table: CheckedTable, column: Int) {
+            self.table = table
+            self.column = column
+            let name = table.columns[column]
+            statements = [
+                table.select("partition = ? AND \(name) >= ? ORDER BY \(name) LIMIT 1"),
+                table.select("partition = ? AND \(name) < ? ORDER BY \(name) DESC LIMIT 1"),
+            ]
+        }
+    }
+
+    /// A table with rows for a conversation's members.
+    private struct Part {
+        let table: CheckedTable
+        let whole: String
+        let ofUser: String
+
+        init(_ table: CheckedTable) {
+            self.table = table
+            whole = table.select("conversation = ?")
+            ofUser = table.select("conversation = ? AND user = ?")
+        }
+    }
+
+    private static let accountLookup = Lookup(.accounts, column: 1)
+    private static let quotaLookup = Lookup(.quotas, column: 1)
+    private static let keyLookup = Lookup(.conversationKeys, column: 2)
+    private static let members = Part(.members)
+    private static let cursors = Part(.cursors)
+    private static let pushMarks = Part(.pushMarks)
+    private static let devicesOfUser = CheckedTable.devices.select("partition = ? AND user = ? ORDER BY device")
+    private static let membershipsOfUser = CheckedTable.memberships.select("partition = ? AND user = ? ORDER BY id")
+    private static let conversationByKey = CheckedTable.conversations.select("conversation = ?")
+    private static let newestMessage = CheckedTable.messages.select("conversation = ? ORDER BY seq DESC LIMIT 1")
+}
