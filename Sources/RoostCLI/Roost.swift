@@ -12,6 +12,7 @@ struct Roost: AsyncParsableCommand {
             UpCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self, DoctorCommand.self,
             PlanCommand.self, LeaveCommand.self,
             RemoveCommand.self, UsersCommand.self, KeysCommand.self, APIKeysCommand.self,
+            BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self,
             RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateCommand.self,
             TortureCommand.self, PopulateCommand.self,

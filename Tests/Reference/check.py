@@ -111,7 +111,7 @@ def check_calls(url, headers, known, skipped, folder):
     (folder / "schemathesis.toml").write_text("\n".join(["[parameters]", '"query.wait" = 0', *lines]))
     command = [sys.executable, "-m", "schemathesis.cli", "run", f"{url}/openapi.json", "--checks", CHECKS]
     command += ["--phases=examples,fuzzing", "--max-examples=20", "--max-redirects=0", "--request-timeout=90"]
-    command += ["--suppress-health-check=all", f"--exclude-operation-id-regex=^({skipped})$"]
+    command += ["--suppress-health-check=all", f"--exclude-operation-id-regex=^({skipped}|data[A-Z].*)$"]
     command += [f"--header={name}: {value}" for name, value in headers.items()]
     return subprocess.run(command + sys.argv[2:], cwd=folder).returncode
 

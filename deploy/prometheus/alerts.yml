@@ -159,3 +159,11 @@ groups:
         annotations:
           summary: "Webhook {{ $labels.hook }} is {{ $value | humanize }} log entries behind"
           runbook: docs/operating.md#a-webhook-is-behind
+
+      - alert: RoostBackupOld
+        expr: time() - max by (cluster) (roost_last_backup_timestamp_seconds != 0) > 2 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup is {{ $value | humanizeDuration }} old"
+          runbook: docs/operating.md#the-backup-is-old

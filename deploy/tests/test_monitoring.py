@@ -10,6 +10,7 @@ ALERTS = re.findall(r"alert: (\w+)", RULES)
 # A value a minute, in promtool's notation: ten healthy minutes, then what should raise the alert.
 RISES, DROPS, COUNTS = "0x10 1x40", "1x10 0x40", "0x10 10+10x40"
 TROUBLE = {
+    "RoostBackupOld": {"roost_last_backup_timestamp_seconds": "-172000x60"},
     "RoostNodeDown": {'up{job="roost"}': DROPS},
     "RoostClusterDown": {'up{job="roost",instance="a"}': "0x50", 'up{job="roost",instance="b"}': DROPS},
     "RoostPartitionsWithoutLeader": {

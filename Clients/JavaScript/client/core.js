@@ -21,6 +21,7 @@ import { WriteBuffer } from './write-buffer.js'
  * @typedef {object} Owner
  * @property {(conversation?: string) => void} changed something in this conversation, or anywhere
  * @property {() => void} cleared somebody else signs in, or nobody
+ * @property {() => void} restored the cluster has gone back in time
  * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
  */
@@ -135,6 +136,7 @@ export class Core {
       if (frame.op === 'presence' && frame.status !== 'online') this.#checkOn(frame.user_id)
       const conversation = this.state.receive(frame)
       if (frame.op === 'cleared') this.owner.cleared()
+      if (frame.op === 'restored') this.owner.restored()
       if (frame.op === 'typing') this.#forgetTyping(frame.conversation_id)
       if (frame.op === 'answered') this.operations.answered(frame)
       this.owner.changed(conversation)

@@ -26,6 +26,9 @@ export class Leader {
   /** @type {Records} */
   #records
   #connection
+  #session
+  /** Frames wait while the store is emptied after a restore. */
+  #emptied = Promise.resolve()
   #uploads
   /**
    * What the cluster counts, in its order. It is shown first,
@@ -65,8 +68,12 @@ export class Leader {
     this.#core = core
     this.#records = new Records(core.buffer, core.state)
     this.#uploads = new Uploads(core)
-    this.#connection = new Connection(new Session(core.nodes, timing, core.environment.random), core, {
-      onFrame: frame => (COUNTED.includes(frame.op) ? this.#arrivals : this.#news).push(frame),
+    this.#session = new Session(core.nodes, timing, core.environment.random)
+    this.#connection = new Connection(this.#session, core, {
+      onFrame: frame => {
+        if (frame.op === 'restored') this.#emptied = this.#restored(frame.errors)
+        else (COUNTED.includes(frame.op) ? this.#arrivals : this.#news).push(frame)
+      },
       onStatus: (status, retryIn) => this.#statusChanged(status, retryIn === null ? null : Date.now() + retryIn),
     })
   }
@@ -78,6 +85,7 @@ export class Leader {
     const { pending } = this.#core.state
     // What is known of the store may be of somebody who has signed out since.
     this.#records = new Records(this.#core.buffer, this.#core.state)
+    this.#session.cluster ??= await this.#core.buffer.get('account', 'cluster')
     for (const [id, left] of await this.#core.buffer.range('outbox', '', '~')) {
       if (!pending.has(id)) this.#core.tell([{ op: 'pending', ...left }])
     }
@@ -145,12 +153,14 @@ export class Leader {
    * @param {Frame[]} frames
    */
   async keep(frames) {
+    await this.#emptied
     await this.#records.keep(frames)
     if (frames.some(({ op }) => op === 'conversation')) this.#watch()
   }
 
   /** @param {string} conversation @param {number | null} before @param {import('./wire').MessageRecord[]} page */
   async keepPage(conversation, before, page) {
+    await this.#emptied
     await this.#records.archive.addPage(conversation, before, this.#core.state.upToDate(page))
     await this.#core.buffer.flush()
   }
@@ -199,6 +209,20 @@ export class Leader {
     }
   }
 
+  /**
+   * The cluster has gone back in time, and gives known seqs to other messages.
+   * @param {Frame[]} errors
+   */
+  async #restored(errors) {
+    const { buffer, state } = this.#core
+    this.#core.tell([{ op: 'restored' }])
+    for (const table of ['messages', 'heard', 'conversations']) {
+      for (const [key] of await buffer.range(table, '', '~')) buffer.put(table, key, null)
+    }
+    this.#records = new Records(buffer, state)
+    for (const error of errors) this.#news.push(error)
+  }
+
   /** Says whose coming and going this device wants to hear of. */
   #watch() {
     const users = whomToWatch(this.#core.state, this.#focus)
@@ -210,6 +234,7 @@ export class Leader {
 
   /** @param {Frame[]} frames */
   async #show(frames) {
+    await this.#emptied
     for (const { conversation_id } of frames) await this.#core.know(conversation_id)
     this.#core.apply(frames)
     for (const frame of frames) this.#log.push(frame)
@@ -233,16 +258,18 @@ export class Leader {
 
   /** @param {Frame[]} heard */
   async #keepNews(heard) {
+    await this.#emptied
     const frames = heard.map(frame => this.#answer(frame))
     this.#core.apply(frames)
     await this.keep(frames)
     this.#core.tabs.publish(frames)
-    for (const { op, incomplete, refused, nodes } of frames) {
+    for (const { op, incomplete, refused, nodes, cluster_id } of frames) {
       if (op === 'subscribed') this.#refused = refused ?? []
       if (op === 'caught_up') this.#isCaughtUp = !incomplete
       if (op !== 'welcome') continue
       this.#isCaughtUp = false
       this.#core.buffer.put('account', 'nodes', nodes ?? null)
+      this.#core.buffer.put('account', 'cluster', cluster_id ?? null)
     }
   }
 

@@ -38,6 +38,16 @@ export class Outbox {
     return this.#entries.delete(id)
   }
 
+  /**
+   * Gives up the operations that name a message by its `seq`, and returns an error for each.
+   * @returns {import('./wire').Frame[]}
+   */
+  dropChanges() {
+    const ids = [...this.#entries].filter(([, { operation }]) => operation.op !== 'send').map(([id]) => id)
+    for (const id of ids) this.remove(id)
+    return ids.map(id => ({ op: 'error', id, code: 'unknown_message', detail: 'the cluster was restored' }))
+  }
+
   disconnected() {
     for (const entry of this.#entries.values()) entry.writtenAt = null
     this.#underWay = 0

@@ -31,6 +31,7 @@ export class Roost extends Live {
     this.#core = new Core({ ...options, nodes, store }, world, {
       changed: conversation => this.#changed(conversation),
       cleared: () => this.#chats.clear(),
+      restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt) => this.#statusChanged(status, retryAt),
       arrived: (message, conversation) => this.emit('message', message, conversation),
     })

@@ -55,6 +55,7 @@ export class Session {
     this.backoff = new Backoff(random, timing.backoff)
     this.outbox = new Outbox(timing.outbox)
     this.inbox = new Inbox(timing.inbox)
+    this.cluster = /** @type {string | undefined} */ (undefined)
   }
 
   /** When to send `wake`. */
@@ -241,6 +242,9 @@ export class Session {
     this.#since = now
     this.#heartbeat = Math.max(1, welcome.heartbeat ?? 30) * 1_000
     this.nodes.learn(welcome.nodes ?? [])
+    const isRestored = this.cluster && welcome.cluster_id !== this.cluster
+    if (isRestored) this.#actions.push({ do: 'deliver', frame: { op: 'restored', errors: this.outbox.dropChanges() } })
+    this.cluster = welcome.cluster_id
     this.#actions.push({ do: 'status', status: 'online' }, { do: 'deliver', frame: welcome })
     for (const frame of this.#state.values()) this.#tell(frame)
   }

@@ -91,6 +91,7 @@ export class State {
       case 'status': this.#statusChanged(frame.status); return
       case 'me': this.user = frame.user; return
       case 'cleared': this.#clear(); return
+      case 'restored': this.#restored(); return
       case 'presence': this.presence.set(frame.user_id, frame)
     }
   }
@@ -180,6 +181,20 @@ export class State {
   }
 
   /** Somebody else signs in, or nobody. */
+  /** Forgets all that has a `seq`. A chat that is open keeps its conversation, so that it can still be drawn. */
+  #restored() {
+    this.cursor = undefined
+    for (const [id, known] of this.conversations) {
+      const members = (known.members ?? []).map(member => ({ ...member, delivered_seq: 0, read_seq: 0 }))
+      const blank = { last_seq: 0, read_seq: 0, cleared_to: 0, unread: 0, last_message: undefined, marks: undefined }
+      if (this.timelines.has(id)) this.conversations.set(id, { ...known, ...blank, members })
+      else this.conversations.delete(id)
+    }
+    for (const timeline of this.timelines.values()) {
+      Object.assign(timeline, { messages: [], quoted: new Map(), hasOlder: true, hasNewer: false })
+    }
+  }
+
   #clear() {
     this.user = null
     this.cursor = undefined

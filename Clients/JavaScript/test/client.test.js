@@ -29,6 +29,24 @@ suite('a client', () => {
     await end()
   })
 
+  test('follows a cluster that was restored from a backup', async () => {
+    const { cluster, clients: [, bob], chats: [hers, his], end } = await pair()
+    for (const text of ['kept', 'lost', 'lost too']) await hers.send(text)
+    await until(his, chat => chat.messages.length === 3)
+    for (const session of cluster.sessions) session.closed(1006)
+    const { log } = cluster.conversations.get('group')
+    log.length = 1
+    cluster.cursors.clear()
+    cluster.id = 'second'
+    await assert.rejects(hers.delete(hers.messages[1]), { code: 'unknown_message' })
+    const isHeard = new Promise(resolve => bob.on('message', ({ text }) => { if (text === 'new') resolve() }))
+    await hers.send('new')
+    await isHeard
+    for (const chat of [hers, his]) await until(chat, () => texts(chat).join() === 'kept,new')
+    assert.equal(log.length, 2)
+    await end()
+  })
+
   test('loses, doubles and reorders nothing, wherever the socket is cut', async () => {
     const said = Array.from({ length: 5 }, (_, index) => String(index))
     for (let step = 0, isCut = true; isCut; step++) {

@@ -20,6 +20,7 @@ class Delivery:
     event: Message | Change
     again: bool
     """It came before, and may be different now."""
+    is_forgotten: bool = False
 
     @property
     def place(self) -> tuple[str, int]:
@@ -59,6 +60,12 @@ class Deliveries:
         self._signals.append(signal)
         self._news.set()
 
+    def forget(self) -> None:
+        """The cluster was restored. It delivers again what it still has."""
+        self._waiting.clear()
+        for delivery in self._taken.values():
+            delivery.is_forgotten = True
+
     def end(self, reason: Disconnected) -> None:
         """Nothing more will come."""
         self._end = reason
@@ -88,7 +95,9 @@ class Deliveries:
             is_handled = True
         finally:
             del self._taken[delivery.event.conversation_id]
-            if not is_handled:
+            if delivery.is_forgotten:
+                pass
+            elif not is_handled:
                 self._insert(delivery)
             elif not self._end and not self._find(delivery):
                 self._on_handled(delivery.event)

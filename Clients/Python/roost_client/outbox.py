@@ -37,6 +37,11 @@ class Outbox:
         if entry and entry.written_at is not None:
             self._under_way -= 1
 
+    @property
+    def changes(self) -> list[str]:
+        """The ids of the operations that change a message, which they name by its `seq`."""
+        return [id for id, entry in self._entries.items() if entry.operation["op"] != "send"]
+
     def disconnected(self) -> None:
         for entry in self._entries.values():
             entry.written_at = None

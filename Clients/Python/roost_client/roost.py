@@ -112,6 +112,7 @@ class Roost:
         session = Session(nodes, random.random)
         self._connection = Connection(session, client, sign_in, store, self._received, self._status_changed)
         self._operations = Operations(store, self._connection)
+        session.cluster = store.get("cluster")
         for conversation, seq in store.handled:
             session.stored(conversation, seq)
         self._operations.resume()
@@ -253,7 +254,11 @@ class Roost:
                 self._deliveries.add(Change.of(frame), again)
             case "accepted" | "error":
                 self._operations.answered(frame)
+            case "restored":
+                self._store.forget_handled()
+                self._deliveries.forget()
             case "welcome":
+                self._store.set("cluster", frame.get("cluster_id", ""))
                 self._is_caught_up = False
             case "caught_up":
                 self._is_caught_up = not frame.get("incomplete", False)

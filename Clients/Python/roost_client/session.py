@@ -33,6 +33,8 @@ class Session:
         self.nodes = nodes
         self.outbox = Outbox()
         self.inbox = Inbox()
+        self.cluster: str | None = None
+        """The `cluster_id` that all known seqs belong to."""
         self._backoff = Backoff(random)
         self._actions: list[Action] = []
         self._phase: Literal["idle", "authorizing", "dialing", "online", "waiting"] = "idle"
@@ -219,9 +221,21 @@ class Session:
         self._online_since = now
         self._heartbeat = max(1.0, welcome.get("heartbeat", 30))
         self.nodes.learn(welcome.get("nodes", []))
+        if self.cluster and welcome.get("cluster_id") != self.cluster:
+            self._restored()
+        self.cluster = welcome.get("cluster_id")
         self._actions += [Report("online"), Deliver(welcome)]
         for frame in self._kept.values():
             self.tell(frame)
+
+    def _restored(self) -> None:
+        """The cluster has gone back in time, and gives known seqs to other messages."""
+        self.inbox = Inbox()
+        self._actions.append(Deliver({"op": "restored"}))
+        for id in self.outbox.changes:
+            self.outbox.remove(id)
+            detail = "the cluster was restored from a backup"
+            self._actions.append(Deliver({"op": "error", "id": id, "code": "unknown_message", "detail": detail}))
 
     def _will_pass(self, error: Frame, now: float) -> bool:
         """Whether the refused frame is kept here and will be written again. Then nobody else needs to know."""

@@ -77,3 +77,6 @@ class Store:
             f"REPLACE INTO handled (conversation, seq) VALUES (:conversation, max(:seq, ifnull(({known}), 0)))",
             {"conversation": conversation, "seq": seq},
         )
+
+    def forget_handled(self) -> None:
+        self._database.execute("DELETE FROM handled")

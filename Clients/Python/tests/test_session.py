@@ -163,3 +163,18 @@ def test_what_a_node_has_to_know_is_told_in_each_session() -> None:
         assert harness.happens({"receive": WELCOME}) == [{"write": focus}]
         harness.happens({"closed": None})
         harness.wait(1)
+
+
+def test_a_restored_cluster_uses_seqs_again() -> None:
+    session = Harness().session
+    session.cluster = "old"
+    session.stored("c1", 7)
+    session.perform({"op": "delete", "id": "d", "conversation_id": "c1", "seq": 7})
+    session.start()
+    session.authorized(1.0)
+    session.received({**WELCOME, "cluster_id": "new"}, 1.0)
+    message = {"op": "message", "n": 1, "conversation_id": "c1", "seq": 7}
+    session.received(message, 1.0)
+    actions = session.act(1.0)
+    assert Deliver(message) in actions
+    assert not any(isinstance(action, Write) for action in actions)

@@ -44,6 +44,9 @@ struct TortureCommand: AsyncParsableCommand {
     @Option(help: "Directory for data and logs; must not exist yet (default: a temporary one).")
     var directory: String?
 
+    @Flag(help: "Take a backup during each round, and in the end restore and check the first and the last.")
+    var backup = false
+
     @Flag(help: "Attack the cluster as its own users could, and measure how much other users notice.")
     var abuse = false
 
@@ -81,7 +84,8 @@ struct TortureCommand: AsyncParsableCommand {
         var run = TortureRun(
             options: .init(
                 seed: seed, nodes: nodes, rate: rate, seconds: minutes * 60, faults: kinds, stops: stops,
-                directory: path, upgrade: upgrade)
+                directory: path, upgrade: upgrade),
+            backups: backup ? try TortureBackups(directory: path) : nil
         ) { Console.out($0) }
         if try await !run.run() { throw ExitCode.failure }
     }

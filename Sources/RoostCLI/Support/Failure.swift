@@ -19,6 +19,9 @@ struct Failure: Error {
         case let error as RoostError: self.init(error)
         case let error as ConfigError: self.init(error.description, .configuration)
         case let error as CertificateError: self.init(error.description, .cantCreate)
+        case let error as NodeRunError: self.init(error.message, ExitCode(error.exitCode))
+        case let error as DataClient.Refusal:
+            self.init(error.detail, [401, 403].contains(error.status) ? .noPermission : .failure)
         default: return nil
         }
     }

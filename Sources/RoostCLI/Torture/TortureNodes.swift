@@ -20,13 +20,15 @@ final class TortureNodes: Sendable {
     /// - Parameter settings: further keys of `cluster.json`, each with a comma before it.
     static func start(
         directory: String, nodes: Int, faults: [TortureFault] = [], settings: String = cheapPasswords,
-        program: String = ownProgram
+        program: String = ownProgram,
+        prepare: (LocalCluster) async throws -> Void = { _ in }
     ) async throws -> TortureNodes {
         let local = try LocalCluster(
             name: "torture", directory: directory, program: program, nodes: nodes, settings: settings)
         let disks = faults.contains(.full) ? try FullDisks(of: local) : nil
         let made = TortureNodes(local: local, disks: disks)
         do {
+            try await prepare(local)
             if faults.contains(.cut) {
                 try await local.addProxies(on: MultiThreadedEventLoopGroup.singleton.next())
             }

@@ -29,6 +29,7 @@ struct TortureRun {
     let say: @Sendable (String) -> Void
     private let started = BenchLoop.now
     private var totals = Totals()
+    private var backups: TortureBackups?
 
     private struct Totals {
         var rounds = 0
@@ -37,8 +38,9 @@ struct TortureRun {
         var longestSettle = 0.0
     }
 
-    init(options: Options, say: @escaping @Sendable (String) -> Void) {
+    init(options: Options, backups: TortureBackups? = nil, say: @escaping @Sendable (String) -> Void) {
         self.options = options
+        self.backups = backups
         self.say = say
     }
 
@@ -59,6 +61,7 @@ struct TortureRun {
                 let changed = try await audit.checkChanges(load)
                 say("\(changed) messages that were edited, deleted or reacted to are as their users left them")
                 try await fresh(load)
+                try await backups?.check(originalSize: options.nodes, say: say)
             } catch {
                 await load.shutDown()
                 await audit.shutDown()
@@ -127,7 +130,11 @@ struct TortureRun {
             totals.rounds += 1
             try await load.startSending(now: BenchLoop.now)
             do {
-                try await nodes.perform(round, load)
+                if backups == nil {
+                    try await nodes.perform(round, load)
+                } else {
+                    try await backups?.take(during: round, nodes, load)
+                }
                 try await settle(round, nodes, load)
                 try await audit.checkReading(load, within: Self.recoverySeconds)
             } catch let failure as TortureFailure {

@@ -28,8 +28,10 @@ package struct HTTPTransport: Sendable {
         timeout = .seconds(Int64(timeoutSeconds))
     }
 
+    package var perServer: [HTTPTransport] { servers.map { HTTPTransport(client: client, servers: [$0]) } }
+
     /// With room and time for a file, at 16 KiB a second.
-    func forFile(of size: Int, type: String) -> HTTPTransport {
+    package func forFile(of size: Int, type: String) -> HTTPTransport {
         var transport = self
         transport.maxBody = max(maxBody, size)
         transport.contentType = type

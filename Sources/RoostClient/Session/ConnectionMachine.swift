@@ -275,7 +275,7 @@ package struct ConnectionMachine: Sendable {
         case .welcome(let welcome):
             phase = .open(since: since, welcomed: true)
             heartbeatMilliseconds = UInt64(max(1, min(welcome.heartbeat, 3_600))) * 1_000
-            inbox.connected(window: welcome.window)
+            inbox.connected(welcome)
             actions.append(.notify(.connected(node: welcome.node, user: welcome.user)))
             outbox.pump(now: now, into: &actions)
             marks.flush(into: &actions)

@@ -29,6 +29,7 @@ struct Inbox: Sendable {
     private let ackBatch: UInt64
     private let maxConversations: Int
     private var window = 256
+    private var clusterID: String?
     private var messages = CircularBuffer<Message>()
     /// Taken by the consumer, who may not be done with it.
     private var handed: (conversation: ConversationID, seq: UInt64)?
@@ -53,7 +54,15 @@ struct Inbox: Sendable {
     var mayConnect: Bool { messages.count <= limit / 2 }
     var rememberedConversations: Int { progress.count }
 
-    mutating func connected(window: Int) { self.window = max(1, min(window, 65_536)) }
+    mutating func connected(_ welcome: WelcomeFrame) {
+        window = max(1, min(welcome.window, 65_536))
+        guard welcome.clusterID != clusterID else { return }
+        // A restored cluster gives known seqs to other messages.
+        clusterID = welcome.clusterID
+        progress.removeAll()
+        messages.removeAll()
+        handed = nil
+    }
 
     /// Resets delivery numbers, which are per session, but remembers what was received.
     mutating func disconnected() {

@@ -70,18 +70,27 @@ extension PartitionState {
     private mutating func open(
         _ row: ConversationRow, owner: UserID, others: [UserID], into output: inout ApplyOutput
     ) -> Int {
-        let position = conversations.insert(ConversationState(row), for: row.id)
-        conversationCount += 1
-        self[quotaOf: row.creator].conversations += 1
+        let position = add(row)
         join(owner, role: .owner, at: position, into: &output)
         for user in others { join(user, role: .member, at: position, into: &output) }
         output.news.append((row.id, conversations[position].members.receivers))
         return position
     }
 
-    mutating func join(_ user: UserID, role: MemberRole, at position: Int, into output: inout ApplyOutput) {
+    /// Returns its position. The caller writes the creator's quota.
+    mutating func add(_ row: ConversationRow) -> Int {
+        let position = conversations.insert(ConversationState(row), for: row.id)
+        conversationCount += 1
+        self[quotaOf: row.creator].conversations += 1
+        return position
+    }
+
+    mutating func join(
+        _ user: UserID, role: MemberRole, after seq: UInt64? = nil, at position: Int, into output: inout ApplyOutput
+    ) {
         let isNew = !conversations[position].members.isCurrentOrFormer(user)
-        conversations[position].members.join(user, role: role, after: conversations[position].lastSeq)
+        let seq = seq ?? conversations[position].lastSeq
+        conversations[position].members.join(user, role: role, after: seq)
         memberChanged(user, at: position, into: &output)
         guard isNew else { return }
         noteMembership(of: user, at: position)

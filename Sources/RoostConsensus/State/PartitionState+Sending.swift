@@ -8,12 +8,12 @@ extension PartitionState {
         _ command: SendCommand, index: UInt64, stamp: Int64, known: some KnownMessages, into output: inout ApplyOutput
     ) -> CommandResult {
         let hash = hash(of: command)
-        if let change = command.change {
-            return apply(change, command, hash: hash, index: index, stamp: stamp, into: &output)
-        }
-        if let answer = answerWithoutMessage(to: command, hash: hash, index: index, known: known, into: &output) {
+        if let answer = answerWithoutEvent(to: command, hash: hash, index: index, known: known, into: &output) {
             if command.removedHash == nil { output.changes.append(.sendStripped(index: index, hash: hash)) }
             return answer
+        }
+        if let change = command.change {
+            return apply(change, command, hash: hash, index: index, stamp: stamp, into: &output)
         }
         let position: Int
         if let found = self.position(of: command.conversation) {
@@ -25,10 +25,15 @@ extension PartitionState {
         return append(command, to: position, hash: hash, index: index, stamp: stamp, into: &output)
     }
 
-    /// Nil if the send becomes a message.
-    private mutating func answerWithoutMessage(
+    /// Nil if the send becomes a message or a change.
+    private mutating func answerWithoutEvent(
         to command: SendCommand, hash: UInt64, index: UInt64, known: some KnownMessages, into output: inout ApplyOutput
     ) -> CommandResult? {
+        if let time = command.importedTime {
+            return answer(toKnown: command, hash: hash, before: index, known: known)
+                ?? refusal(ofImporting: command, sentAt: time, stamp: lastStamp).map(CommandResult.rejected)
+        }
+        guard command.change == nil else { return nil }
         if let result = answer(toKnown: command, hash: hash, before: index, known: known) {
             takeTurn(command, index: index, into: &output)
             return result
@@ -73,7 +78,9 @@ extension PartitionState {
         } else {
             return nil
         }
-        guard first.hash == hash || limits.planted.contains(.contentIgnored) else { return .rejected(.idReused) }
+        // An export has the text as it was last edited.
+        let isSame = first.hash == hash || command.importedTime != nil
+        guard isSame || limits.planted.contains(.contentIgnored) else { return .rejected(.idReused) }
         return .sent(conversation: command.conversation, seq: first.seq, sentAt: first.sentAt)
     }
 
@@ -109,11 +116,12 @@ extension PartitionState {
         return isAtConversationLimit(command.sender) ? .limitExceeded : nil
     }
 
-    mutating func takeSeq(at position: Int, stamp: Int64) -> (seq: UInt64, sentAt: Int64) {
-        lastSentAt = max(stamp, lastSentAt &+ 1)
+    mutating func takeSeq(at position: Int, stamp: Int64, importedTime: Int64? = nil) -> (seq: UInt64, sentAt: Int64) {
+        let sentAt = importedTime ?? max(stamp, lastSentAt &+ 1)
+        lastSentAt = max(lastSentAt, sentAt)
         conversations[position].lastSeq &+= 1
-        conversations[position].lastSentAt = lastSentAt
-        return (conversations[position].lastSeq, lastSentAt)
+        conversations[position].lastSentAt = sentAt
+        return (conversations[position].lastSeq, sentAt)
     }
 
     mutating func append(
@@ -122,7 +130,7 @@ extension PartitionState {
     ) -> CommandResult {
         let previousSentAt = conversations[position].lastSentAt
         let isMessage = command.change == nil
-        let (seq, sentAt) = takeSeq(at: position, stamp: stamp)
+        let (seq, sentAt) = takeSeq(at: position, stamp: stamp, importedTime: command.importedTime)
         if isMessage {
             conversations[position].lastNumber += 1
             conversations[position].lastMessageAt = sentAt
@@ -133,7 +141,7 @@ extension PartitionState {
             .init(conversation: command.conversation, sender: command.sender, id: command.id),
             .init(index: index, seq: seq, sentAt: sentAt, contentHash: hash))
         output.changes.append(.conversation(conversations[position].row))
-        if isMessage { noteSending(of: command.sender, seq, at: position, into: &output) }
+        if isMessage, command.importedTime == nil { noteSending(of: command.sender, seq, at: position, into: &output) }
         output.changes.append(
             .message(
                 MessageRow(
@@ -160,7 +168,9 @@ extension PartitionState {
     /// A message without a time to live of its own has that of its conversation.
     private func details(of command: SendCommand, at position: Int) -> MessageDetails? {
         let ttl = conversations[position].ttl
-        guard ttl > 0, command.change == nil, command.details?.ttl == nil else { return command.details }
+        guard ttl > 0, command.change == nil, command.importedTime == nil, command.details?.ttl == nil else {
+            return command.details
+        }
         var details = command.details ?? MessageDetails()
         details.ttl = ttl
         return details

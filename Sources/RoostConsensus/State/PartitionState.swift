@@ -112,6 +112,7 @@ package struct PartitionState {
         case .unsubscribePush(let command): unsubscribePush(command, into: &output)
         case .advancePushMarks(let command): advancePushMarks(command.marks, into: &output)
         case .createConversation(let command): return createConversation(command, stamp: stamp, into: &output)
+        case .importConversation(let command): return importConversation(command, into: &output)
         case .changeMembers(let command): return changeMembers(command, at: stamp, into: &output)
         case .changeConversation(let command): return changeConversation(command, at: stamp, into: &output)
         case .setMemberSettings(let command): return setMemberSettings(command, into: &output)

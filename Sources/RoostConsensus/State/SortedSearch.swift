@@ -1,7 +1,7 @@
 extension Array {
     /// The first position whose element does not come before what is looked for; the array is sorted by `precedes`.
     @inline(__always)
-    func lowerBound(where precedes: (Element) -> Bool) -> Int {
+    package func lowerBound(where precedes: (Element) -> Bool) -> Int {
         var low = 0
         var high = count
         while low < high {

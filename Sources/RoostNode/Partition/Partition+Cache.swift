@@ -126,6 +126,9 @@ extension ReadRequest {
         case .sendPreview(let read): return (one(read.send.conversation), read.send.sender)
         case .cursors(let read): return (one(read.conversation), nil)
         case .outlines(let read): return (one(read.conversation), nil)
+        case .readableConversations(let read): return lists([read.user])
+        case .archivedConversation(let read): return (one(read.conversation), .everybody)
+        case .archivedMessages(let read): return (one(read.conversation), .everybody)
         default: return (StateRequest(), nil)
         }
     }

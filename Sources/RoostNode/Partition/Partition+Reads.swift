@@ -174,6 +174,12 @@ extension Partition {
         case .file(let read): file(read, finish)
         case .files(let read): answer(read, files(read))
         case .fileUses(let read): fileUses(read, finish)
+        case .log(let read): log(read, finish)
+        case .readableConversations(let read):
+            let limit = ReadableConversationsRead.limit
+            answer(read, state.changedConversations(of: read.user, after: 0, from: read.first, among: [], limit: limit))
+        case .archivedConversation(let read): answer(read, state.archived(read))
+        case .archivedMessages(let read): archivedMessages(read, finish)
         case .backlog(let read):
             backlog(
                 read.conversation, read.user, after: read.after, since: read.since, limit: Int(read.limit)

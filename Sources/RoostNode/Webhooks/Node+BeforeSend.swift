@@ -37,7 +37,7 @@ extension SendCommand {
     /// Whether it must pass `Node.check`: it names files, or brings content that `before_send` must see.
     func needsChecks(_ context: NodeContext) -> Bool {
         (context.hasBeforeSend || details?.attachments.isEmpty == false)
-            && (change == nil || change?.kind == .edit)
+            && (change == nil || change?.kind == .edit) && importedTime == nil
     }
 
     /// The client does not know the new content, so a repeated send is still compared with the old.

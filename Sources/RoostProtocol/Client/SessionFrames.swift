@@ -15,9 +15,11 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
     public var window: Int
     /// Addresses of all nodes, where the client may connect as well.
     public var nodes: [String]
+    /// Seqs hold as long as this stays the same. It changes when the cluster is restored or recovered.
+    public var clusterID: String?
     public init(
         session: SessionID, node: NodeID, user: UserID, device: DeviceID, heartbeat: Int, maxFrame: Int, window: Int,
-        nodes: [String]
+        nodes: [String], clusterID: String? = nil
     ) {
         self.session = session
         self.node = node
@@ -27,6 +29,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         self.maxFrame = maxFrame
         self.window = window
         self.nodes = nodes
+        self.clusterID = clusterID
     }
 
     package var op: String { "welcome" }
@@ -40,6 +43,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         maxFrame = try json.required("max_frame")
         window = try json.required("window")
         nodes = try json.required("nodes")
+        clusterID = try json.optional("cluster_id")
     }
 
     package func writeFields(to json: inout JSONText) {
@@ -51,6 +55,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         json.field("max_frame", maxFrame)
         json.field("window", window)
         json.field("nodes", nodes)
+        json.field("cluster_id", ifPresent: clusterID)
     }
 }
 

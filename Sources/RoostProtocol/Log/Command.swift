@@ -19,6 +19,7 @@ public indirect enum Command: Sendable, Equatable {
     case unsubscribePush(UnsubscribePushCommand)
     case advancePushMarks(AdvancePushMarksCommand)
     case createConversation(CreateConversationCommand)
+    case importConversation(ArchivedConversation)
     case changeMembers(ChangeMembersCommand)
     case changeConversation(ChangeConversationCommand)
     case setMemberSettings(SetMemberSettingsCommand)
@@ -78,6 +79,8 @@ enum CommandTag: UInt8 {
     case unsubscribePush = 42
     case advancePushMarks = 43
     case file = 45
+    case importedSend = 56
+    case importConversation = 57
     case later = 255
 }
 
@@ -140,6 +143,7 @@ extension Command {
         case .unsubscribePush(let command): command
         case .advancePushMarks(let command): command
         case .createConversation(let command): command
+        case .importConversation(let command): command
         case .changeMembers(let command): command
         case .changeConversation(let command): command
         case .setMemberSettings(let command): command
@@ -178,7 +182,10 @@ extension Command {
 
 extension Command: WireValue, BinaryCodable {
     public func encode(into buffer: inout ByteBuffer) {
-        if let sending {
+        if let sending, let time = sending.importedTime {
+            buffer.writeByte(CommandTag.importedSend.rawValue)
+            buffer.write(time, sending.removedHash != nil, sending)
+        } else if let sending {
             let whole: CommandTag = sending.originalHash == nil ? .send : .replacedSend
             buffer.writeByte((sending.removedHash == nil ? whole : .strippedSend).rawValue)
             sending.encode(into: &buffer)
@@ -198,6 +205,12 @@ extension Command: WireValue, BinaryCodable {
             var send: SendCommand = try buffer.read()
             send.originalHash = try buffer.readFixed() as UInt64
             self = .send(send)
+        case .importedSend:
+            let time: Int64 = try buffer.read()
+            var send: SendCommand = try buffer.readFlag("stripped") ? .init(readingStripped: &buffer) : buffer.read()
+            send.importedTime = time
+            self = .send(send)
+        case .importConversation: self = .importConversation(try buffer.read())
         case .createAccount: self = .createAccount(try buffer.read())
         case .changeAccount: self = .changeAccount(try buffer.read())
         case .hideReceipts: self = .hideReceipts(try buffer.read())

@@ -39,6 +39,8 @@ public struct SendCommand: Sendable, Equatable {
     public var removedHash: UInt64?
     /// Set where `before_send` replaced the content, until that is removed: the `ContentHash` of what the client sent.
     public var originalHash: UInt64?
+    /// Set by `roost import`: when it was first sent. Such a send has no order, and its sender need not be a member.
+    public var importedTime: Int64?
     public init(
         conversation: ConversationID, peer: UserID?, sender: UserID, device: DeviceID, id: MessageID, type: String,
         content: ByteBuffer, order: SendOrder, details: MessageDetails? = nil, change: MessageChange? = nil,

@@ -72,6 +72,10 @@ public enum ReadRequest: Sendable, Equatable {
     case fileUses(FileUsesRead)
     case fileCopy(FileCopyRead)
     case fileBlock(FileBlockRead)
+    case log(LogRead)
+    case readableConversations(ReadableConversationsRead)
+    case archivedConversation(ArchivedConversationRead)
+    case archivedMessages(ArchivedMessagesRead)
     case message(MessageRead)
     case reactions(ReactionsRead)
     case unacknowledged(UnacknowledgedRead)
@@ -138,6 +142,10 @@ enum ReadTag: UInt8 {
     case fileUses = 114
     case fileCopy = 115
     case fileBlock = 116
+    case log = 128
+    case readableConversations = 129
+    case archivedConversation = 130
+    case archivedMessages = 131
 }
 
 extension ReadTag {
@@ -173,6 +181,10 @@ extension ReadTag {
         case .fileUses: FileUsesRead.self
         case .fileCopy: FileCopyRead.self
         case .fileBlock: FileBlockRead.self
+        case .log: LogRead.self
+        case .readableConversations: ReadableConversationsRead.self
+        case .archivedConversation: ArchivedConversationRead.self
+        case .archivedMessages: ArchivedMessagesRead.self
         case .message: MessageRead.self
         case .reactions: ReactionsRead.self
         case .unacknowledged: UnacknowledgedRead.self
@@ -226,6 +238,10 @@ extension ReadRequest {
         case .fileUses(let read): read
         case .fileCopy(let read): read
         case .fileBlock(let read): read
+        case .log(let read): read
+        case .readableConversations(let read): read
+        case .archivedConversation(let read): read
+        case .archivedMessages(let read): read
         case .message(let read): read
         case .reactions(let read): read
         case .unacknowledged(let read): read
@@ -250,8 +266,8 @@ extension ReadRequest {
     public func partition(count: Int) -> PartitionID? { read.home.among(count) }
 }
 
-extension ReadRequest: WireValue {
-    func encode(into buffer: inout ByteBuffer) {
+extension ReadRequest: WireValue, BinaryCodable {
+    public func encode(into buffer: inout ByteBuffer) {
         let read = read
         buffer.writeByte(type(of: read).tag.rawValue)
         read.encode(into: &buffer)

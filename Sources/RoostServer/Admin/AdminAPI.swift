@@ -13,7 +13,8 @@ package struct AdminAPI: HTTPService {
     ///   - pages: keeps other sites' web pages out.
     package init(
         node: any NodeService, passwords: PasswordHasher, tokens: AdminTokens, pages: PageGuard, loop: LoopMonitor,
-        certificates: NodeCertificates? = nil, web: WebSource = .program, log: RecentLog, logger: Logger
+        files: FileStore? = nil, certificates: NodeCertificates? = nil, web: WebSource = .program, log: RecentLog,
+        logger: Logger
     ) {
         let table = RouteTable()
         HealthRoutes(node: node).add(to: table)
@@ -30,10 +31,12 @@ package struct AdminAPI: HTTPService {
         AdminMessageRoutes(node: node).add(to: table)
         AdminReportRoutes(node: node).add(to: table)
         AdminHookRoutes(node: node).add(to: table)
-        table.seal(behind: [
-            AdminMiddleware(tokens: tokens, pages: pages, audit: AuditLog(node: node)),
-            MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody),
-        ])
+        let data = files.map { DataRoutes(node: node, files: $0) }
+        data?.add(to: table)
+        let admission = AdminMiddleware(tokens: tokens, pages: pages, audit: AuditLog(node: node))
+        table.seal(behind: [admission, MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody)])
+        data?.addUpload(to: table)
+        table.seal(behind: [admission])
         routes = table.service(logger)
         dashboard = .dashboard(web)
     }

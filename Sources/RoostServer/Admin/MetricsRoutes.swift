@@ -57,6 +57,11 @@ struct MetricsRoutes {
                 samples: [MetricsView.Sample(labels: [("version", Release.version)], value: 1)]),
             family("roost_partitions", "Partitions of the cluster.", .gauge, Double(config.partitions)),
         ]
+        let backup = DataRoutes.lastBackup(at: node)?.timeIntervalSince1970.rounded(.down) ?? 0
+        families.append(
+            family(
+                "roost_last_backup_timestamp_seconds", "When a backup through this node last ended, or 0.", .gauge,
+                backup))
         if let own = config.node(node.nodeID), let disk = DiskSpace(at: own.dataDirectory) {
             families += [
                 family("roost_disk_free_bytes", "Free space on the data directory's disk.", .gauge, disk.freeBytes),

@@ -146,6 +146,17 @@ final class FileDirectory: Sendable {
 
     // MARK: System calls
 
+    /// Writes any file durably, all or nothing, and readable by its owner only.
+    static func replace(_ file: URL, with bytes: ByteBuffer) throws {
+        let folders = sequence(first: file.absoluteURL) { $0.deletingLastPathComponent() }.dropFirst()
+        for folder in try folders.prefix(while: { try !exists($0.path) }).reversed() { try makeFolder(folder.path) }
+        let draft = "\(file.path).\(UUID()).tmp"
+        defer { unlink(draft) }
+        try append(bytes, to: draft, syncs: true)
+        try check(rename(draft, file.path), draft)
+        try sync(folder: file.deletingLastPathComponent().path)
+    }
+
     private static func checksum(of bytes: ByteBuffer, _ block: Int) -> UInt32 {
         var crc = CRC32C()
         crc.add(UInt64(block))
@@ -153,7 +164,7 @@ final class FileDirectory: Sendable {
         return crc.value
     }
 
-    private static func exists(_ path: String) throws -> Bool {
+    static func exists(_ path: String) throws -> Bool {
         let result = access(path, F_OK)
         if result != 0, errno == ENOENT { return false }
         try check(result, path)

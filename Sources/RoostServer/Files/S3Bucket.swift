@@ -5,7 +5,7 @@ internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
 
-/// An S3-compatible store with one object per file, named by its id.
+/// An S3-compatible store for attachments, which are named by their ids, or for backups.
 struct S3Bucket: Sendable {
     struct Failure: Error, CustomStringConvertible {
         let description: String
@@ -40,6 +40,14 @@ struct S3Bucket: Sendable {
         }
         return response.body
     }
+
+    /// A whole object. Nil if there is none.
+    func get(_ key: String, maxBytes: Int) async throws -> ByteBuffer? {
+        let response = try await send(.GET, key, maxBytes: maxBytes)
+        return response.status == 404 ? nil : response.body
+    }
+
+    func put(_ key: String, _ body: ByteBuffer) async throws { try await send(.PUT, key, body: body) }
 
     func delete(_ file: FileID) async throws { try await send(.DELETE, file) }
 
@@ -83,13 +91,14 @@ struct S3Bucket: Sendable {
     /// - Parameter query: in canonical form: encoded, and sorted by name.
     @discardableResult
     private func send(
-        _ method: HTTPMethod, _ file: FileID, _ query: String = "", headers: HTTPHeaders = [:], body: ByteBuffer? = nil
+        _ method: HTTPMethod, _ key: some CustomStringConvertible, _ query: String = "", headers: HTTPHeaders = [:],
+        body: ByteBuffer? = nil, maxBytes: Int = readSize
     ) async throws -> OutboundResponse {
-        let path = "/\(settings.bucket)/\(settings.prefix)\(file)"
+        let path = "/\(settings.bucket)/\(settings.prefix)\(key)"
         let request = OutboundRequest(
             method, settings.endpoint + path + (query.isEmpty ? "" : "?" + query),
             headers: signed(method, path, query, headers, body), body: body, timeoutMilliseconds: 60_000,
-            maxResponseBytes: Self.readSize, allowPrivate: true)
+            maxResponseBytes: maxBytes, allowPrivate: true)
         let response: OutboundResponse
         do { response = try await outbound.send(request) } catch {
             try Task.checkCancellation()

@@ -18,10 +18,10 @@ struct TransferRoutes {
 
     func add(to table: RouteTable) {
         table.put("/files/:id") { request, context in
-            try await explainingFailures { try await upload(admit(request, .upload, context), context.body) }
+            try await store.explainingFailures { try await upload(admit(request, .upload, context), context.body) }
         }
         table.get("/files/:id") { request, context in
-            try await explainingFailures { try await download(admit(request, .download, context), request) }
+            try await store.explainingFailures { try await download(admit(request, .download, context), request) }
         }
     }
 
@@ -35,36 +35,10 @@ struct TransferRoutes {
         return ticket
     }
 
-    private func explainingFailures(_ body: () async throws -> Response) async throws -> Response {
-        do {
-            return try await body()
-        } catch FileDirectory.Failure.full {
-            store.state.withLockedValue { $0.counts.refusedAsFull += 1 }
-            throw Problem(.insufficientStorage, "storage_full", "the server has no space left for files")
-        } catch let error where error is FileDirectory.Failure || error is S3Bucket.Failure {
-            store.logger.warning("the storage for files failed: \(error)")
-            throw Problem.unavailable("the storage for files failed; try again")
-        }
-    }
-
     private func upload(_ ticket: FileTicket, _ body: HTTPBody) async throws -> Response {
         let account = try await node.withinHTTPTimeout { try await node.ask(AccountRead(ticket.user)) }
         guard account?.disabled == false else { throw Problem.forbidden("the account is disabled") }
-        let records = try await node.withinHTTPTimeout { try await node.ask(FilesRead(among: [ticket.file])) }
-        guard let record = records.first, record.stage != .removed else { throw Problem(.unknownFile) }
-        let detail = "the body must have exactly the \(record.size) bytes that were announced"
-        let (tooLong, tooShort) = (Problem(.payloadTooLarge, "too_large", detail), Problem.invalid(detail))
-        var left = Int(record.size)
-        if let length = body.length, length != left { throw length > left ? tooLong : tooShort }
-        var body = body
-        try await store.upload(record) { count in
-            left -= count
-            // One byte more at the end shows whether a chunked body continues.
-            let bytes = try await body.readPart(left == 0 ? count + 1 : count)
-            guard bytes.readableBytes == count else { throw bytes.readableBytes > count ? tooLong : tooShort }
-            return bytes
-        }
-        return .object { $0.field("file_id", record.id.description) }
+        return try await store.receive(ticket.file, from: body)
     }
 
     private func download(_ ticket: FileTicket, _ request: Request) async throws -> Response {
@@ -124,5 +98,38 @@ struct TransferRoutes {
         var problem = Problem(.rangeNotSatisfiable, "invalid_range", "the file has \(size) bytes")
         problem.headers = [("content-range", "bytes */\(size)")]
         throw problem
+    }
+}
+
+extension FileStore {
+    func explainingFailures(_ body: () async throws -> Response) async throws -> Response {
+        do {
+            return try await body()
+        } catch FileDirectory.Failure.full {
+            state.withLockedValue { $0.counts.refusedAsFull += 1 }
+            throw Problem(.insufficientStorage, "storage_full", "the server has no space left for files")
+        } catch let error where error is FileDirectory.Failure || error is S3Bucket.Failure {
+            logger.warning("the storage for files failed: \(error)")
+            throw Problem.unavailable("the storage for files failed; try again")
+        }
+    }
+
+    /// Takes the bytes of a file that was announced.
+    func receive(_ file: FileID, from body: HTTPBody) async throws -> Response {
+        let records = try await node.withinHTTPTimeout { try await node.ask(FilesRead(among: [file])) }
+        guard let record = records.first, record.stage != .removed else { throw Problem(.unknownFile) }
+        let detail = "the body must have exactly the \(record.size) bytes that were announced"
+        let (tooLong, tooShort) = (Problem(.payloadTooLarge, "too_large", detail), Problem.invalid(detail))
+        var left = Int(record.size)
+        if let length = body.length, length != left { throw length > left ? tooLong : tooShort }
+        var body = body
+        try await upload(record) { count in
+            left -= count
+            // One byte more at the end shows whether a chunked body continues.
+            let bytes = try await body.readPart(left == 0 ? count + 1 : count)
+            guard bytes.readableBytes == count else { throw bytes.readableBytes > count ? tooLong : tooShort }
+            return bytes
+        }
+        return .object { $0.field("file_id", record.id.description) }
     }
 }

@@ -135,6 +135,7 @@ struct NodeProcess: Sendable {
         monitor.start(on: loop)
         certificates.start(on: loop)
         let isOpen = ConfigFile.isLoopback(security.adminHost)
+        let files = FileStore(node: node, dataDirectory: own.dataDirectory, core: loop, logger: logger)
         let admin = try await listen(
             security.adminHost, own.adminPort, key: "admin_port", loop, config, tls: certificates.admin,
             connections: ConnectionLimits(total: 1_024),
@@ -142,7 +143,8 @@ struct NodeProcess: Sendable {
             extraMilliseconds: config.timing.drainMilliseconds,
             AdminAPI(
                 node: node, passwords: passwords, tokens: AdminTokens(security, isOpen: isOpen),
-                pages: PageGuard(config, isOpen: isOpen), loop: monitor, certificates: certificates, web: web,
+                pages: PageGuard(config, isOpen: isOpen), loop: monitor, files: files, certificates: certificates,
+                web: web,
                 log: recentLog, logger: logger))
         var connections = ConnectionLimits(config.limits)
         if connections.total > ProcessSetup.descriptorsForClients {
@@ -153,7 +155,6 @@ struct NodeProcess: Sendable {
                 \(config.limits.maxConnections), needs a higher limit of open files (ulimit -Hn)
                 """)
         }
-        let files = FileStore(node: node, dataDirectory: own.dataDirectory, core: loop, logger: logger)
         files.start()
         await node.keepFiles(in: files)
         let client = try await listen(

@@ -235,6 +235,7 @@ final class FakeNode: NodeService {
         case .unacknowledged(let read): return read.answer([])
         case .backlogSizes(let read): return read.answer([])
         case .file, .files, .fileUses, .fileCopy, .fileBlock: return .failure(.unknownFile)
+        case .log, .readableConversations, .archivedConversation, .archivedMessages: return .failure(.invalid)
         case .outlines(let read):
             return read.answer(state.messages.filter { $0.seq < read.before }.map(MessageOutline.init))
         case .reports(let read): return read.answer(isFirst ? state.reports : [])

@@ -18,6 +18,7 @@ export class FakeCluster {
   refuse = (/** @type {any} */ _operation) => null
   /** False: nobody can reach it. */
   isUp = true
+  id = 'first'
 
   constructor({ speed = 50 } = {}) {
     this.speed = speed
@@ -159,7 +160,7 @@ class FakeSocket {
       for (const other of cluster.sessions) if (other.user === this.user && other.device === this.device) other.closed(4409)
       this.readyState = 1
       cluster.sessions.add(this)
-      this.tell({ op: 'welcome', heartbeat: 30, window: 256 })
+      this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256 })
       this.catchUp()
       this.tell({ op: 'caught_up' })
     })

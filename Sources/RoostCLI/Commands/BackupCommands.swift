@@ -1,0 +1,98 @@
+internal import ArgumentParser
+internal import Foundation
+internal import RoostModel
+internal import RoostNode
+internal import RoostServer
+
+struct BackupCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "backup",
+        abstract: "Back up a running cluster to a directory or to S3.",
+        discussion: """
+            One run at any node covers the whole cluster, attachments included. It copies only what is new since the \
+            last backup in the same place.
+
+            For S3 set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
+            """)
+
+    @Option(help: "A directory, or s3://bucket/prefix.")
+    var to: String
+
+    @Flag(help: "Copy everything again, instead of building on the last backup.")
+    var full = false
+
+    @OptionGroup var options: DataOptions
+
+    func run() async throws {
+        let store = try BackupStore(to, environment: ProcessInfo.processInfo.environment)
+        let backup = try await options.with { try await Backup.take(from: $0, to: store, isFull: full) }
+        Console.out(backup.manifest.summary)
+        guard backup.unreadable.isEmpty else {
+            let files = backup.unreadable.sorted().joined(separator: ", ")
+            throw Failure("the backup lacks attachments of which no intact copy could be read: \(files)")
+        }
+    }
+}
+
+struct RestoreCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore",
+        abstract: "Make a new cluster from a backup.",
+        discussion: """
+            Stop the old cluster, and run this once, for one node of the cluster file. Then start all nodes, the others \
+            with empty data directories: they are filled from this one. The nodes, their number and the replication may \
+            differ from those of the old cluster.
+            """)
+
+    @Option(help: "A directory, or s3://bucket/prefix.")
+    var from: String
+
+    @Option(help: "The number of the backup (default: the newest).")
+    var backup: Int?
+
+    @Option(help: "The node on this machine that gets the data (default: the first, if all have the same host).")
+    var id: String?
+
+    @Flag(help: "Only list the backups.")
+    var list = false
+
+    @Flag(help: "Only read the whole backup and compare its checksums.")
+    var check = false
+
+    @OptionGroup var config: ConfigOptions
+
+    func run() async throws {
+        let store = try BackupStore(from, environment: ProcessInfo.processInfo.environment)
+        let restore = try await Restore(from: store, number: backup)
+        let name = "backup \(restore.manifest.number) of \(restore.manifest.moment)"
+        if list {
+            for manifest in try await store.manifests().all { Console.out(manifest.summary) }
+        } else if check {
+            try await restore.check()
+            Console.out("\(name) is intact")
+        } else {
+            let config = try config.load()
+            let own = try node(of: config)
+            try await restore.write(to: own, of: config)
+            Console.out("restored \(name) to \(own.dataDirectory): start \(own.id) now")
+            let others = config.nodes.filter { $0.id != own.id }.map(\.id.name).joined(separator: ", ")
+            if !others.isEmpty { Console.out("start \(others) with empty data directories; do not restore there") }
+        }
+    }
+
+    private func node(of config: ClusterConfig) throws -> ClusterConfig.Node {
+        let first = Set(config.nodes.map(\.host)).count == 1 ? config.nodes.first : nil
+        guard let node = id.map({ config.node(NodeID($0)) }) ?? first else {
+            let names = config.nodes.map(\.id.name).joined(separator: ", ")
+            throw Failure("--id must name the node on this machine, one of \(names)", .usage)
+        }
+        return node
+    }
+}
+
+extension BackupManifest {
+    fileprivate var summary: String {
+        "backup \(number) of \(moment), \(isFull ? "full" : "incremental"): "
+            + "\(BenchReport.number(Double(bytes) / 1e6, 2)) MB written, new attachments: \(fileCount)"
+    }
+}

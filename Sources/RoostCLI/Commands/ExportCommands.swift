@@ -1,0 +1,83 @@
+internal import ArgumentParser
+internal import Foundation
+internal import RoostModel
+internal import RoostServer
+
+struct ExportCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "export",
+        abstract: "Write users, conversations and messages to standard output, as JSON Lines.")
+
+    @Option(help: "Only this user (a username or an id), and what they can read.")
+    var user: String?
+
+    @Option(help: "Only the conversation with this id.")
+    var conversation: String?
+
+    @Option(help: "Save the attachments in this directory, each under its file_id.")
+    var files: String?
+
+    @Flag(help: "Include password hashes, so that users can log in after an import.")
+    var passwords = false
+
+    @OptionGroup var options: DataOptions
+
+    func run() async throws {
+        let scope = try scope()
+        try await options.with { client in
+            var export = Export(from: client, withPasswords: passwords, filesDirectory: files) { line in
+                guard Console.write(line, to: STDOUT_FILENO) else {
+                    throw Failure("the export is incomplete: \(String(cString: strerror(errno)))", .cantCreate)
+                }
+            }
+            try await export.write(scope)
+            let counts = ["user", "conversation", "message"].map { "\($0)s: \(export.counts[$0] ?? 0)" }
+            Console.note("exported " + counts.joined(separator: ", "))
+        }
+    }
+
+    private func scope() throws -> Export.Scope {
+        switch (user, conversation) {
+        case (nil, nil): return .cluster
+        case (let name?, nil):
+            guard let id = UsernameRules.userID(named: name) else {
+                throw Failure("--user must be a username or an id", .usage)
+            }
+            return .user(id)
+        case (nil, let text?):
+            guard let id = ConversationID(text) else { throw Failure("--conversation must be a UUID", .usage) }
+            return .conversation(id)
+        default: throw Failure("--user and --conversation cannot be combined", .usage)
+        }
+    }
+}
+
+struct ImportCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "import",
+        abstract: "Add an export to a running cluster, with the original times and senders.",
+        discussion: "Only what is missing is added. If the import is interrupted, run it again.")
+
+    @Argument(help: "A file in the format of roost export. It is read twice, so it cannot be a pipe.")
+    var file: String
+
+    @Option(help: "The directory with the attachments.")
+    var files: String?
+
+    @OptionGroup var options: DataOptions
+
+    func run() async throws {
+        try await options.with { client in
+            let job = try Import(file, filesDirectory: files, to: client)
+            let outcome = try await job.run()
+            Console.out(
+                "imported or already there: users: \(outcome.users), conversations: \(outcome.conversations), "
+                    + "messages: \(outcome.messages)")
+            let missing = job.missingFiles
+            if missing > 0 { Console.note("attachments left out: \(missing); --files must name their directory") }
+            guard outcome.tooOld == 0 else {
+                throw Failure("messages left out: \(outcome.tooOld), because their conversations have later ones")
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+internal import Crypto
+internal import Foundation
+internal import NIOCore
+internal import RoostNode
+
+/// What one backup adds to those before it. Objects are named by their SHA-256.
+package struct BackupManifest: Codable, Sendable {
+    struct Log: Codable {
+        /// Objects with the next entries.
+        var segments: [String] = []
+        var lastIndex: UInt64 = 0
+        /// The stamp of the last entry, or else its term. It tells whether a cluster still has the same log.
+        var lastMark: Int64 = 0
+        /// Objects with later entries that other partitions may depend on. They count only for this backup.
+        var prerequisites: [String] = []
+    }
+
+    static let format = 1
+
+    var format = Self.format
+    package var number: Int
+    /// The manifest of the backup before.
+    var previous: String?
+    /// It builds on no earlier backup.
+    package var isFull: Bool
+    var cluster: DataClient.Cluster
+    /// Everything that was accepted before this time is in the backup. RFC 3339.
+    package var moment = ""
+    /// By partition.
+    var logs: [Log] = []
+    /// The objects of each new attachment, by its id.
+    var files: [String: [String]] = [:]
+    package var bytes = 0
+
+    package var fileCount: Int { files.count }
+}
+
+/// A directory or a bucket with backups. Objects never change. A backup exists once `latest` names its manifest, which is
+/// its last write, so an interrupted one harms nothing.
+package struct BackupStore: Sendable {
+    /// The size at which an object is ended.
+    static let objectBytes = 1 << 20
+
+    let location: String
+    private let bucket: S3Bucket?
+
+    /// - Parameter location: a path, or `s3://bucket/prefix` with the usual variables of AWS in `environment`.
+    package init(_ location: String, environment: [String: String] = [:]) throws(NodeRunError) {
+        guard !location.isEmpty, location.hasPrefix("s3://") || !location.contains("://") && location != "s3" else {
+            throw NodeRunError(.usage, "\"\(location)\": name a directory, or s3://bucket/prefix")
+        }
+        self.location = location
+        bucket = location.hasPrefix("s3://") ? try Self.bucket(location, environment) : nil
+    }
+
+    private static func bucket(_ location: String, _ environment: [String: String]) throws(NodeRunError) -> S3Bucket {
+        let parts = location.split(separator: "/").dropFirst().map(String.init)
+        guard let name = parts.first, parts.allSatisfy({ percentEncoded($0) == $0 }) else {
+            throw NodeRunError(.usage, "\(location): use letters, digits, '.', '_' and '-' for bucket and prefix")
+        }
+        guard let key = environment["AWS_ACCESS_KEY_ID"], let secret = environment["AWS_SECRET_ACCESS_KEY"] else {
+            throw NodeRunError(.configuration, "\(location): set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+        }
+        let region = environment["AWS_REGION"] ?? "us-east-1"
+        let endpoint = environment["AWS_ENDPOINT_URL"] ?? "https://s3.\(region).amazonaws.com"
+        guard CrossOrigin.isOrigin(endpoint) else {
+            throw NodeRunError(.configuration, "AWS_ENDPOINT_URL must be like https://s3.example, without a path")
+        }
+        let settings = ClusterConfig.S3(
+            endpoint: endpoint, bucket: name, prefix: parts.dropFirst().map { $0 + "/" }.joined(), region: region,
+            accessKey: key, secretKey: secret)
+        return S3Bucket(settings, outbound: OutboundClient()) { Date().microseconds }
+    }
+
+    // MARK: Manifests
+
+    /// All backups, the oldest first, and the name of the newest one's manifest.
+    package func manifests() async throws -> (all: [BackupManifest], latest: String?) {
+        struct Header: Decodable { var format: Int }
+        let latest = try await read("latest").map { String(decoding: $0.prefix(64), as: UTF8.self) }
+        var (all, next) = ([BackupManifest](), latest)
+        while let name = next {
+            let data = try await object(name)
+            let format = try JSONDecoder().decode(Header.self, from: data).format
+            guard format == BackupManifest.format else {
+                throw NodeRunError(.configuration, "\(location) has backups in format \(format): use a newer roost")
+            }
+            all.append(try JSONDecoder().decode(BackupManifest.self, from: data))
+            next = all.last?.previous
+        }
+        return (all.reversed(), latest)
+    }
+
+    func commit(_ manifest: BackupManifest) async throws {
+        try await write(Data("\(try await add(JSONEncoder().encode(manifest)))\n".utf8), to: "latest")
+    }
+
+    // MARK: Objects
+
+    /// Returns the object's name.
+    func add(_ data: Data) async throws -> String {
+        let name = hex(SHA256.hash(data: data))
+        try await write(data, to: Self.key(of: name))
+        return name
+    }
+
+    func object(_ name: String) async throws -> Data {
+        guard name.count == 64, name.allSatisfy(\.isHexDigit) else { throw damage("latest", "names no manifest") }
+        let key = Self.key(of: name)
+        guard let data = try await read(key) else { throw damage(key, "is missing") }
+        guard hex(SHA256.hash(data: data)) == name else { throw damage(key, "does not match its checksum") }
+        return data
+    }
+
+    private static func key(of name: String) -> String { "objects/\(name.prefix(2))/\(name)" }
+
+    private func damage(_ key: String, _ finding: String) -> NodeRunError {
+        NodeRunError(.damaged, "the backup is damaged: \(location)/\(key) \(finding)")
+    }
+
+    private func read(_ key: String) async throws -> Data? {
+        try await access(key) {
+            if let bucket { return try await bucket.get(key, maxBytes: 1 << 30).map { Data($0.readableBytesView) } }
+            let path = "\(location)/\(key)"
+            return try FileDirectory.exists(path) ? Data(contentsOf: URL(fileURLWithPath: path)) : nil
+        }
+    }
+
+    private func write(_ data: Data, to key: String) async throws {
+        try await access(key) {
+            if let bucket { return try await bucket.put(key, ByteBuffer(bytes: data)) }
+            try FileDirectory.replace(URL(fileURLWithPath: "\(location)/\(key)"), with: ByteBuffer(bytes: data))
+        }
+    }
+
+    /// S3 fails now and then, and expects callers to try again.
+    private func access<Value>(_ key: String, retries: Int = 3, _ body: () async throws -> Value) async throws -> Value
+    {
+        do {
+            return try await body()
+        } catch is S3Bucket.Failure where retries > 0 {
+            try await Task.sleep(for: .seconds(4 - retries))
+            return try await access(key, retries: retries - 1, body)
+        } catch {
+            throw NodeRunError(accessing: "\(location)/\(key)", error)
+        }
+    }
+}
+
+extension Array<BackupManifest> {
+    /// The last backup, preceded by those that it builds on.
+    var chain: ArraySlice<BackupManifest> { self[(lastIndex(where: \.isFull) ?? 0)...] }
+}
+
+extension NodeRunError {
+    init(accessing path: String, _ error: any Error) {
+        switch error {
+        case let error as NodeRunError: self = error
+        case FileDirectory.Failure.full: self.init(.cannotCreate, "\(path): the disk is full")
+        case FileDirectory.Failure.failed(let reason): self.init(.inputOutput, reason)
+        case is CocoaError: self.init(.inputOutput, "\(path): \(error.localizedDescription)")
+        default: self.init(.inputOutput, "\(path): \(error)")
+        }
+    }
+}
+
+extension Date {
+    /// Since 1970.
+    var microseconds: Int64 { Int64(timeIntervalSince1970 * 1e6) }
+}

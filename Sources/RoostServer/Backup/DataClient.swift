@@ -1,0 +1,136 @@
+internal import Crypto
+internal import Foundation
+internal import NIOConcurrencyHelpers
+internal import NIOCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// The calling side of `DataRoutes`. It keeps to a rate, and tries the next node when one fails.
+package final class DataClient: Sendable {
+    /// Makes one call to a node's admin port. Throws if the node does not answer.
+    package typealias Endpoint =
+        @Sendable (_ method: String, _ target: String, _ body: [UInt8]?) async throws -> (status: Int, body: [UInt8])
+
+    struct Cluster: Codable, Equatable {
+        var name: String
+        var id: String
+        var partitions: UInt16
+
+        var partitionIDs: [PartitionID] { (0..<partitions).map { PartitionID($0) } }
+    }
+
+    /// An answer that another attempt would not change.
+    package struct Refusal: Error, Decodable {
+        package var status: Int
+        package var detail: String
+    }
+
+    private let endpoints: [Endpoint]
+    private let bytesPerSecond: Double
+    private let patience: Duration
+    private let state = NIOLockedValueBox((endpoint: 0, hasAnswered: false, restsUntil: ContinuousClock.now))
+
+    /// - Parameters:
+    ///   - endpoints: at least one.
+    ///   - patience: how long a call is retried.
+    ///   - expectsCluster: retry the first call too.
+    package init(
+        _ endpoints: [Endpoint], bytesPerSecond: Double, patience: Duration = .seconds(120),
+        expectsCluster: Bool = false
+    ) {
+        self.endpoints = endpoints
+        self.bytesPerSecond = bytesPerSecond
+        self.patience = patience
+        state.withLockedValue { $0.hasAnswered = expectsCluster }
+    }
+
+    /// - Parameter purpose: for the audit log.
+    func begin(_ purpose: String) async throws -> Cluster { try await post("begin", ["purpose": purpose]) }
+
+    func noteBackup() async throws { _ = try await call("POST", "backed-up") }
+
+    func ask<Read: PartitionRead>(_ read: Read, of partition: PartitionID? = nil) async throws -> Read.Answer {
+        let target = "read?request=\(read.request.base64URL)" + (partition.map { "&partition=\($0)" } ?? "")
+        return try Read.decode(ByteBuffer(bytes: try await call("GET", target)))
+    }
+
+    /// Applies the commands in order, and returns a result for each.
+    func apply(_ commands: [Command]) async throws -> [CommandResult] {
+        let texts = commands.map(\.base64URL)
+        var results: [CommandResult] = []
+        while results.count < texts.count {
+            var room = 64 << 10
+            let batch = texts[results.count...].prefix { text in
+                defer { room -= text.utf8.count }
+                return room > 0
+            }
+            let answer: [String: [String]] = try await post("import", ["commands": Array(batch)])
+            let more = (answer["results"] ?? []).compactMap { CommandResult(base64URL: $0) }
+            guard !more.isEmpty else { throw NodeRunError(.software, "the node's answer has no results") }
+            results += more
+        }
+        return results
+    }
+
+    /// Passes a file to `write` in parts, and checks its digest. Returns false if it was removed in the meantime.
+    func download(_ record: FileRecord, write: (Data) async throws -> Void) async throws -> Bool {
+        var (hash, part, offset) = (SHA256(), Data(), 0)
+        while offset < record.size {
+            do {
+                let bytes = try await call("GET", "files/\(record.id)?offset=\(offset)")
+                offset += bytes.count
+                part += bytes
+            } catch let refusal as Refusal where refusal.status == 404 {
+                return false
+            }
+            guard part.count >= BackupStore.objectBytes || offset >= record.size else { continue }
+            hash.update(data: part)
+            try await write(part)
+            part = Data()
+        }
+        guard hex(hash.finalize()) == record.digest else {
+            throw NodeRunError(.unavailable, "the cluster's copy of the file \(record.id) is damaged")
+        }
+        return true
+    }
+
+    func upload(_ file: FileID, _ bytes: Data) async throws {
+        _ = try await call("PUT", "uploads/\(file)", Array(bytes))
+    }
+
+    private func post<Answer: Decodable>(_ target: String, _ body: some Encodable) async throws -> Answer {
+        let answer = try await call("POST", target, Array(JSONEncoder().encode(body)))
+        return try JSONDecoder().decode(Answer.self, from: Data(answer))
+    }
+
+    private func call(_ method: String, _ target: String, _ body: [UInt8]? = nil) async throws -> [UInt8] {
+        let (first, hasAnswered, restsUntil) = state.withLockedValue { $0 }
+        try await Task.sleep(until: restsUntil)
+        let start = ContinuousClock.now
+        var trouble = ""
+        for attempt in 0... {
+            // A wrong address fails at once. Only work that has begun is worth waiting for.
+            if attempt >= endpoints.count {
+                guard hasAnswered, .now < start + patience else { break }
+                try await Task.sleep(for: .milliseconds(500))
+            }
+            let endpoint = (first + attempt) % endpoints.count
+            do {
+                let answer = try await endpoints[endpoint](method, "/admin/data/" + target, body)
+                guard answer.status == 200 else {
+                    throw (try? JSONDecoder().decode(Refusal.self, from: Data(answer.body)))
+                        ?? Refusal(status: answer.status, detail: "HTTP status \(answer.status)")
+                }
+                let cost = Duration.seconds(Double(answer.body.count + (body?.count ?? 0)) / bytesPerSecond)
+                state.withLockedValue { $0 = (endpoint, true, max($0.restsUntil, start) + cost) }
+                return answer.body
+            } catch let refusal as Refusal {
+                guard [429, 502, 503, 504].contains(refusal.status) else { throw refusal }
+                trouble = refusal.detail
+            } catch {
+                trouble = "\(error)"
+            }
+        }
+        throw NodeRunError(.unavailable, "the cluster is not available: \(trouble)")
+    }
+}

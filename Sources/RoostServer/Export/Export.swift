@@ -1,0 +1,168 @@
+internal import Foundation
+internal import NIOCore
+package import RoostModel
+internal import RoostProtocol
+
+/// `roost export`: writes accounts, conversations and messages as JSON Lines. Messages are read as clients read them, so
+/// what was deleted, replaced or has expired cannot appear.
+package struct Export {
+    package enum Scope {
+        case cluster
+        /// The user's account, and what they can read.
+        case user(UserID)
+        case conversation(ConversationID)
+    }
+
+    private let client: DataClient
+    private let withPasswords: Bool
+    private let filesDirectory: String?
+    private let output: ([UInt8]) throws -> Void
+    private let encoder = JSONEncoder()
+    private var writtenUsers: Set<UserID> = []
+    /// The number of lines of each kind.
+    package private(set) var counts: [String: Int] = [:]
+
+    /// - Parameter filesDirectory: where to save attachments, if at all.
+    package init(
+        from client: DataClient, withPasswords: Bool = false, filesDirectory: String? = nil,
+        output: @escaping ([UInt8]) throws -> Void
+    ) {
+        self.client = client
+        self.withPasswords = withPasswords
+        self.filesDirectory = filesDirectory
+        self.output = output
+        encoder.keyEncodingStrategy = .convertToSnakeCase
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    }
+
+    package mutating func write(_ scope: Scope) async throws {
+        let partitions = try await client.begin("export of \(scope)").partitionIDs
+        switch scope {
+        case .cluster:
+            for partition in partitions { try await writeAccounts(of: partition) }
+            for partition in partitions {
+                for id in try await conversations(in: partition) { try await write(id, for: nil) }
+            }
+        case .user(let user):
+            guard let account = try await client.ask(AccountRead(user)) else {
+                throw NodeRunError(.noInput, "there is no such user")
+            }
+            try write(account)
+            for partition in partitions {
+                for id in try await conversations(of: user, in: partition) { try await write(id, for: user) }
+            }
+        case .conversation(let id):
+            try await write(id, for: nil)
+            if counts.isEmpty { throw NodeRunError(.noInput, "there is no conversation \(id)") }
+        }
+    }
+
+    // MARK: Users
+
+    private mutating func writeAccounts(of partition: PartitionID) async throws {
+        var page: [AccountRecord] = []
+        repeat {
+            page = try await client.ask(AccountsRead(after: page.last?.user, limit: 250), of: partition)
+            for account in page { try write(account) }
+        } while !page.isEmpty
+    }
+
+    private mutating func write(_ account: AccountRecord) throws {
+        writtenUsers.insert(account.user)
+        try write(line: UserLine(account, withPassword: withPasswords))
+    }
+
+    /// Every member and sender gets a line with their name, before their id is used.
+    private mutating func introduce(_ user: UserID) async throws {
+        guard writtenUsers.insert(user).inserted, let account = try await client.ask(AccountRead(user)) else { return }
+        try write(line: UserLine(naming: account))
+    }
+
+    // MARK: Conversations
+
+    /// Found in the log. Some of them may have been refused.
+    private func conversations(in partition: PartitionID) async throws -> [ConversationID] {
+        var (found, page) = (Set<ConversationID>(), LogPage())
+        while !page.isLast {
+            page = try await client.ask(LogRead(after: page.entries.last?.index ?? 0), of: partition)
+            for entry in page.entries {
+                switch entry.stamped?.command {
+                case .send(let send): found.insert(send.conversation)
+                case .setBlocked(let command): found.insert(command.conversation)
+                case .createConversation(let command): found.insert(command.id)
+                case .importConversation(let command): found.insert(command.id)
+                default: break
+                }
+            }
+        }
+        return found.sorted()
+    }
+
+    private func conversations(of user: UserID, in partition: PartitionID) async throws -> [ConversationID] {
+        var (found, page) = (Set<ConversationID>(), [ConversationID]())
+        repeat {
+            page = try await client.ask(ReadableConversationsRead(of: user, from: page.last), of: partition)
+            found.formUnion(page)
+        } while page.count == ReadableConversationsRead.limit
+        return found.sorted()
+    }
+
+    private mutating func write(_ id: ConversationID, for reader: UserID?) async throws {
+        guard var conversation = try await client.ask(ArchivedConversationRead(id, after: nil)) else { return }
+        var members = conversation.members
+        while members.count == ArchivedConversationRead.limit {
+            members = try await client.ask(ArchivedConversationRead(id, after: members.last?.user))?.members ?? []
+            conversation.members += members
+        }
+        // A former member does not learn what has become of the conversation.
+        let isCurrent = reader == nil || conversation.members.contains { $0.user == reader && $0.isCurrent }
+        if !isCurrent { (conversation.name, conversation.avatar, conversation.ttl) = (nil, nil, 0) }
+        try write(line: ConversationLine(conversation))
+        for member in conversation.members {
+            let isOwn = reader == nil || member.user == reader
+            guard isOwn || isCurrent && member.isCurrent else { continue }
+            try await introduce(member.user)
+            try write(line: isOwn ? MemberLine(member, of: conversation) : MemberLine(naming: member, of: conversation))
+        }
+        var page: [ArchivedMessage] = []
+        repeat {
+            page = try await client.ask(ArchivedMessagesRead(of: id, for: reader, after: page.last?.message.seq ?? 0))
+            for item in page { try await write(item) }
+        } while !page.isEmpty
+    }
+
+    private mutating func write(_ item: ArchivedMessage) async throws {
+        try await introduce(item.message.sender)
+        var object = Array(JSONText { $0.value(item.message) }.bytes.readableBytesView)
+        if !item.reactions.isEmpty {
+            let reactions = item.reactions.map { MessageLine.Reaction(userId: $0.user.description, emoji: $0.emoji) }
+            let field = Data(#","reactions_by_user":"#.utf8) + (try encoder.encode(reactions))
+            object.insert(contentsOf: field, at: object.count - 1)
+        }
+        // Content is stored as it was sent, which may be with line breaks between its values.
+        try write(MessageLine.record, object.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 })
+        for attachment in item.message.attachments { try await save(attachment.file) }
+    }
+
+    private func save(_ file: FileID) async throws {
+        guard let path = filesDirectory.map({ "\($0)/\(file)" }), !FileManager.default.fileExists(atPath: path),
+            let record = try await client.ask(FilesRead(among: [file])).first
+        else { return }
+        var bytes = ByteBuffer()
+        guard try await client.download(record, write: { bytes.writeBytes($0) }) else { return }
+        do { try FileDirectory.replace(URL(fileURLWithPath: path), with: bytes) } catch {
+            throw NodeRunError(accessing: path, error)
+        }
+    }
+
+    // MARK: Lines
+
+    private mutating func write<Line: ExportLine>(line: Line) throws {
+        try write(Line.record, Array(encoder.encode(line)))
+    }
+
+    private mutating func write(_ record: String, _ object: [UInt8]) throws {
+        counts[record, default: 0] += 1
+        try output(Array(#"{"record":"\#(record)","#.utf8) + object.dropFirst() + [0x0a])
+    }
+}

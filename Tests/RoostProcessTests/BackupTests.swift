@@ -1,0 +1,173 @@
+import Foundation
+import Testing
+
+@testable import RoostCLI
+
+extension ProcessSuite {
+    @Suite("Backup and export") struct BackupTests {
+        private static let rclone = ProcessInfo.processInfo.environment["ROOST_RCLONE"]
+        private let settings = ProcessCluster.defaults + #","partitions":2,"files":{"min_free_bytes":0}"#
+        /// More than one object of a backup.
+        private let bytes = String(repeating: (0..<30_000).map(String.init).joined(), count: 8)
+
+        @Test("An incremental backup becomes a larger cluster, without deleted text", .timeLimit(.minutes(6)))
+        func restoring() async throws {
+            let new = try ProcessCluster(nodes: 3, settings: settings)
+            defer { new.remove() }
+            let place = new.directory + "/backup"
+            let (ada, talk, file, history) = try await ProcessCluster.run(nodes: 1, settings: settings) { old in
+                let ada = try await old.account("ada")
+                let talk = try await old.conversation("group", ada, with: [])
+                try await old.say(#""content":"a regrettable remark""#, in: talk, by: ada)
+                let file = try await old.share(bytes, in: talk, by: ada)
+                #expect(try await old.roost("backup", "--to", place).contains("full: 1.1"))
+                try await old.say(#""op":"delete","seq":1"#, in: talk, by: ada)
+                #expect(try await old.roost("backup", "--to", place).contains("incremental: 0.00 MB"))
+                let metrics = String(decoding: try await old.admin(0, "/metrics").body, as: UTF8.self)
+                #expect(metrics.contains("roost_last_backup") && !metrics.contains("backup_timestamp_seconds 0"))
+                return (ada, talk, file, try await old.history(of: talk, for: ada))
+            }
+            try await new.roost("restore", "--from", place)
+            #expect(try await new.roost("restore", "--from", place, exit: 73).contains("is not empty"))
+            let database = try #require(FileManager.default.contents(atPath: new.data(of: 0) + "/roost.db"))
+            #expect(database.range(of: Data("digits.txt".utf8)) != nil)
+            #expect(database.range(of: Data("regrettable".utf8)) == nil)
+
+            try await new.startAll()
+            #expect(try await new.served { try await new.api(1, "GET", "me", token: ada.token) }.status == 401)
+            let again = try await new.logIn(ada)
+            let welcome = try await new.live(again, "desk", at: 0).frames("welcome")
+            #expect(welcome.first?["cluster_id"].string?.count == 36)
+            #expect(try await new.history(of: talk, for: again) == history)
+            try await new.say(#""content":"back again""#, in: talk, by: again)
+            let address = try #require(try await new.locate(file, for: again).headers["location"])
+            for node in 1...2 {
+                try await eventually("it is filled", within: .seconds(60)) {
+                    try await new.admin(node, "/admin/cluster").json["unfilled_replicas"].int == 0
+                        && new.copy(of: file, at: node) != nil
+                }
+            }
+            try await new.kill(0)
+            #expect(try await new.transfer(1, "GET", address).body == Array(bytes.utf8))
+            #expect(try await new.roost("backup", "--to", place).contains("full"))
+        }
+
+        @Test("After an import everybody reads what they could read before", .timeLimit(.minutes(6)))
+        func moving() async throws {
+            try await ProcessCluster.run(nodes: 1, settings: settings) { old in
+                let (ada, bob, eve) = (
+                    try await old.account("ada"), try await old.account("bob"), try await old.account("eve")
+                )
+                let talk = try await old.conversation("group", ada, with: [eve])
+                for fields in [
+                    #""content":"regrettable""#, #""op":"delete","seq":1"#, #""content":"regrettable too""#,
+                    #""op":"edit","seq":3,"type":"text","content":"early""#, #""op":"react","seq":3,"emoji":["👍"]"#,
+                    "\"content\":{\n\"n\":1.50},\"reply_to\":3",
+                ] { try await old.say(fields, in: talk, by: eve) }
+                for (action, user) in [("remove", eve), ("add", bob)] {
+                    let body = #"{"action":"\#(action)","user_ids":["\#(user.id)"]}"#
+                    let answer = try await old.api(
+                        0, "POST", "conversations/\(talk)/members", body: body, token: ada.token)
+                    try #require(answer.status == 200)
+                }
+                let file = try await old.share("some bytes", in: talk, by: ada)
+
+                let (path, files) = (old.directory + "/export.jsonl", old.directory + "/files")
+                let export = try await old.roost("export", "--passwords", "--files", files)
+                #expect(export.contains(#""n":1.50"#) && !export.contains("regrettable"))
+                let own = try await old.roost("export", "--user", "bob")
+                #expect(
+                    own.contains(file) && !own.contains("early") && !own.contains("scrypt") && !own.contains(eve.id))
+                #expect(try await old.roost("export", "--conversation", talk).contains("early"))
+                try Data(export.utf8).write(to: URL(fileURLWithPath: path))
+
+                try await ProcessCluster.run(nodes: 1, settings: settings.replacing(":2,", with: ":3,")) { new in
+                    #expect(try await new.roost("import", path, "--files", files).contains("messages: 3"))
+                    for user in [ada, bob, eve] {
+                        let before = try await old.history(of: talk, for: user).filter { $0["deleted"].isNull }
+                        let after = try await new.history(of: talk, for: new.logIn(user))
+                        for field in ["id", "sender_id", "sent_at", "edited_at", "content", "attachments"] {
+                            #expect(!after.isEmpty && after.map { $0[field] } == before.map { $0[field] })
+                        }
+                    }
+                    let owner = try await new.logIn(ada)
+                    let history = try await new.history(of: talk, for: owner)
+                    try #require(history.count == 3)
+                    #expect(history[0]["reactions"]["👍"].int == 1 && history[1]["reply_to"] == history[0]["seq"])
+                    let address = try #require(try await new.locate(file, for: owner).headers["location"])
+                    #expect(try await new.transfer(0, "GET", address).body == Array("some bytes".utf8))
+
+                    try await new.say(#""op":"delete","seq":1"#, in: talk, by: owner)
+                    _ = try await new.terminate(0)
+                    try await new.startAll()
+                    let once = try await new.roost("export")
+                    try await new.roost("import", path, "--files", files)
+                    #expect(try await new.roost("export") == once && !once.contains("early"))
+                }
+            }
+        }
+
+        @Test(
+            "A backup in a bucket", .timeLimit(.minutes(6)),
+            .enabled(if: rclone != nil, "ROOST_RCLONE is not set to the path of rclone 1.65 or later"))
+        func inABucket() async throws {
+            try await ProcessCluster.run(nodes: 1, settings: settings) { cluster in
+                let (port, root) = (try FreePorts.take(1)[0], cluster.directory + "/s3")
+                try FileManager.default.createDirectory(atPath: root + "/chat", withIntermediateDirectories: true)
+                let server = try ChildProcess(
+                    try #require(Self.rclone),
+                    ["serve", "s3", root, "--addr", "127.0.0.1:\(port)", "--auth-key", "roost,secret"], log: root)
+                defer { ChildProcess.killAndWait([server]) }
+                try await eventually("rclone listens") { (try? await HTTP.call(port: port, "GET", "/chat")) != nil }
+                let environment = [
+                    "AWS_ACCESS_KEY_ID=roost", "AWS_SECRET_ACCESS_KEY=secret",
+                    "AWS_ENDPOINT_URL=http://127.0.0.1:\(port)",
+                ]
+                let ada = try await cluster.account("ada")
+                _ = try await cluster.share(bytes, in: cluster.conversation("group", ada, with: []), by: ada)
+                for kind in ["full", "incremental"] {
+                    #expect(
+                        try await cluster.roost("backup", "--to", "s3://chat/a", environment: environment).contains(
+                            kind))
+                }
+                try await cluster.kill(0)
+                try FileManager.default.removeItem(atPath: cluster.data(of: 0))
+                try await cluster.roost("restore", "--from", "s3://chat/a", environment: environment)
+                try await cluster.startAll()
+                _ = try await cluster.logIn(ada)
+            }
+        }
+    }
+}
+
+extension ProcessCluster {
+    /// Returns the command's output, or its errors if it is meant to fail.
+    @discardableResult
+    fileprivate func roost(_ arguments: String..., environment: [String] = [], exit: Int32 = 0) async throws -> String {
+        let words = environment + [try RoostProgram.path()] + arguments + ["--config", configPath]
+        let child = try ChildProcess("env", words, log: "\(directory)/run-\(newID())")
+        let status = try await child.exited(within: .seconds(60))
+        try #require(status == .code(exit), "\(arguments): \(child.errors)")
+        return exit == 0 ? child.output : child.errors
+    }
+
+    fileprivate func logIn(_ account: Account) async throws -> Account {
+        let login = try await served { try await api(0, "POST", "login", body: Self.credentials(account.name)) }
+        return Account(name: account.name, id: account.id, token: try #require(login.json["access_token"].string))
+    }
+
+    fileprivate func history(of conversation: String, for account: Account) async throws -> [JSON] {
+        let path = "conversations/\(conversation)/messages?after=0"
+        let answer = try await served { try await api(0, "GET", path, token: account.token) }
+        try #require(answer.status == 200)
+        return answer.json.array
+    }
+
+    /// Returns the id of the file.
+    fileprivate func share(_ bytes: String, in conversation: String, by account: Account) async throws -> String {
+        let (id, upload) = try await announce(bytes.utf8.count, by: account)
+        #expect(try await transfer(0, "PUT", upload, body: bytes).status == 200)
+        try await say(#""content":"","attachments":[{"file_id":"\#(id)"}]"#, in: conversation, by: account)
+        return id
+    }
+}

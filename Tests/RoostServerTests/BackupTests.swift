@@ -1,0 +1,140 @@
+import Foundation
+import NIOConcurrencyHelpers
+import NIOCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+import Testing
+
+@testable import RoostServer
+
+@Suite("Backups of a scripted log") final class BackupTests: Sendable {
+    private let directory = NSTemporaryDirectory() + "roost-backup-\(UUID())"
+    private let log = NIOLockedValueBox<[RaftEntry]>([])
+    private let clock = NIOLockedValueBox<Int64>(0)
+    private var store: BackupStore { get throws { try BackupStore(directory + "/backup") } }
+
+    deinit { try? FileManager.default.removeItem(atPath: directory) }
+
+    private func account(_ name: String) -> Command {
+        .createAccount(
+            AccountRecord(
+                user: UserID(foldedUsername: name), username: name, passwordHash: "", role: .user, createdAt: 1))
+    }
+
+    private func append(_ command: Command) {
+        clock.withLockedValue { $0 += 1 }
+        let payload = StampedCommand(stamp: clock.withLockedValue { $0 }, command: command).encoded
+        log.withLockedValue {
+            $0.append(RaftEntry(index: UInt64($0.count + 1), term: 1, kind: .command, payload: payload))
+        }
+    }
+
+    /// - Parameter afterCut: runs when the files are listed for the second time.
+    @discardableResult
+    private func backUp(afterCut: @escaping @Sendable () throws -> Void = {}) async throws -> BackupManifest {
+        let listings = NIOLockedValueBox(0)
+        let node: DataClient.Endpoint = { [log] _, target, _ in
+            switch ReadRequest(base64URL: QueryItems(target)["request"] ?? "") {
+            case .log(let read):
+                let entries = log.withLockedValue { Array($0.dropFirst(Int(read.after))) }
+                return (200, Array(LogPage(entries: entries, isLast: true).encoded.readableBytesView))
+            case .files:
+                listings.withLockedValue { $0 += 1 }
+                if listings.withLockedValue({ $0 }) == 2 { try afterCut() }
+                return (200, Array(FilesRead.encode([]).readableBytesView))
+            default: return (200, Array(#"{"name":"test","id":"1","partitions":1}"#.utf8))
+            }
+        }
+        let client = DataClient([{ _, _, _ in (503, []) }, node], bytesPerSecond: 1e9, patience: .zero)
+        return try await Backup.take(from: client, to: store).manifest
+    }
+
+    private func commands(in objects: [String]) async throws -> [Command] {
+        var entries: [RaftEntry] = []
+        for name in objects { entries += try LogPage.decoded(ByteBuffer(bytes: await store.object(name))).entries }
+        return entries.compactMap { $0.stamped?.command }
+    }
+
+    @Test("Beyond the cut it takes accounts and files, but promises no bytes that it lacks")
+    func prerequisites() async throws {
+        let file = FileID(.zero)
+        let later = [
+            account("bob"), .raiseFloors(.init([])), .file(.init(file, .store)), .file(.init(file, .release([]))),
+        ]
+        append(account("ada"))
+        let first = try await backUp { later.forEach(self.append) }
+        #expect(try await commands(in: first.logs[0].segments) == [account("ada")])
+        #expect(try await commands(in: first.logs[0].prerequisites) == [later[0], later[3]])
+        #expect(try await commands(in: backUp().logs[0].segments) == later)
+    }
+
+    @Test("An interrupted backup leaves no trace in the next one")
+    func interruption() async throws {
+        append(account("ada"))
+        try await backUp()
+        append(account("bob"))
+        await #expect(throws: NodeRunError.self) { try await self.backUp { throw CancellationError() } }
+        let next = try await backUp()
+        #expect(next.number == 2)
+        #expect(try await commands(in: next.logs[0].segments) == [account("bob")])
+    }
+
+    @Test("A cluster that went back in time gets a full backup")
+    func otherHistory() async throws {
+        append(account("ada"))
+        try await backUp()
+        log.withLockedValue { $0 = [] }
+        for name in ["bob", "eve"] { append(account(name)) }
+        let next = try await backUp()
+        #expect(next.isFull)
+        #expect(try await store.manifests().all.chain.map(\.number) == [2])
+    }
+
+    @Test("Damage is named, and nothing of the restore is left")
+    func damage() async throws {
+        append(account("ada"))
+        try await backUp()
+        append(account("bob"))
+        let name = try await backUp().logs[0].segments.joined()
+        try Data("other".utf8).write(to: URL(fileURLWithPath: "\(directory)/backup/objects/\(name.prefix(2))/\(name)"))
+        let node = ClusterConfig.Node(
+            id: "a", host: "127.0.0.1", clientPort: 1, peerPort: 2, adminPort: 3, dataDirectory: directory + "/data")
+        var config = ClusterConfig(cluster: "test", replication: 1, nodes: [node])
+        config.partitions = 1
+        let restore = try await Restore(from: store)
+        await #expect(throws: NodeRunError.self) { try await restore.check() }
+        let error = await #expect(throws: NodeRunError.self) { try await restore.write(to: node, of: config) }
+        #expect(error?.message.hasSuffix("\(name) does not match its checksum") == true)
+        try await Restore(from: store, number: 1).write(to: node, of: config)
+    }
+}
+
+@Suite("Files to import") struct ImportFileTests {
+    private static let id = "00000000-0000-4000-8000-000000000001"
+    private static let message = #"{"record":"message","id":"\#(id)","conversation_id":"\#(id)","seq":1,"content":"""#
+    private let start = """
+        {"record":"conversation","id":"\(id)","type":"direct"}
+        {"record":"member","conversation_id":"\(id)","user_id":"ada"}
+        {"record":"member","conversation_id":"\(id)","user_id":"bob"}
+
+        """
+
+    @Test("A direct conversation gets the id that follows from its members")
+    func direct() throws {
+        let id = ConversationID(direct: UserID(foldedUsername: "ada"), UserID(foldedUsername: "bob"))
+        #expect(try ImportFile(Data(start.utf8)).conversations.values.map(\.head.id) == [id])
+    }
+
+    @Test(arguments: [
+        (message, "line 4: not a JSON object"), (message + #","sent_at":1}"#, "sender_id"),
+        (message + #","sender_id":"ada","sent_at":1700000000000}"#, "sent_at must be in the past"),
+        (#"{"record":"user","username":"ada","user_id":"\#(id)"}"#, "user_id is not that of the username"),
+        (#"{"record":"user","username":"ada","meta":"1,\"role\":2"}"#, "meta is not valid"),
+        (#"{"record":"member","conversation_id":"\#(id)","user_id":"eve"}"#, "needs 2 members"),
+    ])
+    func refusals(_ line: String, _ complaint: String) {
+        let error = #expect(throws: NodeRunError.self) { try ImportFile(Data((start + line).utf8)) }
+        #expect(error?.message.contains(complaint) == true, "\(error?.message ?? "")")
+    }
+}
