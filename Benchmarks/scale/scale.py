@@ -57,9 +57,10 @@ def idle(cluster, options):
         start = sum(cluster.cpu_ms())
         if more:
             wanted = len(cluster.files("fd/*")) + more - 10
-            load = cluster.load(f"--idle {more} --duration 3600")
+            load = cluster.load(f"--idle {more} --duration 3600 --users-file users-{sessions}.json")
             while len(cluster.files("fd/*")) < wanted and load.poll() is None:
                 time.sleep(0.5)
+            assert load.poll() is None, "the sessions did not open"
             sessions += more
         opening = (sum(cluster.cpu_ms()) - start) / max(1, more)
         time.sleep(options.settle)
@@ -165,7 +166,7 @@ parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.R
 parser.add_argument("roost", type=os.path.abspath)
 parser.add_argument("what", choices=["idle", "channel"])
 parser.add_argument("--bench", type=os.path.abspath, help="another build to make the load")
-parser.add_argument("--directory", help="keeps the accounts and the channel for the next run")
+parser.add_argument("--directory", help="keeps accounts, devices and the channel for the next run")
 parser.add_argument("--port", type=int, default=18001)
 parser.add_argument("--partitions", type=int, default=32)
 parser.add_argument("--sessions", type=int, nargs="*", default=[2000], help="opened one batch after the other")

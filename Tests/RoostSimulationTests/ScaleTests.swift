@@ -9,9 +9,7 @@ import Testing
 /// Many nodes, and many members.
 @Suite(.simulated) struct ScaleTests {
     @Test func aRingOf65Nodes() throws {
-        let world = try World(seed: 1, nodes: 64, partitions: 4)
-        try world.cluster.join("node-65")
-        try #require(world.run(20_000) { world.cluster.onNode("node-65") { $0.isServing } == true })
+        let world = try World(seed: 1, nodes: 65, partitions: 4)
         let group = try world.conversation(.group, "ada", "bob")
         let ada = try world.device("ada", "phone", at: world.node(64))
         let bob = try world.device("bob", "phone", at: world.node(65))
