@@ -6,6 +6,7 @@ public struct Identifier<Kind>: Hashable, Sendable, Comparable, CustomStringConv
     public init(_ uuid: UUID128) { self.uuid = uuid }
 
     /// Parses the 36-character form, any case.
+    @inlinable
     public init?(_ text: some StringProtocol) {
         guard let uuid = UUID128(text) else { return nil }
         self.init(uuid)

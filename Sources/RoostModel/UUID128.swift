@@ -36,13 +36,11 @@ public struct UUID128: Hashable, Sendable, Comparable {
             if position == 8 || position == 13 || position == 18 || position == 23 {
                 guard byte == UInt8(ascii: "-") else { return nil }
             } else {
-                let nibble: UInt8
-                switch byte {
-                case UInt8(ascii: "0")...UInt8(ascii: "9"): nibble = byte - UInt8(ascii: "0")
-                case UInt8(ascii: "a")...UInt8(ascii: "f"): nibble = byte - UInt8(ascii: "a") + 10
-                case UInt8(ascii: "A")...UInt8(ascii: "F"): nibble = byte - UInt8(ascii: "A") + 10
-                default: return nil
-                }
+                // No branch on digit or letter: in a random id the processor cannot predict it.
+                let notDigit = UInt64(byte &- UInt8(ascii: "0")) &+ (256 - 10)
+                let notLetter = UInt64((byte | 0x20) &- UInt8(ascii: "a")) &+ (256 - 6)
+                guard notDigit & notLetter & 256 == 0 else { return nil }
+                let nibble = (byte & 0xf) &+ 9 &* (byte >> 6)
                 if digits < 16 { high = high << 4 | UInt64(nibble) } else { low = low << 4 | UInt64(nibble) }
                 digits += 1
             }

@@ -21,6 +21,13 @@ struct UUID128Tests {
         #expect(UserID(text)?.description == text)
     }
 
+    @Test func onlyHexadecimalDigitsAreDigits() {
+        for byte in UInt8.min...UInt8.max {
+            let parsed = UUID128(utf8: Array("00000000-0000-0000-0000-00000000000".utf8) + [byte])
+            #expect(parsed?.low == UInt64(String(Unicode.Scalar(byte)), radix: 16), "\(byte)")
+        }
+    }
+
     @Test(
         "Anything else is refused",
         arguments: [

@@ -57,6 +57,7 @@ extension ByteBuffer {
     mutating func writeDevice(_ device: DeviceID) { writeText(device.text) }
     mutating func writeNode(_ node: NodeID) { writeText(node.name) }
 
+    @specialized(where Value == UserID)
     mutating func writeArray<Value: WireValue>(_ values: [Value]) {
         writeVarint(UInt(values.count))
         for value in values { value.encode(into: &self) }

@@ -66,6 +66,8 @@ extension WireSource {
         Identifier(try readUUID())
     }
 
+    // Lists of users are the long ones, and are read from generic code, where each id would cost several lookups.
+    @specialized(where Self == ByteBuffer, Value == UserID)
     mutating func readArray<Value: WireValue>(of type: Value.Type = Value.self) throws(PeerCodecError) -> [Value] {
         let count = try readCount()
         var values: [Value] = []
