@@ -8,7 +8,7 @@ import RoostProtocol
 /// Admission of new sessions.
 struct Entrance {
     var admission: SessionAdmission
-    /// Sessions waiting for their turn, each for at most `SessionAdmission.maxHold`.
+    /// Sessions waiting for their turn, each for at most about three seconds.
     var waiting: [UInt64: CheckedContinuation<Void, Never>] = [:]
     var count: UInt64 = 0
 }
@@ -18,6 +18,11 @@ extension Node {
     /// Gets a generation from the user's leader, and commits the device if it is new, before the client is answered.
     package func openSession(_ request: SessionRequest) async -> Result<any PendingSession, SessionRefusal> {
         if let refusal = refusalNow { return .failure(refusal) }
+        let delay = entrance.admission.delay(of: request.user, now: context.clock.now())
+        if delay > 0 {
+            await turn(after: delay)
+            if let refusal = refusalNow { return .failure(refusal) }
+        }
         switch entrance.admission.admit(request.user, now: context.clock.now(), using: &generator) {
         case .admitted(after: 0): break
         case .admitted(let wait):

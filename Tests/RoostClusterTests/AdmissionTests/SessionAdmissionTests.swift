@@ -53,6 +53,25 @@ import Testing
         }
     }
 
+    @Test func aFewAccountsWithManyDevicesAreNoHerd() {
+        func delays(users: UInt64) -> [UInt64] {
+            var admission = SessionAdmission(perSecond: 250, devices: 32)
+            for user in 0..<users { #expect(admission.delay(of: Self.user(user), now: Self.second) == 0) }
+            let delays = (0..<50).map { admission.delay(of: Self.user($0 % users), now: Self.second) }
+            #expect(admission.delay(of: Self.user(users), now: Self.second) == 0, "a first session does not wait")
+            return delays
+        }
+        #expect(delays(users: 16) == (0..<50).map { $0 * (Self.second / 32) })
+        #expect(delays(users: 125) == (0..<50).map { $0 * (Self.second / 250) })
+    }
+
+    @Test func aUserAboveTheirRateIsNotRefusedAtOnce() {
+        var admission = SessionAdmission(perSecond: 250, devices: 1)
+        var random = SeededGenerator(seed: 1)
+        _ = admission.admit(Self.user(1), now: Self.second, using: &random)
+        #expect(admission.delay(of: Self.user(1), now: Self.second) == Self.second)
+    }
+
     @Test func letsInOneTurnAfterTheOther() {
         var admission = SessionAdmission(perSecond: 100, devices: 32)
         let users = Self.users()
@@ -66,13 +85,13 @@ import Testing
             }
         }
         come(1_000, start)
-        #expect(waits.count == 110, "a tenth of a second's worth at once, and those of the next second are held")
-        #expect(waits.count { $0 == 0 } == 10)
-        #expect(zip(waits.dropFirst(10), 1...).allSatisfy { $0 == $1 * 10_000_000 })
+        #expect(waits.count == 101, "a hundredth of a second's worth at once, and those of the next second are held")
+        #expect(waits.count { $0 == 0 } == 1)
+        #expect(zip(waits.dropFirst(), 1...).allSatisfy { $0 == $1 * 10_000_000 })
         come(1_000, start + Self.second / 2)
         #expect(waits.count == 50)
         come(1_000, start + 100 * Self.second)
-        #expect(waits.count == 110, "a long pause gives no more")
+        #expect(waits.count == 101, "a long pause gives no more")
     }
 
     /// Ten thousand come at once, and come back when they are told to, as the client library does: in whole seconds, and up
