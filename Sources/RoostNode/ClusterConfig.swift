@@ -73,6 +73,8 @@ package struct ClusterConfig: Sendable, Equatable {
         package var handshakesPerSecondAddress = 100
         /// Connections of one address at one node; 0: no limit.
         package var maxConnectionsPerAddress = 4_096
+        /// Work for clients that have shown no credential, of all addresses at one port; 0: no limit.
+        package var anonymousRequestsPerSecond = 1_000
         /// 1 applies the per-address limits to loopback too, where all clients of a local proxy share one address.
         package var limitLoopback = 0
         /// Minimum length of a password, in characters.

@@ -115,23 +115,22 @@ import Testing
     }
 
     /// Whatever the frames say, and on whatever connection of theirs they came.
-    @Test func aUsersFramesHaveARate() throws {
+    @Test func aUsersFramesHaveARate() {
         let pace = FramePace(messages: 10)
         let (alice, bob) = (UserID(foldedUsername: "alice"), UserID(foldedUsername: "bob"))
-        #expect(pace.rest(of: alice, frames: 300, bytes: 1_800) == nil)
-        #expect(pace.rest(of: alice, frames: 0, bytes: 400 << 10) == nil)
-        // Two seconds' worth came at once, and four more.
-        let wait = try #require(pace.rest(of: alice, frames: 1_600, bytes: 0))
-        #expect(wait > .seconds(1) && wait <= .seconds(4))
-        #expect(pace.rest(of: bob, frames: 300, bytes: 0) == nil)
+        let now = NIODeadline.uptimeNanoseconds(1)
+        #expect(pace.rest(of: alice, frames: 49, bytes: 50 << 10, now: now) == nil)
+        // A quarter of a second's worth came at once, and four seconds' more.
+        #expect(pace.rest(of: alice, frames: 1_600, bytes: 0, now: now) == .seconds(4))
+        #expect(pace.rest(of: bob, frames: 99, bytes: 0, now: now) == nil)
         #expect(FramePace(messages: 0).rest(of: alice, frames: 1_000_000, bytes: 0) == nil)
     }
 
     @Test func framesCarryOnlyAFewTimesTheBytesOfContents() {
         let pace = FramePace(messages: 100, bytes: 128 << 10)
         let alice = UserID(foldedUsername: "alice")
-        #expect(pace.rest(of: alice, frames: 4, bytes: 256 << 10) == nil)
-        #expect(pace.rest(of: alice, frames: 100, bytes: 2 << 20) != nil)
+        #expect(pace.rest(of: alice, frames: 4, bytes: 100 << 10) == nil)
+        #expect(pace.rest(of: alice, frames: 4, bytes: 256 << 10) != nil)
     }
 
     @Test func aBurstOfCallsIsSpreadOut() {

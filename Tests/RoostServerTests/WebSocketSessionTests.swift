@@ -273,7 +273,7 @@ import Testing
         try await TestServer.run(node: FakeNode { $0.limits.messagesPerSecondUser = 5 }) { server in
             let (connection, session) = try await open(server)
             let start = ContinuousClock.now
-            var left = 600
+            var left = 250
             try await connection.send(frame: Array(repeatElement(TestFrame.text("x"), count: left).joined()))
             while left > 0 {
                 guard case .received(let texts) = try await session.next() else { continue }
@@ -281,8 +281,50 @@ import Testing
             }
             try await connection.send(frame: TestFrame.text("more"))
             #expect(try await session.next() == .received(["more"]))
-            // 200 a second, of which two seconds' worth may come at once.
+            // 200 a second, of which a quarter may come at once.
             #expect(ContinuousClock.now - start > .milliseconds(900))
+        }
+    }
+
+    @Test func aNewSessionDoesNotEscapeThePause() async throws {
+        try await TestServer.run(node: FakeNode { $0.limits.messagesPerSecondUser = 1 }) { server in
+            let (first, _) = try await open(server)
+            let start = ContinuousClock.now
+            // 40 a second, of which 10 are free.
+            try await first.send(frame: Array(repeatElement(TestFrame.make(.ping, []), count: 45).joined()))
+            for _ in 0..<45 { _ = try await first.frame() }
+            let (second, session) = try await open(server)
+            try await second.send(frame: TestFrame.text("x"))
+            #expect(try await session.next() == .received(["x"]))
+            #expect(ContinuousClock.now - start > .milliseconds(800))
+        }
+    }
+
+    @Test func hangingUpDoesNotEscapeThePause() async throws {
+        try await TestServer.run(node: FakeNode { $0.limits.messagesPerSecondUser = 1 }) { server in
+            let (connection, session) = try await open(server)
+            try await connection.send(frame: Array(repeatElement(TestFrame.text("x"), count: 4_000).joined()))
+            try await connection.endOutput()
+            var count = 0
+            while case .received(let texts) = try await session.next() { count += texts.count }
+            #expect((1..<2_000).contains(count))
+        }
+    }
+
+    /// Also once we have sent a close frame, which a client can provoke.
+    @Test(arguments: [false, true]) func pingsAreReadSlowly(isClosing: Bool) async throws {
+        try await TestServer.run(node: FakeNode { $0.limits.messagesPerSecondUser = 100 }) { server in
+            let (connection, session) = try await open(server)
+            let start = ContinuousClock.now
+            if isClosing {
+                server.core.execute { session.socket?.close(code: 4000, reason: "") }
+                #expect(try await connection.frame().closeCode == 4000)
+            }
+            // 4,000 a second. 1,000 are free, and so are the 2,730 at most that are read with the close frame.
+            let pings = repeatElement(TestFrame.make(.ping, []), count: 6_000).joined()
+            try await connection.send(frame: Array(pings) + TestFrame.make(.close, []))
+            _ = await connection.readToEnd()
+            #expect(ContinuousClock.now - start > .milliseconds(500))
         }
     }
 

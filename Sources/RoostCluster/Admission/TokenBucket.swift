@@ -52,6 +52,10 @@ package struct TokenBucket: Sendable, Equatable {
         fullAt = max(fullAt, now) + limit.interval * UInt64(max(0, count))
     }
 
+    package mutating func giveBack(_ count: Int, of limit: RateLimit) {
+        fullAt -= min(fullAt, limit.interval * UInt64(max(0, count)))
+    }
+
     /// Takes `count` tokens if at least one is available. Otherwise returns the nanoseconds to wait.
     package mutating func take(_ limit: RateLimit, count: Int = 1, now: UInt64) -> UInt64? {
         if let wait = wait(limit, now: now) { return wait }

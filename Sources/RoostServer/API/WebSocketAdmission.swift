@@ -2,6 +2,7 @@ internal import Foundation
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
+internal import RoostCluster
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -14,6 +15,8 @@ struct WebSocketAdmission: HTTPService {
     private let authenticator: Authenticator
     private let core: any EventLoop
     private let pace: FramePace
+    /// Upgrades beyond this rate count as anonymous, so that one account cannot vouch for a flood of connections.
+    private let upgrades = UserBuckets(RateLimit(perSecond: 2, atOnce: 32))
     private let logger: Logger
 
     init(node: any NodeService, authenticator: Authenticator, core: any EventLoop, logger: Logger) {
@@ -48,6 +51,7 @@ struct WebSocketAdmission: HTTPService {
         let authorization = call.head.headers.first(name: "authorization").flatMap { bearerToken(in: $0) }
         guard let token = offer.token ?? authorization else { throw .unauthorized("a token is needed") }
         let caller = try await authenticator.caller(token, as: call.head.actingAs, needing: .write)
+        if upgrades.take(caller.user) == nil { call.credential.set() }
         let name = call.path.dropFirst(Self.path.count)
         guard let user = name == "me" ? caller.user : UserID(name) else {
             throw .invalid("the path must end with a user id or with \"me\"")

@@ -1,22 +1,21 @@
-internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostCluster
 internal import RoostModel
 
 /// Spreads out a user's burst of calls. The rate limit lets ten seconds' worth come at once, and running those back to
 /// back would delay everybody's messages. Nothing is refused here.
-final class CallPace: Sendable {
+struct CallPace: Sendable {
     /// Enough for an app's first screen.
     private static let atOnce = 32
     /// The most that one charge counts, so that the next call is not held for long.
     private static let maxCharge = 64
 
-    private let users: NIOLockedValueBox<BucketTable<UserID>>
+    private let users: UserBuckets
 
     /// - Parameter calls: a user's sustained rate per second, or 0 for no limit. Bursts run at twice that.
     init(calls: Int) {
         let peak = calls > 0 ? RateLimit(perSecond: UInt64(calls) * 2, atOnce: UInt64(Self.atOnce)) : nil
-        users = NIOLockedValueBox(BucketTable(peak))
+        users = UserBuckets(peak)
     }
 
     /// Waits for the call's turn, but at most `limit` nanoseconds.
@@ -30,11 +29,9 @@ final class CallPace: Sendable {
     }
 
     /// Takes a turn, or returns the nanoseconds until the next one.
-    func take(_ user: UserID, now: NIODeadline = .now()) -> UInt64? {
-        users.withLockedValue { $0.take(user, now: now.uptimeNanoseconds) }
-    }
+    func take(_ user: UserID, now: NIODeadline = .now()) -> UInt64? { users.take(user, now: now) }
 
     func charge(_ user: UserID, calls: Int, now: NIODeadline = .now()) {
-        users.withLockedValue { $0.charge(user, min(calls, Self.maxCharge), now: now.uptimeNanoseconds) }
+        users.charge(user, min(calls, Self.maxCharge), now: now)
     }
 }

@@ -15,6 +15,7 @@ struct AdminMiddleware: Middleware {
             }
             return name
         }
+        context.credential.set()
         return try await audit.run(request, context, by: name, next)
     }
 }

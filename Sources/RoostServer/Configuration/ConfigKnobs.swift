@@ -39,6 +39,7 @@ package enum ConfigKnobs {
             .init("failed_logins_per_minute", \.failedLoginsPerMinute, 0...1_000_000),
             .init("handshakes_per_second_address", \.handshakesPerSecondAddress, 0...1_000_000),
             .init("max_connections_per_address", \.maxConnectionsPerAddress, 0...10_000_000),
+            .init("anonymous_requests_per_second", \.anonymousRequestsPerSecond, 0...1_000_000),
             .init("limit_loopback", \.limitLoopback, 0...1),
             .init("password_min", \.passwordMin, 1...128),
             .init("max_link_queue_bytes", \.maxLinkQueueBytes, 16_777_216...4_294_967_296),

@@ -30,6 +30,7 @@ struct TransferRoutes {
     ) async throws -> FileTicket {
         let ticket = try await FileTicket.verify(request, purpose, of: context.id("id"), at: node)
         try await limits.admitCall(of: ticket.user)
+        context.credential.set()
         let (memory, part) = purpose == .upload ? (uploads, FileDirectory.blockSize) : (downloads, S3Bucket.readSize)
         context.held.set(try memory.take(part, for: ticket.user))
         return ticket

@@ -37,6 +37,7 @@ package struct APIContext: Sendable {
     var limits: CallLimits?
     /// Set by `APIKeyMiddleware`.
     var key: APIKey?
+    let credential: CredentialMark
     let audit = AuditNote()
     let held = HeldMemory()
 
@@ -44,6 +45,7 @@ package struct APIContext: Sendable {
         self.logger = logger
         address = call.address
         body = call.body
+        credential = call.credential
     }
 
     /// - Throws: 401 on routes without `AuthMiddleware`.

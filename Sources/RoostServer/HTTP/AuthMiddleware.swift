@@ -24,6 +24,7 @@ struct AuthMiddleware: Middleware {
             try await authenticator.caller(token, as: request.head.actingAs, needing: request.isRead ? .read : .write)
         }
         try await limits.admitCall(of: caller.user)
+        context.credential.set()
         var context = context
         context.authenticated = caller
         context.limits = limits

@@ -11,19 +11,33 @@ package struct ConnectionLimits: Sendable {
     package var perAddress = 0
     /// New connections per address and second. 0: no limit.
     package var newPerSecond = 0
-    /// Whether the two hold on loopback, where a proxy makes all connections.
+    /// The rate of `AnonymousPace`. 0: no limit.
+    package var anonymousPerSecond = 0
+    /// Whether these three hold on loopback, where a proxy makes all connections.
     package var includesLoopback = false
     /// TLS handshakes allowed just to send a refusal, both at once and per second.
     package var refusals = 64
 
     package init(total: Int) { self.total = total }
 
+    /// Those of the admin port.
+    package init(admin limits: ClusterConfig.Limits) {
+        total = 1_024
+        anonymousPerSecond = limits.anonymousRequestsPerSecond
+        includesLoopback = limits.limitLoopback != 0
+    }
+
     /// Those of the client port.
     package init(_ limits: ClusterConfig.Limits) {
+        self.init(admin: limits)
         total = limits.maxConnections
         perAddress = limits.maxConnectionsPerAddress
         newPerSecond = limits.handshakesPerSecondAddress
-        includesLoopback = limits.limitLoopback != 0
+    }
+
+    /// Whether limits by address hold for this one.
+    func apply(to address: ClientAddress, _ proxies: TrustedProxies) -> Bool {
+        (includesLoopback || !address.isLoopback) && !proxies.contains(address)
     }
 }
 
@@ -101,6 +115,17 @@ final class ConnectionGate: Sendable {
         }
     }
 
+    /// Gives a refused connection a place until it is closed, if there is plenty of room, so that its refusal can wait.
+    func lendPlace(to channel: any Channel) -> Bool {
+        let hasRoom = state.withLockedValue { state in
+            guard state.open < limits.total / 2 else { return false }
+            state.open += 1
+            return true
+        }
+        if hasRoom { channel.closeFuture.whenComplete { _ in self.state.withLockedValue { $0.open -= 1 } } }
+        return hasRoom
+    }
+
     /// Whether to spend a TLS handshake on telling a client that it is refused. If so, `endRefusal` must follow.
     func beginRefusal(now: UInt64) -> Bool {
         guard let rate = RateLimit(limits.refusals) else { return false }
@@ -114,8 +139,7 @@ final class ConnectionGate: Sendable {
     func endRefusal() { state.withLockedValue { $0.refusing -= 1 } }
 
     private func isCounted(_ address: ClientAddress) -> Bool {
-        (limits.perAddress > 0 || limits.newPerSecond > 0) && (limits.includesLoopback || !address.isLoopback)
-            && !proxies.contains(address)
+        (limits.perAddress > 0 || limits.newPerSecond > 0) && limits.apply(to: address, proxies)
     }
 }
 

@@ -8,6 +8,7 @@ package struct HTTPCall: Sendable {
     package var body: HTTPBody
     /// The caller's address.
     package var address: ClientAddress
+    let credential = CredentialMark()
 
     package init(
         head: HTTPRequestHead, body: HTTPBody = .whole(ByteBuffer()), address: ClientAddress = ClientAddress(nil)

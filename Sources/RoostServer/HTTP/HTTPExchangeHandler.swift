@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import NIOHTTP1
+internal import RoostCluster
 
 /// The bounds of one HTTP connection.
 package struct HTTPLimits: Sendable {
@@ -49,11 +50,16 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     /// Bytes read and discarded after the last response, so that a reset does not destroy it.
     private static let maxThrownAway = 65_536
 
+    /// Reads of the socket that an anonymous request may take before each further one waits for a turn.
+    private static let freeReads = 4
+
     private let service: any HTTPService
     private let limits: HTTPLimits
     private let gate: ConnectionGate?
     private let origins: CrossOrigin?
-    private let caller: (HTTPHeaders) -> ClientAddress
+    private let pace: AnonymousPace
+    private let peer: ClientAddress
+    private let proxies: TrustedProxies
     private var state = State.waitingForHead
     /// Of the call under way.
     private var body = IncomingBody()
@@ -69,20 +75,27 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     /// Responses not yet fully handed to the kernel.
     private var unwritten = 0
     private var thrownAway = 0
+    /// Of the call under way.
+    private var credential: CredentialMark?
+    private var reads = 0
+    private var turn: AnonymousPace.Ticket?
+    private var isRefunded = false
 
     /// - Parameters:
     ///   - gate: may close the connection while it is idle.
     ///   - origins: allowed by CORS; nil allows only the same origin.
-    ///   - caller: finds the client's address from the headers.
+    ///   - peer: the other end of the connection, which may be one of the `proxies`.
     init(
-        service: any HTTPService, limits: HTTPLimits, gate: ConnectionGate?, origins: CrossOrigin?,
-        caller: @escaping (HTTPHeaders) -> ClientAddress
+        service: any HTTPService, limits: HTTPLimits, gate: ConnectionGate?, pace: AnonymousPace,
+        origins: CrossOrigin?, peer: ClientAddress, proxies: TrustedProxies
     ) {
         self.service = service
         self.limits = limits
         self.gate = gate
         self.origins = origins
-        self.caller = caller
+        self.pace = pace
+        self.peer = peer
+        self.proxies = proxies
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
@@ -91,6 +104,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
 
     func channelInactive(context: ChannelHandlerContext) {
         disarm()
+        cancelTurn()
         work?.cancel()
         body.fail(.unavailable("the connection was closed"))
         if case .upgraded = state {} else { state = .closed }
@@ -114,6 +128,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
 
     func channelReadComplete(context: ChannelHandlerContext) {
         if case .gathering(let head) = state { answer(head, context) }
+        paceReading(context)
         context.fireChannelReadComplete()
     }
 
@@ -161,8 +176,10 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         case (.answering, .end):
             body.end()
             waitForService(context)
-        case (.ending, .body(let bytes)), (.lingering, .body(let bytes)):
-            thrownAway += bytes.readableBytes
+        case (.ending, _), (.lingering, _):
+            // Even a part without bytes takes time to parse.
+            thrownAway += 256
+            if case .body(let bytes) = part { thrownAway += bytes.readableBytes }
             // Stop reading. Leaving the rest in the kernel until the deadline is cheaper.
             if thrownAway > Self.maxThrownAway { _ = context.channel.setOption(.autoRead, value: false) }
         default: break
@@ -192,7 +209,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
         let service = service
         let eventLoop = context.eventLoop
-        var call = HTTPCall(head: head, address: caller(head.headers))
+        var call = HTTPCall(head: head, address: proxies.caller(by: peer, head.headers))
+        credential = call.credential
         if body.isWhole {
             call.body = .whole(body.take())
         } else {
@@ -209,7 +227,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             let answer = if let preflight { HTTPAnswer.reply(preflight) } else { await service.answer(call) }
             eventLoop.execute {
                 let (handler, context) = bound.value
-                handler.deliver(answer, context)
+                handler.deliverInTurn(answer, to: call.address, context)
             }
         }
     }
@@ -235,6 +253,56 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         arm(limits.bodyMilliseconds, context)
         _ = context.channel.setOption(.autoRead, value: true)
         return promise.futureResult
+    }
+
+    // MARK: Anonymous work
+
+    private var isReadingAnonymously: Bool {
+        switch state {
+        case .waitingForHead: true
+        case .answering: body.isAwaited && credential?.isSet != true
+        case .gathering, .writing, .ending, .lingering, .upgraded, .closed: false
+        }
+    }
+
+    /// Slows down input that never amounts to a request, such as empty lines or a byte at a time.
+    private func paceReading(_ context: ChannelHandlerContext) {
+        guard isReadingAnonymously, pace.applies(to: peer) else { return }
+        reads += 1
+        guard reads > Self.freeReads else { return }
+        _ = context.channel.setOption(.autoRead, value: false)
+        inTurn(of: peer, cost: 1, context) { handler, context in
+            if handler.isReadingAnonymously { _ = context.channel.setOption(.autoRead, value: true) }
+        }
+    }
+
+    /// Only now is it known whether the call was anonymous. Holding its response back also holds back the next request.
+    private func deliverInTurn(_ answer: HTTPAnswer, to caller: ClientAddress, _ context: ChannelHandlerContext) {
+        if credential?.isSet == true {
+            if !isRefunded, pace.applies(to: peer) { pace.refundConnection() }
+            isRefunded = true
+        } else if case .answering = state, case .reply(let reply) = answer, pace.applies(to: caller) {
+            return inTurn(of: caller, cost: AnonymousPace.cost(of: reply), context) { $0.deliver(answer, $1) }
+        }
+        deliver(answer, context)
+    }
+
+    private func inTurn(
+        of address: ClientAddress, cost: Int, _ context: ChannelHandlerContext,
+        _ proceed: @escaping @Sendable (HTTPExchangeHandler, ChannelHandlerContext) -> Void
+    ) {
+        cancelTurn()
+        let eventLoop = context.eventLoop
+        let bound = NIOLoopBound((handler: self, context: context), eventLoop: eventLoop)
+        turn = pace.enqueue(for: address, cost: cost) {
+            eventLoop.execute { proceed(bound.value.handler, bound.value.context) }
+        }
+        if turn == nil { context.close(promise: nil) }
+    }
+
+    private func cancelTurn() {
+        if let turn { pace.cancel(turn) }
+        turn = nil
     }
 
     // MARK: Answering
@@ -327,6 +395,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             return arm(limits.writeMilliseconds, context)
         }
         state = .waitingForHead
+        reads = 0
         arm(limits.idleMilliseconds, context)
         while let part = waiting.popFirst() {
             take(part, context)
@@ -361,8 +430,9 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         pipeline.removeHandler(context: context, promise: nil)
         let removed = channel.eventLoop.makePromise(of: Void.self)
         removed.futureResult.whenComplete { _ in
-            channel.pipeline.fireChannelReadComplete()
+            // In this order, because the new handlers may stop the reading again.
             _ = channel.setOption(.autoRead, value: true)
+            channel.pipeline.fireChannelReadComplete()
         }
         pipeline.removeHandler(context: decoder, promise: removed)
     }

@@ -1,20 +1,22 @@
 internal import Logging
+internal import NIOConcurrencyHelpers
 package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import RoostCluster
 
 /// Listens on one address and passes requests to a service.
 package final class HTTPListener: Sendable {
     private let channel: any Channel
-    private let gate: ConnectionGate
+    private let setup: ConnectionSetup
 
     /// The port really listened on, for those who asked for port 0.
     package var port: Int { channel.localAddress?.port ?? 0 }
-    package var openConnections: Int { gate.open }
+    package var openConnections: Int { setup.gate.open }
 
-    private init(channel: any Channel, gate: ConnectionGate) {
+    private init(channel: any Channel, setup: ConnectionSetup) {
         self.channel = channel
-        self.gate = gate
+        self.setup = setup
     }
 
     /// - Throws: what binding throws, such as `IOError` with `EADDRINUSE`.
@@ -24,6 +26,9 @@ package final class HTTPListener: Sendable {
         service: any HTTPService
     ) async throws -> HTTPListener {
         let gate = ConnectionGate(limits: connections, proxies: proxies)
+        let pace = AnonymousPace(limits: connections, proxies: proxies, usesTLS: tls != nil, loop: group.any())
+        let setup = ConnectionSetup(
+            gate: gate, pace: pace, limits: limits, proxies: proxies, origins: origins, tls: tls, service: service)
         let bootstrap = ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -38,48 +43,83 @@ package final class HTTPListener: Sendable {
             .childChannelOption(
                 .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 64, initial: 1_024, maximum: 16_384)
             )
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    let address = ClientAddress(channel.remoteAddress)
-                    let now = NIODeadline.now().uptimeNanoseconds
-                    var service = service
-                    var place: ConnectionGate?
-                    switch gate.enter(address, now: now) {
-                    case .entered:
-                        place = gate
-                        channel.closeFuture.whenComplete { _ in gate.leave(address) }
-                    case .refused(let retryAfter) where tls == nil:
-                        return try channel.pipeline.syncOperations.addHandler(
-                            OverloadedHandler(retryAfter: retryAfter, origins: origins))
-                    case .refused(let retryAfter):
-                        guard gate.beginRefusal(now: now) else { throw ChannelError.operationUnsupported }
-                        channel.closeFuture.whenComplete { _ in gate.endRefusal() }
-                        service = OverloadedService(retryAfter: retryAfter)
-                    }
-                    var decoding = NIOHTTPDecoderLimitConfiguration()
-                    decoding.maxHeaderFieldSize = 16_384
-                    decoding.maxHeaderListSize = 32_768
-                    decoding.maxHeaderFieldCount = 100
-                    let decoder = HTTPRequestDecoder(
-                        leftOverBytesStrategy: .forwardBytes, limitConfiguration: decoding)
-                    let pipeline = channel.pipeline.syncOperations
-                    if let tls { try pipeline.addHandler(tls.handler()) }
-                    try pipeline.addHandler(HTTPResponseEncoder())
-                    // It only buffers data sent after a WebSocket handshake that is pending or refused.
-                    try pipeline.addHandler(ByteToMessageHandler(decoder, maximumBufferSize: 65_536))
-                    try pipeline.addHandler(
-                        HTTPExchangeHandler(service: service, limits: limits, gate: place, origins: origins) {
-                            headers in
-                            proxies.caller(by: address, headers)
-                        })
-                }
-            }
+            .childChannelInitializer { setup.admit($0) }
         let channel = try await bootstrap.bind(host: host, port: port).get()
-        return HTTPListener(channel: channel, gate: gate)
+        return HTTPListener(channel: channel, setup: setup)
     }
 
-    /// Stops accepting. Open connections stay.
+    /// Stops accepting. Open connections stay, unless they are still waiting for their turn.
     package func stop() async {
         try? await channel.close().get()
+        while let waiting = setup.unread.withLockedValue({ $0.popFirst() }) { try? await waiting.close().get() }
+    }
+}
+
+/// Takes a new connection through the port's limits, and gives it its handlers.
+private struct ConnectionSetup: Sendable {
+    let gate: ConnectionGate
+    let pace: AnonymousPace
+    let limits: HTTPLimits
+    let proxies: TrustedProxies
+    let origins: CrossOrigin?
+    let tls: ListenerTLS?
+    let service: any HTTPService
+    /// Connections that wait for their turn. Their event loop does not know them yet, and would never close them.
+    let unread = NIOLockedValueBox(WaitingLine<any Channel>())
+
+    /// The socket is not read until the result succeeds, and is closed if it fails.
+    func admit(_ channel: any Channel) -> EventLoopFuture<Void> {
+        let address = ClientAddress(channel.remoteAddress)
+        let decision = gate.enter(address, now: NIODeadline.now().uptimeNanoseconds)
+        if decision == .entered { channel.closeFuture.whenComplete { [gate] _ in gate.leave(address) } }
+        let waits = pace.applies(to: address) && (decision == .entered || gate.lendPlace(to: channel))
+        let turn = waits ? turn(of: channel, from: address) : channel.eventLoop.makeSucceededVoidFuture()
+        return turn.flatMapThrowing {
+            switch decision {
+            case .entered: try addHandlers(to: channel, from: address, service, gate)
+            case .refused(let retryAfter) where tls == nil:
+                try channel.pipeline.syncOperations.addHandler(
+                    OverloadedHandler(retryAfter: retryAfter, origins: origins))
+            case .refused(let retryAfter):
+                guard gate.beginRefusal(now: NIODeadline.now().uptimeNanoseconds) else {
+                    throw ChannelError.operationUnsupported
+                }
+                channel.closeFuture.whenComplete { _ in gate.endRefusal() }
+                try addHandlers(to: channel, from: address, OverloadedService(retryAfter: retryAfter), nil)
+            }
+        }
+    }
+
+    /// A connection that waits counts as idle, so it makes room when the port is full.
+    private func turn(of channel: any Channel, from address: ClientAddress) -> EventLoopFuture<Void> {
+        let place = gate.wait(channel)
+        let entry = unread.withLockedValue { $0.append(channel) }
+        let deadline = channel.eventLoop.scheduleTask(in: .milliseconds(Int64(limits.headMilliseconds))) {
+            channel.close(promise: nil)
+        }
+        return pace.turn(of: channel, from: address).always { _ in
+            deadline.cancel()
+            gate.resume(place)
+            unread.withLockedValue { $0.remove(entry) }
+        }
+    }
+
+    private func addHandlers(
+        to channel: any Channel, from address: ClientAddress, _ service: any HTTPService, _ gate: ConnectionGate?
+    ) throws {
+        var decoding = NIOHTTPDecoderLimitConfiguration()
+        decoding.maxHeaderFieldSize = 16_384
+        decoding.maxHeaderListSize = 32_768
+        decoding.maxHeaderFieldCount = 100
+        let decoder = HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes, limitConfiguration: decoding)
+        let pipeline = channel.pipeline.syncOperations
+        if let tls { try pipeline.addHandler(tls.handler()) }
+        try pipeline.addHandler(HTTPResponseEncoder())
+        // It only buffers data sent after a WebSocket handshake that is pending or refused.
+        try pipeline.addHandler(ByteToMessageHandler(decoder, maximumBufferSize: 65_536))
+        try pipeline.addHandler(
+            HTTPExchangeHandler(
+                service: service, limits: limits, gate: gate, pace: pace, origins: origins, peer: address,
+                proxies: proxies))
     }
 }

@@ -138,7 +138,7 @@ struct NodeProcess: Sendable {
         let files = FileStore(node: node, dataDirectory: own.dataDirectory, core: loop, logger: logger)
         let admin = try await listen(
             security.adminHost, own.adminPort, key: "admin_port", loop, config, tls: certificates.admin,
-            connections: ConnectionLimits(total: 1_024),
+            connections: ConnectionLimits(admin: config.limits),
             // A drain is answered when it is over.
             extraMilliseconds: config.timing.drainMilliseconds,
             AdminAPI(

@@ -14,6 +14,7 @@ struct APIKeyMiddleware: Middleware {
             }
             return try await node.withinHTTPTimeout { try await keys.key(secret) }
         }
+        context.credential.set()
         var context = context
         context.key = key
         return try await audit.run(request, context, by: key.auditName, next)

@@ -12,6 +12,9 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
     /// The same after a protocol error, when its frames can no longer be parsed.
     static let brokenDeadline = TimeAmount.milliseconds(500)
 
+    /// How far beyond its user's rate a connection is read after its client has hung up.
+    private static let maxDebtAtEnd = TimeAmount.seconds(1)
+
     private enum State {
         /// Until the session has taken the socket: what arrives waits, and the socket is not read.
         case attaching
@@ -102,9 +105,16 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
     }
 
     private func pause(_ context: ChannelHandlerContext) {
-        let wait = rest(reader.takeCount(), bytesRead)
+        // Bytes that are only thrown away are cheap, and a client may have to get rid of them to see our close frame.
+        let wait = rest(reader.takeCount(), isOpen ? bytesRead : bytesRead / 64)
+        let hasRead = bytesRead > 0
         bytesRead = 0
-        guard let wait, resting == nil, case .open = state else { return }
+        guard let wait, context.channel.isActive else { return }
+        guard resting == nil else {
+            // Once the client has hung up, NIO reads all that the kernel holds without a pause, and that can be megabytes.
+            if hasRead, wait > Self.maxDebtAtEnd { context.close(promise: nil) }
+            return updateReading()
+        }
         let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
         resting = context.eventLoop.scheduleTask(in: wait) {
             bound.value.resting = nil
@@ -114,8 +124,11 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
     }
 
     private func updateReading() {
-        guard case .open = state, let context else { return }
-        _ = context.channel.setOption(.autoRead, value: isWanted && resting == nil)
+        switch state {
+        case .open: _ = context?.channel.setOption(.autoRead, value: isWanted && resting == nil)
+        case .closing: _ = context?.channel.setOption(.autoRead, value: resting == nil)
+        case .attaching, .closed: break
+        }
     }
 
     private func attached(_ session: any SessionEvents) {
@@ -226,7 +239,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         case .open(let session): state = .closing(session)
         }
         sendClose(code: code, reason: reason)
-        _ = context.channel.setOption(.autoRead, value: true)
+        updateReading()
         if isBroken {
             context.flush()
             context.close(mode: .output, promise: nil)

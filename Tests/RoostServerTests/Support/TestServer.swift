@@ -49,8 +49,10 @@ struct TestServer {
                 outbound: outbound,
                 logger: logger))
         let log = RecentLog()
+        var adminConnections = ConnectionLimits(admin: node.configuration.limits)
+        adminConnections.total = 16
         let admin = try await HTTPListener.start(
-            group: loop, host: "127.0.0.1", port: 0, limits: limits, connections: ConnectionLimits(total: 16),
+            group: loop, host: "127.0.0.1", port: 0, limits: limits, connections: adminConnections,
             service: AdminAPI(
                 node: node, passwords: passwords, tokens: AdminTokens(adminTokens, isOpen: adminTokens.isEmpty),
                 pages: PageGuard(node.configuration, isOpen: adminTokens.isEmpty), loop: LoopMonitor(),
