@@ -31,10 +31,11 @@ import Testing
         let lines = [user(2), user(1)].map { sender in
             (0..<100).count { _ in
                 _ = table.insert(message)
-                return table.takeLine(message.id, from: sender) != nil
+                return table.takeLine("delivering", message.id, from: sender) != nil
             }
         }
-        #expect(lines == [0, 8])
+        let next = table.takeLine("applied", message.id, from: user(1))
+        #expect(lines == [0, 2] && next != nil)
         table.remove(message)
         #expect(table.isEmpty)
     }

@@ -42,7 +42,7 @@ extension Node {
     }
 
     func trace(_ step: String, _ id: MessageID, from sender: UserID, _ details: @autoclosure () -> Logger.Metadata) {
-        guard !traces.isEmpty, let parent = traces.takeLine(id, from: sender) else { return }
+        guard !traces.isEmpty, let parent = traces.takeLine(step, id, from: sender) else { return }
         parent.log(step, details().merging(["message_id": "\(id)"]) { $1 }, to: context.logger)
     }
 }

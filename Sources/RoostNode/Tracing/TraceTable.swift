@@ -25,11 +25,11 @@ struct TraceTable: Sendable {
     }
 
     private static let capacity = 16_384
-    /// A client can repeat an id as often as it likes.
-    private static let maxLines = 8
+    /// For each step. A client can repeat an id as often as it likes, and large groups are served in many parts.
+    private static let maxLines = 2
 
     var budget = TraceBudget()
-    private var traces: [Key: (parent: TraceParent, lines: Int)] = [:]
+    private var traces: [Key: (parent: TraceParent, lines: [String: Int])] = [:]
 
     var isEmpty: Bool { traces.isEmpty }
 
@@ -38,17 +38,17 @@ struct TraceTable: Sendable {
     /// False if the message is traced already, or the table is full.
     mutating func insert(_ message: TracedMessage) -> Bool {
         guard traces.count < Self.capacity, !contains(message) else { return false }
-        traces[Key(sender: message.sender, id: message.id)] = (message.parent, 0)
+        traces[Key(sender: message.sender, id: message.id)] = (message.parent, [:])
         return true
     }
 
     mutating func remove(_ message: TracedMessage) { traces[Key(sender: message.sender, id: message.id)] = nil }
 
     /// Nil if no line is to be logged about this message.
-    mutating func takeLine(_ id: MessageID, from sender: UserID) -> TraceParent? {
+    mutating func takeLine(_ step: String, _ id: MessageID, from sender: UserID) -> TraceParent? {
         let key = Key(sender: sender, id: id)
-        guard let (parent, lines) = traces[key], lines < Self.maxLines else { return nil }
-        traces[key] = (parent, lines + 1)
+        guard let (parent, lines) = traces[key], lines[step, default: 0] < Self.maxLines else { return nil }
+        traces[key]?.lines[step, default: 0] += 1
         return parent
     }
 }
