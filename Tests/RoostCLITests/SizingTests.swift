@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct SizingTests {
     private func plan(_ change: (inout Sizing.Load) -> Void, _ costs: [UnitCost: Double] = [:]) -> Sizing? {
-        var load = Sizing.Load(users: 1_000, messagesADay: 86_400, sessions: 100, contentBytes: 100, days: 1, peak: 1)
+        var load = Sizing.Load(messagesADay: 86_400, sessions: 100, contentBytes: 100, days: 1, peak: 1)
         change(&load)
         return Sizing.smallest(for: load) { costs[$0] ?? 0 }
     }

@@ -9,19 +9,24 @@ private let newRelease = ProcessInfo.processInfo.environment["ROOST_KEEP_RELEASE
 extension ProcessSuite {
     /// See `Tests/Releases/README.md`.
     @Suite("Data of released versions") struct ReleaseTests {
+        enum Source: CaseIterable { case tables, log, backup }
+
         @Test(
             "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(6)),
-            arguments: ["1.0"], [false, true])
-        func opens(release: String, fromLogAlone: Bool) async throws {
+            arguments: ["1.0"], Source.allCases)
+        func opens(release: String, from source: Source) async throws {
             let folder = releases.appending(path: release)
-            if release == newRelease, !fromLogAlone { try await KeptNode.record(into: folder) }
+            if release == newRelease, source == .tables { try await KeptNode.record(into: folder) }
             let kept = try JSON(Data(contentsOf: folder.appending(path: "answers.json")))
             let cluster = try ProcessCluster(nodes: 1, settings: KeptNode.settings)
             defer { cluster.remove() }
             try await cluster.tar("-xzf", folder.appending(path: "data.tar.gz").path)
-            if fromLogAlone {
+            let data = URL(fileURLWithPath: cluster.directory + "/data/node-1")
+            if source == .backup {
+                try FileManager.default.removeItem(at: data)
+                try await cluster.useBackup("restore", "--from")
+            } else if source == .log {
                 // What a new replica does: it derives all state from the old entries.
-                let data = URL(fileURLWithPath: cluster.directory + "/data/node-1")
                 for partition in 0..<2 { try Data().write(to: data.appending(path: "rebuild-\(partition)")) }
                 try FileManager.default.removeItem(at: data.appending(path: "search.db"))
             }
@@ -34,7 +39,7 @@ extension ProcessSuite {
                 #expect(old["answer"].losses(in: now, at: path) == [])
             }
             try await node.carryOn(group: try #require(kept["group"].string), file: try #require(kept["file"].string))
-            #expect(cluster.logs.contains("damaged") == fromLogAlone, "\(cluster.logs)")
+            #expect(cluster.logs.contains("damaged") == (source == .log), "\(cluster.logs)")
         }
     }
 }
@@ -45,6 +50,7 @@ private struct KeptNode {
     /// Unlike a token, an API key does not expire.
     let key: String
 
+    /// Devices expire ten years after the recording, which is the longest allowed.
     static let settings = """
         ,"partitions":2,"security":{"scrypt_log_n":10},"files":{"min_free_bytes":0},
         "limits":{"device_expiry_seconds":315360000},
@@ -103,11 +109,12 @@ private struct KeptNode {
                 ]}
 
                 """
+            try await cluster.useBackup("backup", "--to")
             try #require(try await cluster.terminate(0) == .code(0))
             try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
             try Data(answers.utf8).write(to: folder.appending(path: "answers.json"))
             // Certificates expire, and the node issues new ones.
-            try await cluster.tar("-czf", folder.appending(path: "data.tar.gz").path, "--exclude=tls", "data/node-1")
+            try await cluster.tar("-czf", folder.appending(path: "data.tar.gz").path, "--exclude=tls", "data/node-1", "backup")
         }
     }
 
@@ -181,6 +188,12 @@ private struct KeptNode {
 }
 
 extension ProcessCluster {
+    fileprivate func useBackup(_ command: String, _ option: String) async throws {
+        let arguments = [command, option, directory + "/backup", "--config", configPath]
+        let child = try await RoostProgram.run(arguments, in: directory)
+        guard child.status == .code(0) else { throw HarnessError(child.errors) }
+    }
+
     fileprivate func tar(_ arguments: String...) async throws {
         let tar = try ChildProcess("tar", ["-C", directory] + arguments, log: directory + "/tar")
         guard try await tar.exited() == .code(0) else { throw HarnessError(tar.errors) }

@@ -6,7 +6,7 @@ struct PlanCommand: ParsableCommand {
         abstract: "Estimate how many machines a load needs, and how large.",
         discussion: "docs/sizing.md has the measurements behind the estimate, and says what it leaves out.")
 
-    private static let usual = Sizing.Load(users: 0, messagesADay: 0, sessions: 0)
+    private static let usual = Sizing.Load(messagesADay: 0, sessions: 0)
 
     @Option(help: "Number of accounts.")
     var users: Int
@@ -39,8 +39,9 @@ struct PlanCommand: ParsableCommand {
             guard value >= 1, value <= 1e12 else { throw Failure("\(option) must be 1 to 1000000000000", .usage) }
             return value
         }
+        let users = Int(try checked("--users", Double(users)))
         return try Sizing.Load(
-            users: checked("--users", Double(users)), messagesADay: checked("--messages-a-day", Double(messagesADay)),
+            messagesADay: checked("--messages-a-day", Double(messagesADay)),
             sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
             receivers: checked("--receivers", receivers), contentBytes: checked("--size", Double(size)),
             days: checked("--days", Double(days)), peak: checked("--peak", peak), hasTLS: !behindProxy)

@@ -1,7 +1,8 @@
+internal import RoostProtocol
+
 /// The smallest cluster that carries a load at its peak with one node down.
 struct Sizing {
     struct Load {
-        var users: Double
         var messagesADay: Double
         /// At the peak.
         var sessions: Double
@@ -16,7 +17,7 @@ struct Sizing {
         var messagesASecond: Double { messagesADay / 86_400 * peak }
     }
 
-    static let maxNodes = 64
+    static let maxNodes = Ring.maxMembers
     private static let replicas = 3.0
     /// Everything is planned to be half used.
     private static let headroom = 2.0
@@ -59,5 +60,5 @@ struct Sizing {
     }
 
     /// Enough for every node to lead two after the cluster has grown fourfold.
-    var partitions: Int { [32, 64, 128, 256].first { $0 >= nodes * 8 } ?? 512 }
+    var partitions: Int { [32, 64, 128, 256, 512].first { $0 >= nodes * 8 } ?? 1_024 }
 }
