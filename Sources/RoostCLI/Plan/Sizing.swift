@@ -50,8 +50,7 @@ struct Sizing {
         diskBytes = Self.headroom * stored * (load.contentBytes + cost(.storedBytes))
 
         let session = 1e3 * (cost(.sessionKilobytes) + (load.hasTLS ? cost(.tlsKilobytes) : 0))
-        let state = stored * cost(.messageIDBytes)
-        memoryBytes = Self.headroom * (1e6 * cost(.nodeMegabytes) + sessions * session + state)
+        memoryBytes = Self.headroom * (1e6 * cost(.nodeMegabytes) + sessions * session)
     }
 
     /// A node has one event loop, so more cores do not let it carry more.

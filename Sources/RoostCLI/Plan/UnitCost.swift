@@ -6,7 +6,6 @@ enum UnitCost: String, CaseIterable {
     case nodeMegabytes = "MB of memory for a busy node"
     case sessionKilobytes = "kB of memory for a session"
     case tlsKilobytes = "kB of memory for a session's TLS"
-    case messageIDBytes = "bytes of memory for a stored message, on each replica"
     case storedBytes = "bytes of disk for a message beyond its content, on each replica"
 
     var value: Double {
@@ -17,7 +16,6 @@ enum UnitCost: String, CaseIterable {
         case .nodeMegabytes: 198
         case .sessionKilobytes: 42
         case .tlsKilobytes: 44
-        case .messageIDBytes: 1.5
         case .storedBytes: 284
         }
     }
