@@ -114,7 +114,8 @@ private struct KeptNode {
             try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
             try Data(answers.utf8).write(to: folder.appending(path: "answers.json"))
             // Certificates expire, and the node issues new ones.
-            try await cluster.tar("-czf", folder.appending(path: "data.tar.gz").path, "--exclude=tls", "data/node-1", "backup")
+            try await cluster.tar(
+                "-czf", folder.appending(path: "data.tar.gz").path, "--exclude=tls", "data/node-1", "backup")
         }
     }
 

@@ -16,7 +16,7 @@ enum UnitCost: String, CaseIterable {
         case .nodeMegabytes: 198
         case .sessionKilobytes: 42
         case .tlsKilobytes: 44
-        case .storedBytes: 284
+        case .storedBytes: 315
         }
     }
 }
