@@ -119,9 +119,9 @@ import Testing
     }
 
     static let bad: [Bad] = [
-        Bad("", "cluster.json:1:1: the file ends too early"),
-        Bad("{\n  \"cluster\": dev}", "cluster.json:2:14: not a JSON value"),
-        Bad("{\"a\": 1, \"a\": 2}", "cluster.json:1:13: duplicate key \"a\""),
+        Bad("", "cluster.json:1:1: unexpected end of the text"),
+        Bad("{\n  \"cluster\": dev}", "cluster.json:2:14: unexpected character"),
+        Bad("{\"a\": 1, \"a\": 2}", "cluster.json:1:10: duplicate key \"a\""),
         Bad("[]", "cluster.json: must be an object, not an array"),
         Bad("{}", "cluster: is missing"),
         Bad(#"{"cluster": 1}"#, "cluster: must be a string, not a number"),

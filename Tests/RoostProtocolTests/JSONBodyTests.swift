@@ -10,15 +10,15 @@ import Testing
             (#"{"A":1,"a":2}"#, nil),
         ] as [(String, String?)])
     func duplicatesAreNamed(_ text: String, _ name: String?) throws {
-        #expect(try JSONBody.duplicate(in: ByteBuffer(string: text)) == name)
+        #expect(try JSONBody(ByteBuffer(string: text)).duplicate == name)
     }
 
     @Test(arguments: ["", " ", "[]", "7", "{", #"{"a"}"#, #"{"a":1,}"#, #"{"a":1}{"#, #"{"a":"\ud800"}"#, "nul"])
     func whatIsNoObjectIsRefused(_ text: String) {
-        #expect(throws: FrameError.self) { try JSONBody.duplicate(in: ByteBuffer(string: text)) }
+        #expect(throws: FrameError.self) { try JSONBody(ByteBuffer(string: text)).duplicate }
     }
 
     @Test func bytesThatAreNotUTF8AreRefused() {
-        #expect(throws: FrameError.self) { try JSONBody.duplicate(in: ByteBuffer(bytes: [0x7b, 0xff, 0x7d])) }
+        #expect(throws: FrameError.self) { try JSONBody(ByteBuffer(bytes: [0x7b, 0xff, 0x7d])).duplicate }
     }
 }

@@ -16,7 +16,7 @@ enum SendVerdict: Sendable, Equatable {
     init(_ result: WebhookResult, maxContent: Int) throws(WebhookFailure) {
         let response = try result.get()
         guard response.isSuccess else { throw WebhookFailure("the endpoint answered \(response.status)") }
-        do { _ = try JSONBody.duplicate(in: response.body) } catch {
+        do { _ = try JSONBody(response.body).duplicate } catch {
             throw WebhookFailure("the answer is not a JSON object: \(error.detail)")
         }
         func text(_ field: String) -> String? { JSONBody.raw(field, in: response.body).flatMap(JSONBody.text) }

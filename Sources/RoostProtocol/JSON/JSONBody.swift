@@ -1,25 +1,57 @@
-public import NIOCore
+package import NIOCore
 
-/// Checks a JSON object before somebody else's decoder reads it: as strictly as frames are read (RFC 8259, UTF-8, no
-/// lone surrogates, nesting up to 64).
-public enum JSONBody {
+/// A JSON object that owns its bytes, such as the body of an HTTP call. It is read as strictly as frames are, except
+/// that null counts as absent.
+package struct JSONBody: Sendable, JSONReadable {
+    private var text = ByteBuffer()
+    private var fields: [String: JSONSpan] = [:]
+    /// The first name that appears twice, if any.
+    package private(set) var duplicate: String?
+
+    package init() {}
+
+    package init(_ text: ByteBuffer) throws(FrameError) {
+        self.text = text
+        try JSONObject.read(text) {
+            for (name, value) in $0.fields where fields.updateValue(value.span, forKey: name) != nil {
+                duplicate = duplicate ?? name
+            }
+        }
+    }
+
+    package static var expected: String { "an object" }
+    package init?(json: JSONNode) { try? self.init(ByteBuffer(json: json) ?? ByteBuffer()) }
+
+    package var names: [String] { fields.keys.sorted() }
+
+    package func required<Value: JSONReadable>(_ name: StaticString) throws(FrameError) -> Value {
+        guard let span = fields[name.description] else { throw .missing(name) }
+        guard let value = text.withUnsafeReadableBytes({ Value(json: JSONNode(bytes: $0, span: span)) }) else {
+            throw .invalid(name, Value.expected)
+        }
+        return value
+    }
+
+    package func optional<Value: JSONReadable>(_ name: StaticString) throws(FrameError) -> Value? {
+        try changed(name) ?? nil
+    }
+
+    /// For updates: nil if the field is absent, and an inner nil if it is null.
+    package func changed<Value: JSONReadable>(_ name: StaticString) throws(FrameError) -> Value?? {
+        guard let span = fields[name.description] else { return nil }
+        return span.kind == .null ? .some(nil) : try required(name) as Value
+    }
 
     /// The value of a field byte for byte; nil if there is none, or the text is no object.
-    public static func raw(_ name: String, in text: ByteBuffer) -> ByteBuffer? {
+    package static func raw(_ name: String, in text: ByteBuffer) -> ByteBuffer? {
         try? JSONObject.read(text) { $0.fields.last { $0.name == name }?.value.slice(of: text) }
     }
 
     /// What people read of a message: a content that is a string, or the field `text` of an object.
-    public static func text(of content: ByteBuffer) -> String? {
+    package static func text(of content: ByteBuffer) -> String? {
         content.withUnsafeReadableBytes { bytes in
             if let object = try? JSONObject(bytes) { return object["text"]?.string }
-            return try? JSONNode(bytes: bytes, span: JSONScanner.check(bytes)).string
+            return try? JSONNode.root(of: bytes).string
         }
-    }
-
-    /// The first duplicate field name, if any.
-    public static func duplicate(in text: ByteBuffer) throws(FrameError) -> String? {
-        var names: Set<String> = []
-        return try JSONObject.read(text) { $0.fields.first { !names.insert($0.name).inserted }?.name }
     }
 }

@@ -2,9 +2,16 @@ internal import NIOCore
 internal import RoostModel
 
 /// A value in a text that the scanner has accepted. Each accessor returns nil for a value of another kind.
-struct JSONNode {
+package struct JSONNode {
     let bytes: UnsafeRawBufferPointer
     let span: JSONSpan
+
+    package func error(_ reason: String) -> JSONError { JSONError(offset: span.range.lowerBound, reason: reason) }
+
+    /// The only value of a text.
+    package static func root(of bytes: UnsafeRawBufferPointer) throws(JSONError) -> Self {
+        Self(bytes: bytes, span: try JSONScanner.check(bytes))
+    }
 
     /// The value as it is written. It shares the storage of `text`, the buffer that was scanned.
     func slice(of text: ByteBuffer) -> ByteBuffer? {
@@ -17,7 +24,7 @@ struct JSONNode {
     }
 
     /// What an array holds; nil if `read` refuses an element.
-    func elements<Element>(_ read: (JSONNode) -> Element?) -> [Element]? {
+    package func elements<Element>(_ read: (JSONNode) -> Element?) -> [Element]? {
         guard span.kind == .array else { return nil }
         var scanner = JSONScanner(bytes, at: span.range.lowerBound)
         var found: [Element]? = []
@@ -27,12 +34,24 @@ struct JSONNode {
         return found
     }
 
+    /// The fields of an object, in their order.
+    package var members: [(name: JSONNode, value: JSONNode)]? {
+        guard span.kind == .object else { return nil }
+        var scanner = JSONScanner(bytes, at: span.range.lowerBound)
+        var found: [(name: JSONNode, value: JSONNode)] = []
+        try? scanner.object(depth: 0) { found.append((Self(bytes: bytes, span: $0), Self(bytes: bytes, span: $1))) }
+        return found
+    }
+
     /// What an object holds; nil if `read` refuses a field.
     func entries<Entry>(_ read: (String, JSONNode) -> Entry?) -> [Entry]? {
-        guard let fields = object?.fields else { return nil }
-        let entries = fields.compactMap(read)
-        return entries.count == fields.count ? entries : nil
+        guard let members else { return nil }
+        let entries = members.compactMap { read($0.name.unquoted, $0.value) }
+        return entries.count == members.count ? entries : nil
     }
+
+    /// A number as it is written.
+    package var number: String? { span.kind == .number ? String(decoding: bytes[span.range], as: UTF8.self) : nil }
 
     /// The UUID that a string spells, in any case.
     var uuid: UUID128? {
@@ -57,7 +76,7 @@ struct JSONNode {
         return result
     }
 
-    var bool: Bool? {
+    package var bool: Bool? {
         span.kind == .bool ? bytes[span.range.lowerBound] == UInt8(ascii: "t") : nil
     }
 
@@ -73,8 +92,7 @@ struct JSONNode {
             case UInt8(ascii: "-"): negative = true
             case UInt8(ascii: "."): decimals = 0
             case UInt8(ascii: "e"), UInt8(ascii: "E"):
-                let text = String(decoding: bytes[span.range], as: UTF8.self)
-                return Double(text).flatMap { Int64(exactly: ($0 * 1_000_000).rounded(.toNearestOrEven)) }
+                return Double(json: self).flatMap { Int64(exactly: ($0 * 1_000_000).rounded(.toNearestOrEven)) }
             default:
                 if decimals == 6 { continue }
                 if decimals >= 0 { decimals += 1 }
@@ -95,7 +113,7 @@ struct JSONNode {
         return over || above ? nil : sum
     }
 
-    var string: String? { span.kind == .string ? unquoted : nil }
+    package var string: String? { span.kind == .string ? unquoted : nil }
 
     /// A string of 1 to `limit` bytes.
     func string(upTo limit: Int) -> String? { string.flatMap { (1...limit).contains($0.utf8.count) ? $0 : nil } }
@@ -103,7 +121,7 @@ struct JSONNode {
     private var inner: Slice<UnsafeRawBufferPointer> { bytes[span.range.lowerBound + 1..<span.range.upperBound - 1] }
 
     /// The text of a value that is known to be a string.
-    var unquoted: String {
+    package var unquoted: String {
         guard span.escaped else { return String(decoding: inner, as: UTF8.self) }
         var units: [UInt8] = []
         units.reserveCapacity(inner.count)

@@ -1,8 +1,8 @@
 /// Why a text is not JSON.
-struct JSONError: Error, Equatable {
+package struct JSONError: Error, Equatable {
     /// The offset of the first invalid byte.
-    var offset: Int
-    var reason: String
+    package var offset: Int
+    package var reason: String
 }
 
 /// The position of a JSON value in a text, without surrounding white space.

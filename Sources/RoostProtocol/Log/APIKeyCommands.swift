@@ -4,11 +4,10 @@ public import RoostModel
 /// What the cluster keeps of a key that an application's back end calls with.
 public struct APIKey: Sendable, Equatable, WireRecord {
     /// Each includes those before it.
-    public enum Scope: UInt8, Sendable, Comparable, CaseIterable {
+    public enum Scope: UInt8, Sendable, Comparable, NamedCase, JSONReadable {
         case read = 1
         case write, admin
 
-        public var name: String { "\(self)" }
         public static func < (a: Scope, b: Scope) -> Bool { a.rawValue < b.rawValue }
     }
 

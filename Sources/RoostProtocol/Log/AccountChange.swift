@@ -33,7 +33,7 @@ public struct ProfileChange: Sendable, Equatable, WireRecord {
 }
 
 /// Who may write to somebody first, or put them into a group.
-public enum Reachability: UInt8, Sendable, CaseIterable {
+public enum Reachability: UInt8, Sendable, NamedCase, JSONReadable {
     case everyone = 0
     /// Those whom they have written to.
     case contacts = 1

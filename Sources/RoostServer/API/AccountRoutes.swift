@@ -13,28 +13,14 @@ struct AccountRoutes {
     let accounts: AccountGate
 
     /// The body of both calls.
-    struct Credentials: Decodable {
-        var username: String
-        var password: String
-        var role: String?
-        /// For a login: restricts the token to this device.
-        var deviceID: String?
+    struct Credentials {
+        let username: String
+        let password: String
+        let role: AccountRole?
 
-        enum CodingKeys: String, CodingKey {
-            case username, password, role
-            case deviceID = "device_id"
-        }
-
-        func device() throws -> DeviceID? {
-            guard let deviceID else { return nil }
-            guard let device = DeviceID(ofClient: deviceID) else { throw Problem.wrongDevice }
-            return device
-        }
-
-        func accountRole() throws -> AccountRole? {
-            guard let role else { return nil }
-            guard let known = AccountRole(name: role) else { throw Problem.invalid("role must be user or admin") }
-            return known
+        init(_ body: JSONBody) throws(FrameError) {
+            (username, password) = try (body.required("username"), body.required("password"))
+            role = try body.optional("role")
         }
     }
 
@@ -66,8 +52,8 @@ struct AccountRoutes {
             throw Problem(.forbidden, "registration_closed", "registration is closed: ask for an account")
         }
         try limits.admitRegistration(from: context.address)
-        let credentials = try request.json(Credentials.self)
-        let role = try credentials.accountRole() ?? .user
+        let credentials = try Credentials(request.json())
+        let role = credentials.role ?? .user
         if role != .user {
             guard let token = request.bearerToken else { throw Problem.forbidden("only an admin can create admins") }
             let caller = try await tokens.verify(token)
@@ -91,15 +77,15 @@ struct AccountRoutes {
     }
 
     private func login(_ request: Request, _ context: APIContext) async throws -> Response {
-        let credentials = try request.json(Credentials.self)
-        let wanted = try credentials.accountRole()
-        let device = try credentials.device()
+        let body = try request.json()
+        let credentials = try Credentials(body)
+        let device = try body.device()
         let user = UsernameRules.userID(of: credentials.username)
         let guesser = Guesser(
             user: user, address: context.address, token: await formerToken(in: request, of: user))
         let check = PasswordCheck(node: node, passwords: passwords, limits: limits)
         guard let account = try await check.account(with: credentials.password, by: guesser) else { throw Self.refused }
-        let role = wanted ?? account.role
+        let role = credentials.role ?? account.role
         guard role == .user || account.role == .admin else {
             throw Problem.forbidden("the account does not have this role")
         }
@@ -127,5 +113,14 @@ extension JSONText {
             $0.field("expires_in", issued.expiresIn)
             $0.field("user_id", user.description)
         }
+    }
+}
+
+extension JSONBody {
+    /// The device that a new token is restricted to, if any.
+    func device() throws -> DeviceID? {
+        guard let name: String = try optional("device_id") else { return nil }
+        guard let device = DeviceID(ofClient: name) else { throw Problem.wrongDevice }
+        return device
     }
 }

@@ -25,43 +25,25 @@ struct ConversationRoutes {
         }
     }
 
-    private struct CreateBody: Decodable {
-        var id: String?
-        var type: String
-        var name: String?
-        var userIDs: [String]?
-
-        enum CodingKeys: String, CodingKey {
-            case id, type, name
-            case userIDs = "user_ids"
-        }
-
-        init(from decoder: any Decoder) throws {
-            try decoder.refuseFields(notIn: CodingKeys.self)
-            let fields = try decoder.container(keyedBy: CodingKeys.self)
-            id = try fields.decodeIfPresent(String.self, forKey: .id)
-            type = try fields.decode(String.self, forKey: .type)
-            name = try fields.decodeIfPresent(String.self, forKey: .name)
-            userIDs = try fields.decodeIfPresent([String].self, forKey: .userIDs)
-        }
-    }
-
     /// Each member is a row on every replica.
     private static func calls(changing members: Int) -> Int { 1 + members / 2 }
 
     private func create(_ request: Request, _ context: APIContext) async throws -> Response {
-        let body = try request.json(CreateBody.self)
-        let caller = try context.caller(calls: Self.calls(changing: body.userIDs?.count ?? 0))
-        guard let type = ConversationType(name: body.type) else {
-            throw Problem.invalid("type must be direct, group, channel or self")
+        let body = try request.json()
+        // A typo would silently create the wrong conversation.
+        if let unknown = body.names.first(where: { !["id", "type", "name", "user_ids"].contains($0) }) {
+            throw Problem.invalid("there is no field \(unknown)")
         }
-        if let name = body.name, !DisplayName.isAllowed(name) {
+        let type: ConversationType = try body.required("type")
+        let name: String? = try body.optional("name")
+        let written: [String] = try body.optional("user_ids") ?? []
+        let caller = try context.caller(calls: Self.calls(changing: written.count))
+        if let name, !DisplayName.isAllowed(name) {
             throw Problem.invalid("name must be \(DisplayName.rule)")
         }
-        let written = body.userIDs ?? []
         let listed = try users(written, "user_ids", atMost: node.configuration.limits.maxMembers)
         let others = listed.filter { $0 != caller.user }
-        let id = try await conversationID(body.id, type, caller.user, others)
+        let id = try await conversationID(body.optional("id"), type, caller.user, others)
         if type == .direct {
             if let known = try await node.ask(ConversationRead(id, for: caller.user)) {
                 return try await node.answer(known)
@@ -71,7 +53,7 @@ struct ConversationRoutes {
             try await node.requireWelcome(caller.user, by: others, as: written)
         }
         let command = CreateConversationCommand(
-            id: id, type: type, name: body.name, creator: caller.user, members: others)
+            id: id, type: type, name: name, creator: caller.user, members: others)
         guard case .conversation(var made) = try await node.apply(.createConversation(command)) else {
             throw Problem(Rejection.unavailable)
         }
@@ -82,13 +64,12 @@ struct ConversationRoutes {
 
     /// The id from the body, or a new one. Direct and self conversations derive it from their users.
     private func conversationID(
-        _ given: String?, _ type: ConversationType, _ creator: UserID, _ others: [UserID]
+        _ given: ConversationID?, _ type: ConversationType, _ creator: UserID, _ others: [UserID]
     ) async throws -> ConversationID {
         switch type {
         case .group, .channel:
             guard let given else { return ConversationID(await node.makeUUID()) }
-            guard let id = ConversationID(given) else { throw Problem.invalid("id must be a UUID") }
-            return id
+            return given
         case .direct, .self:
             guard given == nil else { throw Problem.invalid("id cannot be chosen for direct and self conversations") }
             if type == .direct {
@@ -134,26 +115,15 @@ struct ConversationRoutes {
         }
     }
 
-    private struct MembersBody: Decodable {
-        var userIDs: [String]
-        var action: String
-
-        enum CodingKeys: String, CodingKey {
-            case userIDs = "user_ids"
-            case action
-        }
-    }
-
     private func change(_ request: Request, _ id: ConversationID, _ context: APIContext) async throws -> Response {
-        let body = try request.json(MembersBody.self)
-        let caller = try context.caller(calls: Self.calls(changing: body.userIDs.count))
-        guard let action = MembershipAction(name: body.action) else {
-            throw Problem.invalid("action must be add, remove, promote or demote")
-        }
-        let users = try users(body.userIDs, "user_ids", atMost: node.configuration.limits.maxMembers)
+        let body = try request.json()
+        let written: [String] = try body.required("user_ids")
+        let action: MembershipAction = try body.required("action")
+        let caller = try context.caller(calls: Self.calls(changing: written.count))
+        let users = try users(written, "user_ids", atMost: node.configuration.limits.maxMembers)
         guard !users.isEmpty else { throw Problem.invalid("user_ids must name at least one user") }
         if action == .add {
-            try await node.requireWelcome(caller.user, by: users.filter { $0 != caller.user }, as: body.userIDs)
+            try await node.requireWelcome(caller.user, by: users.filter { $0 != caller.user }, as: written)
         }
         let command = ChangeMembersCommand(conversation: id, actor: caller.user, users: users, action: action)
         try await node.apply(.changeMembers(command))

@@ -40,13 +40,8 @@ struct DeviceRoutes {
         return .object { $0.field("status", "removed") }
     }
 
-    private struct LogoutBody: Decodable {
-        var everywhere: Bool?
-    }
-
     private func logout(_ request: Request, _ caller: Caller) async throws -> Response {
-        let body = try request.optionalJSON(LogoutBody.self)
-        let everywhere = body?.everywhere == true
+        let everywhere = try request.json(mayBeEmpty: true).optional("everywhere") ?? false
         if everywhere { try await revoke(.all, caller.user) }
         // A provider's token may be dated ahead, so that `.all` misses it.
         if !everywhere || caller.credential == .provider { try await revoke(.token(caller.token), caller.user) }

@@ -29,19 +29,15 @@ struct PasswordRoutes {
         return .json { $0.token(issued, of: caller.user) }
     }
 
-    private struct Body: Decodable {
-        var old: String
-        var new: String
-    }
-
     /// Revokes all of the account's tokens, and returns a new one.
     private func change(_ request: Request, _ context: APIContext) async throws -> Response {
         let caller = try context.caller()
-        let body = try request.json(Body.self)
-        let account = try await account(of: caller, with: body.old, as: "old", context)
+        let body = try request.json()
+        let new: String = try body.required("new")
+        let account = try await account(of: caller, with: body.required("old"), as: "old", context)
         let accounts = Accounts(node: node, passwords: passwords)
-        try accounts.require(body.new, of: account.role)
-        let hash = try await accounts.hash(body.new, for: .init(context.address, caller.user))
+        try accounts.require(new, of: account.role)
+        let hash = try await accounts.hash(new, for: .init(context.address, caller.user))
         // Hashing is slow, and the token may have been revoked or the password reset in the meantime.
         try await self.accounts.confirm(caller)
         try await node.apply(.changeAccount(.init(caller.user, .passwordHash(hash, replacing: account.passwordHash))))
@@ -52,22 +48,19 @@ struct PasswordRoutes {
         return try await token(for: changed, caller)
     }
 
-    private struct Farewell: Decodable {
-        var password: String?
-        var messages: String?
-    }
-
     /// One log entry ends the account. Its leader cleans up afterwards, whatever happens to this node.
     private func delete(_ request: Request, _ context: APIContext) async throws -> Response {
         let caller = try context.caller()
-        let body = request.body.readableBytes > 0 ? try request.json(Farewell.self) : Farewell()
+        let body = try request.json(mayBeEmpty: true)
         let cleanup: AccountCleanup =
-            switch request.query("messages") ?? body.messages {
+            switch try request.query("messages") ?? body.optional("messages") {
             case nil, "keep": .keepMessages
             case "remove": .removeMessages
             default: throw Problem.invalid("messages must be keep or remove")
             }
-        if let password = body.password { _ = try await account(of: caller, with: password, as: "password", context) }
+        if let password: String = try body.optional("password") {
+            _ = try await account(of: caller, with: password, as: "password", context)
+        }
         try await accounts.confirm(caller)
         try await node.apply(.changeAccount(.init(caller.user, .deleted(cleanup))))
         accounts.forget(caller.user)

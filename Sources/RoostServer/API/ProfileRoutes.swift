@@ -26,33 +26,24 @@ struct ProfileRoutes {
         try await node.apply(.changeAccount(.init(user, .hidesReceipts(hides))))
     }
 
-    private struct Change: Decodable {
-        var hidesReceipts: Bool?
-
-        enum CodingKeys: String, CodingKey { case hidesReceipts = "hide_receipts" }
-    }
-
     /// What is left out stays as it is; null removes it.
     private func change(_ request: Request, _ context: APIContext) async throws -> Response {
-        let body = try request.json(Change.self)
-        let caller = try context.caller(calls: body.hidesReceipts == nil ? 1 : node.callsOfAll)
-        let change = try request.profileChange()
-        if let hides = body.hidesReceipts { try await hideReceipts(hides, of: caller.user) }
+        let body = try request.json()
+        let hides: Bool? = try body.optional("hide_receipts")
+        let caller = try context.caller(calls: hides == nil ? 1 : node.callsOfAll)
+        let change = try body.profileChange()
+        if let hides { try await hideReceipts(hides, of: caller.user) }
         try await node.apply(.changeAccount(.init(caller.user, .profile(change))))
         return try await get(caller)
     }
 }
 
-extension Request {
+extension JSONBody {
     /// `name`, `avatar` and `meta` of the body.
     func profileChange() throws -> ProfileChange {
-        guard let shown = try optionalJSON(NameAndAvatar.self) else { return ProfileChange() }
-        try shown.check()
-        var change = ProfileChange(name: shown.name, avatar: shown.avatar)
-        if let meta = JSONBody.raw("meta", in: body).map({ String(buffer: $0) }) {
-            change.meta = .some(meta == "null" ? nil : meta)
-        }
-        return change
+        let meta: ByteBuffer?? = try changed("meta")
+        return try ProfileChange(
+            name: changedName(), avatar: changed("avatar"), meta: meta.map { $0.map { String(buffer: $0) } })
     }
 }
 

@@ -6,16 +6,6 @@ internal import RoostProtocol
 struct SettingsRoutes {
     let node: any NodeService
 
-    private struct Settings: Decodable {
-        var hideLastSeen: Bool?
-        var reachability: String?
-
-        enum CodingKeys: String, CodingKey {
-            case hideLastSeen = "hide_last_seen"
-            case reachability = "reachable_by"
-        }
-    }
-
     func add(to table: RouteTable) {
         table.get("/api/settings") { _, context in try await get(context.caller()) }
         table.put("/api/settings") { request, context in try await change(request, context.caller()) }
@@ -31,14 +21,10 @@ struct SettingsRoutes {
     }
 
     private func change(_ request: Request, _ caller: Caller) async throws -> Response {
-        let settings = try request.json(Settings.self)
-        var changes = settings.hideLastSeen.map { [AccountChange.hidesLastSeen($0)] } ?? []
-        if let text = settings.reachability {
-            guard let reachability = Reachability.allCases.first(where: { "\($0)" == text }) else {
-                throw Problem.invalid("reachable_by must be everyone, contacts or nobody")
-            }
-            changes.append(.reachability(reachability))
-        }
+        let body = try request.json()
+        var changes: [AccountChange] = []
+        if let hides: Bool = try body.optional("hide_last_seen") { changes.append(.hidesLastSeen(hides)) }
+        if let who: Reachability = try body.optional("reachable_by") { changes.append(.reachability(who)) }
         guard !changes.isEmpty else { throw Problem.invalid("give hide_last_seen, reachable_by or both") }
         for change in changes { try await node.apply(.changeAccount(.init(caller.user, change))) }
         return try await get(caller)

@@ -85,13 +85,9 @@ struct Accounts: Sendable {
         if AccountRecord.isExternal(username) { throw .invalid("a user named issuer:subject cannot have a password") }
     }
 
-    private struct Reset: Decodable {
-        var password: String
-    }
-
     /// Sets a password without asking for the old one, which ends all of the user's tokens.
     func resetPassword(of account: AccountRecord, _ request: Request, _ context: APIContext) async throws -> Response {
-        let password = try request.json(Reset.self).password
+        let password: String = try request.json().required("password")
         try requirePasswords(for: account.username)
         try require(password, of: account.role, byOperator: context.key == nil)
         let hash = try await hash(password, for: .init(context.address, account.user))

@@ -16,12 +16,10 @@ struct AdminAPIKeyRoutes {
             return .json { $0.array(keys) { json, key in json.object { $0.fields(of: key) } } }
         }
         table.post("/admin/apikeys") { request, context in
-            let order = try request.json(Order.self)
-            guard ConfigFile.isName(order.name) else { throw Problem.invalid("name \(ConfigFile.nameRule)") }
-            guard let scope = APIKey.Scope.allCases.first(where: { $0.name == order.scope ?? "write" }) else {
-                throw Problem.invalid("scope must be read, write or admin")
-            }
-            return try await create(order.name, scope, ChangeAPIKeysCommand(), context)
+            let body = try request.json()
+            let name: String = try body.required("name")
+            guard ConfigFile.isName(name) else { throw Problem.invalid("name \(ConfigFile.nameRule)") }
+            return try await create(name, body.optional("scope") ?? .write, ChangeAPIKeysCommand(), context)
         }
         table.post("/admin/apikeys/:id/rotate") { request, context in
             let grace = try request.query("grace_seconds", in: UInt32(0)...31_536_000) ?? Self.defaultGraceSeconds
@@ -33,11 +31,6 @@ struct AdminAPIKeyRoutes {
             try await node.apply(.changeAPIKeys(.init(end: key.id)))
             return .object { $0.field("status", "revoked") }
         }
-    }
-
-    private struct Order: Decodable {
-        var name: String
-        var scope: String?
     }
 
     private func keys() async throws -> [APIKey] {

@@ -43,11 +43,11 @@ struct AdminUserRoutes {
     }
 
     private func create(_ request: Request, _ context: APIContext) async throws -> Response {
-        let credentials = try request.json(AccountRoutes.Credentials.self)
-        context.audit.set("username=\(credentials.username) role=\(credentials.role ?? "user")")
+        let credentials = try AccountRoutes.Credentials(request.json())
+        context.audit.set("username=\(credentials.username) role=\(credentials.role ?? .user)")
         let account = try await Accounts(node: node, passwords: passwords).create(
             username: credentials.username, password: credentials.password,
-            role: credentials.accountRole() ?? .user, from: context.address, byOperator: true)
+            role: credentials.role ?? .user, from: context.address, byOperator: true)
         return .json { $0.account(account) }
     }
 

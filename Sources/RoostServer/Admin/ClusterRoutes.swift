@@ -27,16 +27,18 @@ struct ClusterRoutes {
     // MARK: The ring
 
     private func leave(_ request: Request, _ audit: AuditNote) async throws -> Response {
-        guard let name = try request.json(RingBody.self).node else { throw Problem.invalid("node_id is missing") }
+        let name = NodeID(try request.json().required("node_id") as String)
         audit.set("node_id=\(name.name)")
         return try answer(await node.leave(name), "leaving")
     }
 
     private func remove(_ request: Request, _ audit: AuditNote) async throws -> Response {
-        let body = try request.json(RingBody.self)
-        guard let name = body.node else { throw Problem.invalid("node_id is missing") }
-        audit.set("node_id=\(name.name) force=\(body.force)")
-        return try answer(await node.remove(name, force: body.force), "removed")
+        let body = try request.json()
+        let name = NodeID(try body.required("node_id") as String)
+        // A string, because it comes from a command line.
+        let force = try body.optional("force") == "true"
+        audit.set("node_id=\(name.name) force=\(force)")
+        return try answer(await node.remove(name, force: force), "removed")
     }
 
     private func answer(_ result: Result<Void, RingRefusal>, _ status: String) throws -> Response {
@@ -194,18 +196,4 @@ extension JSONText {
             $0.field("since", Timestamps.rfc3339(view.since))
         }
     }
-}
-
-/// Both values are strings, because they come from a command line.
-private struct RingBody: Decodable {
-    private let name: String?
-    private let forceText: String?
-
-    enum CodingKeys: String, CodingKey {
-        case name = "node_id"
-        case forceText = "force"
-    }
-
-    var node: NodeID? { name.map { NodeID($0) } }
-    var force: Bool { forceText == "true" }
 }

@@ -18,45 +18,19 @@ struct FileRoutes {
         }
     }
 
-    private struct Body: Decodable {
-        var name: String
-        var type: String
-        var size: UInt64
-        var width: UInt32?
-        var height: UInt32?
-        var preview: String?
-
-        func check(maxSize: Int) throws(Problem) {
-            guard name.utf8.count <= Attachment.maxName, DisplayName.isAllowed(name) else {
-                throw .invalid("name must have 1 to \(Attachment.maxName) bytes, and no control characters")
-            }
-            // No comma, because a browser goes by the last type of a list.
-            guard type.utf8.count <= Attachment.maxType, type.utf8.allSatisfy({ $0 < 0x7f }),
-                type.wholeMatch(of: /[\w.+-]+\/[\w.+-]+( *; *[\w-]+=([\w.+-]+|"[\w ,.+-]*"))*/) != nil
-            else { throw .invalid("type must be a media type such as image/png or application/octet-stream") }
-            guard size > 0 else { throw .invalid("size must be at least 1") }
-            guard size <= maxSize else {
-                throw Problem(.payloadTooLarge, "too_large", "size: a file may have at most \(maxSize) bytes")
-            }
-            guard preview?.utf8.count ?? 0 <= Attachment.maxPreview else {
-                throw .invalid("preview must have at most \(Attachment.maxPreview) bytes")
-            }
-        }
-    }
-
     private func announce(_ request: Request, _ user: UserID) async throws -> Response {
-        let body = try request.json(Body.self)
+        let body = try request.json()
+        let file = makeID(for: user)
+        let attachment = try Attachment(
+            file: file, name: body.required("name"), type: body.required("type"), size: body.required("size"),
+            width: body.optional("width"), height: body.optional("height"), preview: body.optional("preview"))
         let settings = node.configuration.files
         guard settings.maxFileBytes > 0 else { throw Problem.forbidden("uploads are turned off on this server") }
         let allowance = settings.bytesPerDayUser
-        try body.check(maxSize: allowance > 0 ? min(settings.maxFileBytes, allowance) : settings.maxFileBytes)
-        let share = allowance > 0 ? max(Double(body.size) / Double(allowance), 1 / Self.filesPerDay) : 0
+        try attachment.check(maxSize: allowance > 0 ? min(settings.maxFileBytes, allowance) : settings.maxFileBytes)
+        let share = allowance > 0 ? max(Double(attachment.size) / Double(allowance), 1 / Self.filesPerDay) : 0
         let cost = Int64(share * Double(FileRecord.day))
 
-        let file = makeID(for: user)
-        let attachment = Attachment(
-            file: file, name: body.name, type: body.type, size: body.size, width: body.width, height: body.height,
-            preview: body.preview)
         switch await node.propose(.file(FileCommand(file, .announce(attachment, owner: user, cost: cost)))) {
         case .rejected(.rateLimited):
             throw Problem.rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)
@@ -70,7 +44,7 @@ struct FileRoutes {
                 $0.object("upload") {
                     $0.field("method", "PUT")
                     $0.field("url", url)
-                    $0.object("headers") { $0.field("content-type", body.type) }
+                    $0.object("headers") { $0.field("content-type", attachment.type) }
                 }
             }
         }
@@ -105,5 +79,24 @@ struct FileRoutes {
             response.headers.add(name: "location", value: url)
         }
         return response
+    }
+}
+
+extension Attachment {
+    fileprivate func check(maxSize: Int) throws(Problem) {
+        guard name.utf8.count <= Attachment.maxName, DisplayName.isAllowed(name) else {
+            throw .invalid("name must have 1 to \(Attachment.maxName) bytes, and no control characters")
+        }
+        // No comma, because a browser goes by the last type of a list.
+        guard type.utf8.count <= Attachment.maxType, type.utf8.allSatisfy({ $0 < 0x7f }),
+            type.wholeMatch(of: /[\w.+-]+\/[\w.+-]+( *; *[\w-]+=([\w.+-]+|"[\w ,.+-]*"))*/) != nil
+        else { throw .invalid("type must be a media type such as image/png or application/octet-stream") }
+        guard size > 0 else { throw .invalid("size must be at least 1") }
+        guard size <= maxSize else {
+            throw Problem(.payloadTooLarge, "too_large", "size: a file may have at most \(maxSize) bytes")
+        }
+        guard preview?.utf8.count ?? 0 <= Attachment.maxPreview else {
+            throw .invalid("preview must have at most \(Attachment.maxPreview) bytes")
+        }
     }
 }

@@ -66,6 +66,10 @@ extension Problem {
 
     package static let tooLarge = Problem(.payloadTooLarge, "too_large", "the body is larger than this server allows")
 
+    init(_ error: FrameError) {
+        self.init(error.code == .tooLarge ? .payloadTooLarge : .badRequest, error.code.rawValue, error.detail)
+    }
+
     /// What a partition's refusal means over HTTP.
     package init(_ rejection: Rejection) {
         switch rejection {

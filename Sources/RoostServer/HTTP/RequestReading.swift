@@ -5,33 +5,17 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension Request {
-    /// Decodes the body as a JSON object.
-    /// - Throws: 415 if a web page sends another content type; 400 naming the wrong or duplicate field.
-    func json<Body: Decodable>(_ type: Body.Type) throws -> Body {
-        guard let value = try optionalJSON(type) else {
-            throw Problem(.badRequest, "invalid_json", "the body must be a JSON object")
+    /// The body as a JSON object. Its errors become a 400 that names the field.
+    /// - Throws: 415 if a web page sends another content type.
+    func json(mayBeEmpty: Bool = false) throws(Problem) -> JSONBody {
+        guard head.headers["origin"].isEmpty || head.headers.isJSON else { throw .notJSON }
+        if mayBeEmpty, body.readableBytes == 0 { return JSONBody() }
+        let json: JSONBody
+        do { json = try JSONBody(body) } catch {
+            throw Problem(.badRequest, "invalid_json", "the body is not a JSON object: \(error.detail)")
         }
-        return value
-    }
-
-    /// Like `json`, but returns nil if there is no body.
-    func optionalJSON<Body: Decodable>(_ type: Body.Type) throws -> Body? {
-        guard head.headers["origin"].isEmpty || head.headers.isJSON else { throw Problem.notJSON }
-        return try Self.decode(type, body)
-    }
-
-    private static func decode<Body: Decodable>(_ type: Body.Type, _ bytes: ByteBuffer) throws -> Body? {
-        guard bytes.readableBytes > 0 else { return nil }
-        do {
-            if let name = try JSONBody.duplicate(in: bytes) { throw Problem.invalid("duplicate field \(name)") }
-        } catch let flaw as FrameError {
-            throw Problem(.badRequest, "invalid_json", "the body is not a JSON object: \(flaw.detail)")
-        }
-        do {
-            return try JSONDecoder().decode(type, from: Data(bytes.readableBytesView))
-        } catch let error as DecodingError {
-            throw Problem(error)
-        }
+        if let name = json.duplicate { throw .invalid("duplicate field \(name)") }
+        return json
     }
 
     func query(_ name: String) -> String? { items[name] }
@@ -64,23 +48,6 @@ extension Request {
     func users(_ name: String, atMost limit: Int) throws(Problem) -> [UserID] {
         guard let text = query(name), !text.isEmpty else { return [] }
         return try RoostServer.users(text.split(separator: ",").map(String.init), name, atMost: limit)
-    }
-}
-
-private struct FieldName: CodingKey {
-    let stringValue: String
-    var intValue: Int? { nil }
-    init(stringValue: String) { self.stringValue = stringValue }
-    init?(intValue: Int) { nil }
-}
-
-extension Decoder {
-    /// Refuses unknown fields, for bodies in which a typo would silently change the meaning.
-    func refuseFields<Key: CodingKey>(notIn keys: Key.Type) throws {
-        let names = try container(keyedBy: FieldName.self).allKeys.map(\.stringValue)
-        if let unknown = names.sorted().first(where: { Key(stringValue: $0) == nil }) {
-            throw Problem.invalid("there is no field \(unknown)")
-        }
     }
 }
 
@@ -132,32 +99,5 @@ extension APIContext {
         guard let text = parameters[name[...]]?.removingPercentEncoding, let user = UsernameRules.userID(named: text)
         else { throw .invalid("\(name) must be a user's id or username") }
         return user
-    }
-}
-
-extension Problem {
-    init(_ error: DecodingError) {
-        switch error {
-        case .keyNotFound(let key, let context):
-            self = .missing(Self.field(context.codingPath + [key]))
-        case .valueNotFound(_, let context), .typeMismatch(_, let context):
-            guard !context.codingPath.isEmpty else {
-                self.init(.badRequest, "invalid_json", "the body must be a JSON object")
-                return
-            }
-            self = .invalid("\(Self.field(context.codingPath)) has the wrong type")
-        case .dataCorrupted(let context):
-            guard !context.codingPath.isEmpty else {
-                self.init(.badRequest, "invalid_json", "the body is not valid JSON")
-                return
-            }
-            self = .invalid("\(Self.field(context.codingPath)) has a wrong value")
-        @unknown default: self.init(.badRequest, "invalid_json", "the body is not as expected")
-        }
-    }
-
-    private static func field(_ path: [any CodingKey]) -> String {
-        path.map { $0.intValue.map { "[\($0)]" } ?? $0.stringValue }.joined(separator: ".")
-            .replacing(".[", with: "[")
     }
 }

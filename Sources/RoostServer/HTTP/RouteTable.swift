@@ -1,5 +1,6 @@
 package import Logging
 internal import NIOHTTP1
+internal import RoostProtocol
 
 /// The routes of one port. Every path answers 405 to the methods it does not have.
 package final class RouteTable {
@@ -23,7 +24,10 @@ package final class RouteTable {
         let parts = path.split(separator: "/")
         let index = open.firstIndex { $0.parts == parts } ?? open.endIndex
         if index == open.endIndex { open.append(Path(parts: parts)) }
-        open[index].methods.append((method, handler))
+        let checked: Handler = { request, context in
+            do { return try await handler(request, context) } catch let error as FrameError { throw Problem(error) }
+        }
+        open[index].methods.append((method, checked))
     }
 
     /// Puts what was added behind `middleware`, the first outermost; what is added later is not.

@@ -23,7 +23,7 @@ final class PushRoutes: Sendable {
             return .object { $0.field("vapid_public_key", key.publicKey) }
         }
         table.put("/api/devices/:id/push") { [self] request, context in
-            try await subscribe(device(context), subscription(request.json(Body.self)), context.caller())
+            try await subscribe(device(context), subscription(request.json()), context.caller())
         }
         table.delete("/api/devices/:id/push") { [self] _, context in
             try await node.apply(.unsubscribePush(.init(user: context.caller().user, device: device(context))))
@@ -87,55 +87,36 @@ final class PushRoutes: Sendable {
 
     // MARK: The body
 
-    private struct Body: Decodable {
-        var provider: String
-        var token: Token
-        var clear: Bool?
-    }
-
-    private enum Token: Decodable {
-        case text(String)
-        case browser(BrowserSubscription)
-
-        init(from decoder: any Decoder) throws {
-            self = if let text = try? String(from: decoder) { .text(text) } else { .browser(try .init(from: decoder)) }
-        }
-    }
-
-    /// What `PushSubscription.toJSON()` gives in a browser.
-    private struct BrowserSubscription: Decodable {
-        struct Keys: Decodable {
-            var p256dh: String
-            var auth: String
-        }
-        var endpoint: String
-        var keys: Keys
-    }
-
-    private func subscription(_ body: Body) throws -> PushSubscription {
-        switch (body.provider, body.token) {
-        case ("webhook", .text(let token)) where (1...Self.maxTokenBytes).contains(token.utf8.count):
-            return PushSubscription(.webhook, token: token, clears: body.clear ?? true)
-        case ("webhook", _): throw Problem.invalid("token must be a string of 1 to \(Self.maxTokenBytes) bytes")
-        case ("webpush", .browser(let browser)): return try subscription(browser, clears: body.clear)
-        case ("webpush", _): throw Problem.invalid("token must be the browser's subscription: {endpoint, keys}")
+    private func subscription(_ body: JSONBody) throws -> PushSubscription {
+        let clears: Bool? = try body.optional("clear")
+        switch try body.required("provider") as String {
+        case "webhook":
+            let token: String = try body.required("token")
+            guard (1...Self.maxTokenBytes).contains(token.utf8.count) else {
+                throw Problem.invalid("token must be a string of 1 to \(Self.maxTokenBytes) bytes")
+            }
+            return PushSubscription(.webhook, token: token, clears: clears ?? true)
+        case "webpush": return try subscription(body.required("token"), clears: clears)
         default: throw Problem.invalid("provider must be webpush or webhook")
         }
     }
 
-    private func subscription(_ browser: BrowserSubscription, clears: Bool?) throws -> PushSubscription {
-        guard browser.endpoint.utf8.count <= Self.maxTokenBytes,
-            let endpoint = WebPushEndpoint(browser.endpoint, allowPrivate: node.configuration.push.allowsPrivate)
+    /// - Parameter browser: what `PushSubscription.toJSON()` gives in a browser.
+    private func subscription(_ browser: JSONBody, clears: Bool?) throws -> PushSubscription {
+        let (url, given): (String, JSONBody) = try (browser.required("endpoint"), browser.required("keys"))
+        guard url.utf8.count <= Self.maxTokenBytes,
+            let endpoint = WebPushEndpoint(url, allowPrivate: node.configuration.push.allowsPrivate)
         else {
             throw Problem.invalid(
                 "token.endpoint must be a public https:// URL of at most \(Self.maxTokenBytes) bytes "
                     + "(a private one needs push.allow_private in cluster.json)")
         }
         func bytes(_ text: String) -> Data { Base64URL.decode(text.utf8.prefix { $0 != UInt8(ascii: "=") }) ?? Data() }
-        guard let keys = WebPushKeys(p256dh: bytes(browser.keys.p256dh), auth: bytes(browser.keys.auth)) else {
+        guard let keys = try WebPushKeys(p256dh: bytes(given.required("p256dh")), auth: bytes(given.required("auth")))
+        else {
             throw Problem.invalid("token.keys must be base64url: p256dh an uncompressed P-256 point, auth 16 bytes")
         }
         return PushSubscription(
-            .webpush, token: browser.endpoint, keys: keys.stored, clears: clears ?? endpoint.toleratesSilentPushes)
+            .webpush, token: url, keys: keys.stored, clears: clears ?? endpoint.toleratesSilentPushes)
     }
 }

@@ -20,19 +20,6 @@ struct ServerMessageRoutes {
         }
     }
 
-    /// What the body has beside the fields of a `send` frame.
-    private struct Envelope: Decodable {
-        var sender: String?
-        var users: [String]?
-        var conversations: [String]?
-
-        enum CodingKeys: String, CodingKey {
-            case sender = "as"
-            case users = "to_users"
-            case conversations = "conversation_ids"
-        }
-    }
-
     private struct Accepted {
         var conversation: ConversationID
         var seq: UInt64
@@ -46,16 +33,20 @@ struct ServerMessageRoutes {
     }
 
     private func post(_ request: Request, _ context: APIContext, _ key: APIKey) async throws -> Response {
-        let envelope = try request.json(Envelope.self)
-        guard let name = envelope.sender ?? request.head.actingAs else { throw Problem.missing("as") }
-        let message = try message(in: request.body)
+        let body = try request.json()
+        let users: [String]? = try body.optional("to_users")
+        let conversations: [String]? = try body.optional("conversation_ids")
+        guard let name = try body.optional("as") ?? request.head.actingAs else { throw Problem.missing("as") }
+        let message = try ClientSend(
+            parsing: request.body, contentLimit: node.configuration.limits.maxContent, userID: UsernameRules.userID(of:)
+        )
         let sender = try await authenticator.caller(key, as: name, needing: .write).user
         context.audit.set("sender=\(sender)")
         var generator = SystemRandomNumberGenerator()
         let id =
             message.id ?? MessageID(.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator))
-        guard envelope.users == nil, envelope.conversations == nil else {
-            return try await send(copies(of: message, envelope), id, from: sender)
+        guard users == nil, conversations == nil else {
+            return try await send(copies(of: message, users ?? [], conversations ?? []), id, from: sender)
         }
         let accepted = try await send(message, id, from: sender)
         return .object {
@@ -64,22 +55,11 @@ struct ServerMessageRoutes {
         }
     }
 
-    private func message(in body: ByteBuffer) throws(Problem) -> ClientSend {
-        do {
-            return try ClientSend(
-                parsing: body, contentLimit: node.configuration.limits.maxContent, userID: UsernameRules.userID(of:))
-        } catch {
-            throw Problem(error.code == .tooLarge ? .payloadTooLarge : .badRequest, error.code.rawValue, error.detail)
-        }
-    }
-
-    private func copies(of message: ClientSend, _ envelope: Envelope) throws -> [ClientSend] {
+    private func copies(of message: ClientSend, _ users: [String], _ listed: [String]) throws -> [ClientSend] {
         guard message.conversation == nil, message.toUser == nil else {
             throw Problem.invalid("to_users and conversation_ids cannot be combined with to_user or conversation_id")
         }
-        let users = envelope.users ?? []
-        let conversations: [ConversationID] = try ids(
-            envelope.conversations ?? [], "conversation_ids", atMost: Self.maxTargets)
+        let conversations: [ConversationID] = try ids(listed, "conversation_ids", atMost: Self.maxTargets)
         guard (1...Self.maxTargets).contains(users.count + conversations.count) else {
             throw Problem.invalid("to_users and conversation_ids must have 1 to \(Self.maxTargets) entries together")
         }

@@ -32,11 +32,6 @@ struct ServerUserRoutes {
         return account
     }
 
-    private struct Access: Decodable {
-        var password: String?
-        var disabled: Bool?
-    }
-
     /// Writes only what differs, so a back end may repeat it at every sign-in without logging anybody out.
     private func upsert(_ request: Request, _ context: APIContext) async throws -> Response {
         let user = try context.user("user")
@@ -44,12 +39,14 @@ struct ServerUserRoutes {
         if former?.isDeleted == true {
             throw Problem(.notFound, "unknown_user", "the account was deleted, and its name cannot be used again")
         }
-        let (profile, access) = (try request.profileChange(), try request.optionalJSON(Access.self))
+        let body = try request.json(mayBeEmpty: true)
+        let profile = try body.profileChange()
+        let disabled: Bool? = try body.optional("disabled")
         let username = try former?.username ?? newUsername(context)
         var changes: [AccountChange] = []
         let shown = former?.profile ?? UserProfile(name: profile.name ?? nil)
         if profile.changes(shown) { changes.append(.profile(profile)) }
-        if let password = access?.password {
+        if let password: String = try body.optional("password") {
             context.audit.set("password")
             try accounts.requirePasswords(for: username)
             try accounts.require(password, of: former?.role ?? .user)
@@ -58,7 +55,7 @@ struct ServerUserRoutes {
                 changes.append(.passwordHash(try await accounts.hash(password, for: asker)))
             }
         }
-        if let disabled = access?.disabled, disabled != (former?.disabled ?? false) {
+        if let disabled, disabled != (former?.disabled ?? false) {
             context.audit.set("disabled=\(disabled)")
             changes.append(.disabled(disabled))
         }
@@ -69,7 +66,7 @@ struct ServerUserRoutes {
             return try await upsert(request, context)
         }
         for change in changes { try await node.apply(.changeAccount(.init(user, change))) }
-        if access?.disabled == true { await node.revokeSessions(of: user) }
+        if disabled == true { await node.revokeSessions(of: user) }
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
         return .object {
             $0.profile(of: account)
@@ -86,22 +83,12 @@ struct ServerUserRoutes {
         return AccountRecord.isExternal(name) ? name : UsernameRules.shown(name)
     }
 
-    private struct TokenOrder: Decodable {
-        var user: String
-        var device: String?
-
-        enum CodingKeys: String, CodingKey {
-            case user
-            case device = "device_id"
-        }
-    }
-
     private func mint(_ request: Request, _ context: APIContext) async throws -> Response {
         try context.apiKey(.write)
-        let order = try request.json(TokenOrder.self)
-        let device = order.device.flatMap { DeviceID(ofClient: $0) }
-        guard device?.text == order.device else { throw Problem.wrongDevice }
-        guard let user = UsernameRules.userID(named: order.user), let account = try await account(user, context) else {
+        let body = try request.json()
+        let name: String = try body.required("user")
+        let device = try body.device()
+        guard let user = UsernameRules.userID(named: name), let account = try await account(user, context) else {
             throw Problem(.unknownUser)
         }
         context.audit.set("user=\(user)")

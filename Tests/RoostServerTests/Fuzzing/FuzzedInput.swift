@@ -125,7 +125,7 @@ enum FuzzedInput {
     private static func clientFrame(_ text: ByteBuffer) -> String? {
         let isJSON: Bool
         do {
-            _ = try JSONBody.duplicate(in: text)
+            _ = try JSONBody(text).duplicate
             isJSON = true
         } catch {
             isJSON = false
