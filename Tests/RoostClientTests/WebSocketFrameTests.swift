@@ -1,22 +1,23 @@
 import NIOCore
+import RoostProtocol
 import Testing
 
 @testable import RoostClient
 
 @Suite struct WebSocketFrameTests {
-    private func read(_ bytes: [UInt8], max: Int = 1_000) throws(WebSocketViolation) -> [WebSocketInput] {
-        var reader = WebSocketFrameReader(maxMessage: max)
-        var inputs: [WebSocketInput] = []
+    private func read(_ bytes: [UInt8], max: Int = 1_000) -> [WebSocketReader.Event] {
+        var reader = WebSocketReader(maxFrame: max, isMasked: false)
+        var events: [WebSocketReader.Event] = []
         // A byte at a time: every boundary is met.
-        for byte in bytes {
-            var buffer = ByteBuffer(bytes: [byte])
-            reader.feed(&buffer)
-            while let input = try reader.next() { inputs.append(input) }
-        }
-        return inputs
+        for byte in bytes { reader.read(ByteBuffer(bytes: [byte]), into: &events) }
+        return events
     }
 
-    @Test func readsFramesOfAllLengths() throws {
+    private func failure(_ bytes: [UInt8], max: Int = 1_000) -> UInt16? {
+        if case .failed(let code, _) = read(bytes, max: max).last { code } else { nil }
+    }
+
+    @Test func readsFramesOfAllLengths() {
         for length in [0, 1, 125, 126, 127, 65_535, 65_536] {
             var bytes: [UInt8] = [0x81]
             if length < 126 {
@@ -27,18 +28,18 @@ import Testing
                 bytes += [127, 0, 0, 0, 0, 0, UInt8(length >> 16), UInt8(length >> 8 & 255), UInt8(length & 255)]
             }
             bytes += Array(repeating: UInt8(ascii: "a"), count: length)
-            #expect(try read(bytes, max: 70_000) == [.text(ByteBuffer(repeating: UInt8(ascii: "a"), count: length))])
+            #expect(read(bytes, max: 70_000) == [.text(ByteBuffer(repeating: UInt8(ascii: "a"), count: length))])
         }
     }
 
-    @Test func putsFragmentsTogetherWithAPingBetween() throws {
+    @Test func putsFragmentsTogetherWithAPingBetween() {
         let bytes: [UInt8] = [0x01, 2, 0x61, 0x62, 0x89, 1, 0x70, 0x00, 1, 0x63, 0x80, 1, 0x64]
-        #expect(try read(bytes) == [.ping(ByteBuffer(string: "p")), .text(ByteBuffer(string: "abcd"))])
+        #expect(read(bytes) == [.ping(ByteBuffer(string: "p")), .text(ByteBuffer(string: "abcd"))])
     }
 
-    @Test func readsAClose() throws {
-        #expect(try read([0x88, 4, 0x0f, 0xa1, 0x6e, 0x6f]) == [.close(code: 4001, reason: "no")])
-        #expect(try read([0x88, 0]) == [.close(code: nil, reason: "")])
+    @Test func readsAClose() {
+        #expect(read([0x88, 4, 0x0f, 0xa1, 0x6e, 0x6f]) == [.close(code: 4001, reason: "no")])
+        #expect(read([0x88, 0]) == [.close(code: nil, reason: "")])
     }
 
     @Test(
@@ -47,8 +48,7 @@ import Testing
             [0x01, 0, 0x81, 0],
         ] as [[UInt8]])
     func refusesWhatNoServerMaySend(_ bytes: [UInt8]) {
-        let error = #expect(throws: WebSocketViolation.self) { try read(bytes) }
-        #expect(error != .tooLarge)
+        #expect(failure(bytes) == 1002)
     }
 
     @Test(
@@ -56,19 +56,19 @@ import Testing
             [0x81, 126, 0x03, 0xe9], [0x81, 127, 0, 0, 0, 1, 0, 0, 0, 0], [0x81, 127, 0xff, 0, 0, 1, 0, 0, 0, 0],
         ] as [[UInt8]])
     func refusesWhatIsTooLargeBeforeItIsThere(_ bytes: [UInt8]) {
-        #expect(throws: WebSocketViolation.tooLarge) { try read(bytes) }
+        #expect(failure(bytes) == 1009)
     }
 
     @Test func fragmentsAreBoundedTogether() {
         let part = [0x01, 100] + Array(repeating: UInt8(0x61), count: 100)
         let more = [0x00, 100] + Array(repeating: UInt8(0x61), count: 100)
-        #expect(throws: WebSocketViolation.tooLarge) { try read(part + more + more, max: 250) }
+        #expect(failure(part + more + more, max: 250) == 1009)
     }
 
     @Test(arguments: [0, 1, 125, 126, 65_535, 65_536]) func writesMaskedFrames(_ length: Int) {
         let payload = ByteBuffer(bytes: (0..<length).map { UInt8(truncatingIfNeeded: $0) })
         var out = ByteBuffer(string: "before")
-        WebSocketFrameWriter.write(.text, payload.readableBytesView, mask: 0x0102_0304, into: &out)
+        WebSocketFrames.write(.text, payload, mask: 0x0102_0304, into: &out)
         out.moveReaderIndex(forwardBy: 6)
         #expect(out.readInteger(as: UInt8.self) == 0x81)
         let short = out.readInteger(as: UInt8.self) ?? 0

@@ -1,4 +1,5 @@
 import NIOCore
+import RoostProtocol
 import Testing
 
 @testable import RoostServer
@@ -65,7 +66,7 @@ import Testing
 
     @Test func closeFramesAreChecked() {
         #expect(read(TestFrame.make(.close, [])) == [.close(code: nil)])
-        #expect(read(TestFrame.make(.close, [0x0f, 0xa1, 97])) == [.close(code: 4001)])
+        #expect(read(TestFrame.make(.close, [0x0f, 0xa1, 97])) == [.close(code: 4001, reason: "a")])
         #expect(code(TestFrame.make(.close, [3])) == 1002)
         for forbidden: UInt16 in [0, 999, 1004, 1005, 1006, 1015, 2999, 5000] {
             #expect(code(TestFrame.make(.close, [UInt8(forbidden >> 8), UInt8(forbidden & 0xff)])) == 1002)

@@ -22,7 +22,7 @@ package final class WebSocketHandler: ChannelDuplexHandler {
 
     private static let closeTimeout = TimeAmount.seconds(2)
 
-    private var reader: WebSocketFrameReader
+    private var reader: WebSocketReader
     private let randomMask: Bool
     private weak var delegate: (any WebSocketDelegate)?
     /// Nil after the server's first frame. A refused session starts with an `error` and then closes.
@@ -41,7 +41,7 @@ package final class WebSocketHandler: ChannelDuplexHandler {
         maxMessage: Int, randomMask: Bool, delegate: any WebSocketDelegate, opening: EventLoopPromise<any Channel>
     ) {
         self.opening = opening
-        reader = WebSocketFrameReader(maxMessage: maxMessage)
+        reader = WebSocketReader(maxFrame: maxMessage, isMasked: false)
         self.randomMask = randomMask
         self.delegate = delegate
     }
@@ -52,31 +52,25 @@ package final class WebSocketHandler: ChannelDuplexHandler {
     private var mask: UInt32 { randomMask ? UInt32.random(in: 1...UInt32.max) : 0 }
 
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard closeReceived == nil else { return }
-        var bytes = unwrapInboundIn(data)
-        reader.feed(&bytes)
-        do throws(WebSocketViolation) {
-            while closeReceived == nil, let input = try reader.next() { take(input, context) }
-        } catch {
-            switch error {
-            case .protocolError(let reason): close(context, code: 1002, reason: reason)
-            case .tooLarge: close(context, code: 1009, reason: "too large")
-            }
-        }
+        var events: [WebSocketReader.Event] = []
+        reader.read(unwrapInboundIn(data), into: &events)
+        for event in events { take(event, context) }
     }
 
-    private func take(_ input: WebSocketInput, _ context: ChannelHandlerContext) {
+    private func take(_ input: WebSocketReader.Event, _ context: ChannelHandlerContext) {
         heard = true
         switch input {
         case .text(let text): batch.append(text)
-        case .binary: close(context, code: 1003, reason: "binary")
+        case .failed(let code, let reason): close(context, code: code, reason: reason)
         case .ping(let payload):
-            writeControl(.pong, payload, context)
+            guard !closeSent else { return }
+            WebSocketFrames.write(.pong, payload, mask: mask, into: &out)
+            flush(context: context)
         case .pong: break
         case .close(let code, let reason):
             closeReceived = (code, reason)
             close(context, code: code ?? 1000, reason: "")
-            if closeReceived != nil { context.close(promise: nil) }
+            context.close(promise: nil)
         }
     }
 
@@ -100,7 +94,7 @@ package final class WebSocketHandler: ChannelDuplexHandler {
             promise?.fail(ChannelError.ioOnClosedChannel)
             return
         }
-        WebSocketFrameWriter.write(.text, unwrapOutboundIn(data).readableBytesView, mask: mask, into: &out)
+        WebSocketFrames.write(.text, unwrapOutboundIn(data), mask: mask, into: &out)
         // Many small frames go out as one buffer; a promise is fulfilled by the flush that follows.
         if promise != nil || out.readableBytes > 65_536 { drain(context, promise) }
     }
@@ -120,15 +114,6 @@ package final class WebSocketHandler: ChannelDuplexHandler {
         out = context.channel.allocator.buffer(capacity: capacity)
     }
 
-    private func writeControl(
-        _ opcode: WebSocketFrameWriter.Opcode, _ payload: ByteBuffer, _ context: ChannelHandlerContext
-    ) {
-        guard !closeSent else { return }
-        WebSocketFrameWriter.write(opcode, payload.readableBytesView, mask: mask, into: &out)
-        drain(context, nil)
-        context.flush()
-    }
-
     /// Begins the close handshake; the connection ends with it, or at the deadline. On the event loop.
     package func close(code: UInt16, reason: String) {
         guard let context else { return }
@@ -137,8 +122,8 @@ package final class WebSocketHandler: ChannelDuplexHandler {
 
     private func close(_ context: ChannelHandlerContext, code: UInt16, reason: String) {
         guard !closeSent else { return }
-        let payload = WebSocketFrameWriter.closePayload(code: code, reason: reason)
-        writeControl(.close, payload, context)
+        WebSocketFrames.writeClose(code: code, reason: reason, mask: mask, into: &out)
+        flush(context: context)
         closeSent = true
         let channel = context.channel
         context.eventLoop.scheduleTask(in: Self.closeTimeout) { channel.close(promise: nil) }

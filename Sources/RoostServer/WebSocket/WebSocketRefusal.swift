@@ -6,16 +6,11 @@ internal import RoostProtocol
 /// Both are written with the upgrade's answer, so that it costs no more than a refusal by HTTP.
 enum WebSocketRefusal {
     static func reply(_ problem: Problem, _ headers: HTTPHeaders) -> Response {
-        var error = JSONText()
-        error.object {
-            $0.field("op", "error")
-            $0.field("code", problem.code)
-            $0.field("detail", problem.detail)
-            $0.field("retryable", problem.retryAfterSeconds != nil)
-            if let seconds = problem.retryAfterSeconds { $0.field("retry_after_ms", seconds * 1_000) }
-        }
+        let wait = problem.retryAfterSeconds.map { UInt32(clamping: $0 * 1_000) }
+        let error = ServerError(
+            codeText: problem.code, detail: problem.detail, retryable: wait != nil, retryAfterMilliseconds: wait)
         var frames = ByteBuffer()
-        WebSocketFrames.write(.text, error.bytes, into: &frames)
+        WebSocketFrames.write(.text, error.text, into: &frames)
         WebSocketFrames.writeClose(code: closeCode(problem.status), reason: problem.detail, into: &frames)
         return Response(status: .switchingProtocols, headers: headers, body: frames)
     }

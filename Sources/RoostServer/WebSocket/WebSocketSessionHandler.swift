@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import RoostNode
+internal import RoostProtocol
 
 /// One session's socket after its upgrade. It lives on its channel's event loop, the session on the core's; in
 /// production the two are one, and calls between them are direct.
@@ -175,7 +176,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
             // A client that floods pings without reading gets no pongs (see section 5.5.3).
             if context.channel.isWritable { write(.pong, payload) }
         case (.pong(let payload), .open(let session)): core.run { session.pong(payload) }
-        case (.close(let code), .open(let session)):
+        case (.close(let code, _), .open(let session)):
             state = .closing(session)
             sendClose(code: code, reason: "")
             finish(context)

@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import RoostNode
+internal import RoostProtocol
 
 /// The socket as its session holds it.
 final class WebSocketSocket: SessionSocket {

@@ -1,4 +1,5 @@
 import NIOCore
+import RoostProtocol
 
 @testable import RoostServer
 

@@ -1,7 +1,6 @@
 package import NIOCore
-internal import RoostProtocol
 
-/// Reads a client's frames (RFC 6455, section 5): checks them before their payload is buffered, unmasks, puts fragments
+/// Reads frames (RFC 6455, section 5): checks them before their payload is buffered, unmasks, puts fragments
 /// together, and says with which code the connection must end where a rule is broken. Pure.
 package struct WebSocketReader: Sendable {
     package enum Event: Sendable, Equatable {
@@ -10,7 +9,7 @@ package struct WebSocketReader: Sendable {
         case ping(ByteBuffer)
         case pong(ByteBuffer)
         /// Nothing is read after it. `code` is what the other end gave, nil for none.
-        case close(code: UInt16?)
+        case close(code: UInt16?, reason: String = "")
         /// Nothing is read after it.
         case failed(code: UInt16, reason: String)
     }
@@ -25,6 +24,8 @@ package struct WebSocketReader: Sendable {
 
     /// Bytes of a message, whether in one frame or in fragments.
     private let maxFrame: Int
+    /// Clients must mask their frames, and servers must not.
+    private let isMasked: Bool
     private var buffer = ByteBuffer()
     /// The fragments so far; nil outside a fragmented message.
     private var fragments: ByteBuffer?
@@ -32,7 +33,10 @@ package struct WebSocketReader: Sendable {
     /// Frames since the last `takeCount`.
     private var frames = 0
 
-    package init(maxFrame: Int) { self.maxFrame = maxFrame }
+    package init(maxFrame: Int, isMasked: Bool = true) {
+        self.maxFrame = maxFrame
+        self.isMasked = isMasked
+    }
 
     /// Takes what was read from the socket and appends what it completes.
     package mutating func read(_ bytes: ByteBuffer, into events: inout [Event]) {
@@ -102,7 +106,7 @@ package struct WebSocketReader: Sendable {
         }
         guard UTF8Check.isValid(payload) else { return fail(1007, "not valid UTF-8", &events) }
         isDone = true
-        events.append(.close(code: code))
+        events.append(.close(code: code, reason: String(buffer: payload)))
     }
 
     private mutating func fail(_ code: UInt16, _ reason: String, _ events: inout [Event]) {
@@ -137,7 +141,9 @@ package struct WebSocketReader: Sendable {
         let isFinal = first & 0x80 != 0
         if let failure = check(opcode, isFinal) { return failure }
         guard let second = buffer.getInteger(at: start + 1, as: UInt8.self) else { return .needsMore }
-        guard second & 0x80 != 0 else { return .failed(1002, "an unmasked frame") }
+        guard (second & 0x80 != 0) == isMasked else {
+            return .failed(1002, isMasked ? "an unmasked frame" : "a masked frame")
+        }
         let short = Int(second & 0x7f)
         guard !opcode.isControl || short <= 125 else { return .failed(1002, "a control frame above 125 bytes") }
 
@@ -156,9 +162,12 @@ package struct WebSocketReader: Sendable {
         guard length <= UInt64(maxFrame), opcode.isControl || length + before <= UInt64(maxFrame) else {
             return .failed(1009, "larger than max_frame, \(maxFrame) bytes")
         }
-        guard let mask = buffer.getInteger(at: start + 2 + lengthBytes, as: UInt32.self) else { return .needsMore }
-        return .header(
-            Header(isFinal: isFinal, opcode: opcode, length: Int(length), mask: mask, bytes: 6 + lengthBytes))
+        var header = Header(isFinal: isFinal, opcode: opcode, length: Int(length), mask: 0, bytes: 2 + lengthBytes)
+        if isMasked {
+            guard let mask = buffer.getInteger(at: start + header.bytes, as: UInt32.self) else { return .needsMore }
+            (header.mask, header.bytes) = (mask, header.bytes + 4)
+        }
+        return .header(header)
     }
 
     private func check(_ opcode: WebSocketOpcode, _ isFinal: Bool) -> HeaderResult? {
@@ -170,8 +179,8 @@ package struct WebSocketReader: Sendable {
         }
     }
 
-    /// Section 5.3, eight bytes at a time.
-    private static func unmask(_ payload: inout ByteBuffer, _ mask: UInt32) {
+    /// Section 5.3, eight bytes at a time. Masking is the same operation.
+    static func unmask(_ payload: inout ByteBuffer, _ mask: UInt32) {
         guard mask != 0, payload.readableBytes > 0 else { return }
         payload.withUnsafeMutableReadableBytes { bytes in
             let wide = (UInt64(mask) << 32 | UInt64(mask)).bigEndian

@@ -1,1 +1,0 @@
-../../../Sources/RoostServer/WebSocket/WebSocketReader.swift
