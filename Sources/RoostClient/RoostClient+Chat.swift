@@ -16,7 +16,7 @@ extension RoostClient {
             "name": name.map(Self.text), "avatar": avatar.map(Self.text), "meta": meta,
             "hide_receipts": hidesReceipts.map(JSONValue.bool),
         ]
-        return try HTTPAnswers.decode(Profile.self, from: await submit("PUT", "/api/me", fields, token))
+        return try await submit("PUT", "/api/me", fields, token).decoded()
     }
 
     /// Ends all tokens of the user, and returns a new one.
@@ -24,7 +24,7 @@ extension RoostClient {
     {
         let answer = try await submit(
             "PUT", "/api/me/password", ["old": .string(old), "new": .string(new)], token, repeatable: false)
-        return try HTTPAnswers.decode(AccessToken.self, from: answer)
+        return try answer.decoded()
     }
 
     /// Deletes the account permanently. It leaves its groups, and its messages are removed, soon afterwards.
@@ -64,8 +64,7 @@ extension RoostClient {
     ) async throws(RoostError) -> Conversation {
         let seconds: JSONValue? = ttl.map { $0.map { .integer(Int64($0)) } ?? .null }
         let fields = ["name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds]
-        return try HTTPAnswers.decode(
-            Conversation.self, from: await submit("PUT", "/api/conversations/\(id)", fields, token))
+        return try await submit("PUT", "/api/conversations/\(id)", fields, token).decoded()
     }
 
     /// Changes the user's own settings for a conversation.
@@ -81,8 +80,7 @@ extension RoostClient {
             "muted_until": mutedUntil.map(JSONValue.number), "archived": isArchived.map(JSONValue.bool),
             "pinned": isPinned.map(JSONValue.bool), "cleared_to": clearedTo.map { .integer(Int64(clamping: $0)) },
         ]
-        return try HTTPAnswers.decode(
-            Conversation.self, from: await submit("PUT", "/api/conversations/\(id)/me", fields, token))
+        return try await submit("PUT", "/api/conversations/\(id)/me", fields, token).decoded()
     }
 
     // MARK: Messages
@@ -116,7 +114,7 @@ extension RoostClient {
     public func receipts(of seq: UInt64, in id: ConversationID, cursor: String? = nil, token: String)
         async throws(RoostError) -> ReceiptPage
     {
-        try await get("/api/conversations/\(id)/messages/\(seq)/receipts", cursor.map { [("after", $0)] } ?? [], token)
+        try await get("/api/conversations/\(id)/messages/\(seq)/receipts", [("after", cursor)], token)
     }
 
     /// Reports a message to the operators.
@@ -131,21 +129,7 @@ extension RoostClient {
     public func search(_ text: String, in id: ConversationID? = nil, cursor: String? = nil, token: String)
         async throws(RoostError) -> SearchResults
     {
-        var query = [("q", text)]
-        if let id { query.append(("conversation_id", id.description)) }
-        if let cursor { query.append(("cursor", cursor)) }
-        return try await get("/api/search", query, token)
-    }
-
-    /// Sends the fields that are not nil, and throws unless the call succeeds.
-    @discardableResult
-    private func submit(
-        _ method: String, _ target: String, _ fields: [String: JSONValue?], _ token: String, repeatable: Bool = true
-    ) async throws(RoostError) -> HTTPAnswer {
-        let body = try HTTPAnswers.encode(fields.compactMapValues { $0 })
-        let answer = try await transport.call(method, target, token: token, body: body, repeatable: repeatable)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
-        return answer
+        try await get("/api/search", [("q", text), ("conversation_id", id?.description), ("cursor", cursor)], token)
     }
 
     private static func text(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }

@@ -2,14 +2,6 @@ internal import Foundation
 public import RoostModel
 
 extension RoostClient {
-    private struct Announcement: Encodable {
-        var name: String
-        var type: String
-        var size: Int
-        var width: UInt32?
-        var height: UInt32?
-        var preview: String?
-    }
 
     private struct SignedAddress: Decodable {
         var url: String
@@ -18,7 +10,7 @@ extension RoostClient {
     }
 
     private struct Upload: Decodable {
-        var file: String
+        var file: FileID
         var upload: SignedAddress
         private enum CodingKeys: String, CodingKey { case upload, file = "file_id" }
     }
@@ -31,17 +23,17 @@ extension RoostClient {
         _ bytes: [UInt8], name: String, type: String = "application/octet-stream", width: UInt32? = nil,
         height: UInt32? = nil, preview: String? = nil, token: String
     ) async throws(RoostError) -> Attachment {
-        let body = try HTTPAnswers.encode(
-            Announcement(name: name, type: type, size: bytes.count, width: width, height: height, preview: preview))
-        let ticket = try HTTPAnswers.decode(
-            Upload.self,
-            from: try await transport.call("POST", "/api/files", token: token, body: body, repeatable: true))
-        guard let file = FileID(ticket.file) else { throw RoostError(.protocol, "file_id is not a UUID") }
+        let fields: [String: JSONValue?] = [
+            "name": .string(name), "type": .string(type), "size": .integer(Int64(bytes.count)),
+            "width": width.map { .integer(Int64($0)) }, "height": height.map { .integer(Int64($0)) },
+            "preview": preview.map(JSONValue.string),
+        ]
+        let ticket: Upload = try await submit("POST", "/api/files", fields, token).decoded()
         let answer = try await transport.forFile(of: bytes.count, type: type)
             .call("PUT", ticket.upload.target, body: bytes, repeatable: true)
         guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
         return Attachment(
-            file: file, name: name, type: type, size: UInt64(bytes.count), width: width, height: height,
+            file: ticket.file, name: name, type: type, size: UInt64(bytes.count), width: width, height: height,
             preview: preview)
     }
 
@@ -60,23 +52,6 @@ extension RoostClient {
     }
 
     private func address(of file: FileID, _ token: String) async throws(RoostError) -> SignedAddress {
-        try HTTPAnswers.decode(
-            SignedAddress.self, from: try await call("GET", "/files/\(file)?redirect=false", token: token))
-    }
-}
-
-/// An attachment in an answer over HTTP.
-struct DecodedAttachment: Decodable {
-    let value: Attachment
-
-    private enum Keys: String, CodingKey { case name, type, size, width, height, preview, file = "file_id" }
-    init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: Keys.self)
-        value = Attachment(
-            file: try values.identifier(.file), name: try values.decode(String.self, forKey: .name),
-            type: try values.decode(String.self, forKey: .type), size: try values.decode(UInt64.self, forKey: .size),
-            width: try values.decodeIfPresent(UInt32.self, forKey: .width),
-            height: try values.decodeIfPresent(UInt32.self, forKey: .height),
-            preview: try values.decodeIfPresent(String.self, forKey: .preview))
+        try await get("/api/files/\(file)", [("redirect", "false")], token)
     }
 }

@@ -18,45 +18,26 @@ extension RoostClient {
     public func enablePush(
         on device: DeviceID, at address: PushAddress, clear: Bool? = nil, token: String
     ) async throws(RoostError) {
-        try await changePush("PUT", device, HTTPAnswers.encode(PushBody(address: address, clear: clear)), token)
+        var fields = ["clear": clear.map(JSONValue.bool)]
+        switch address {
+        case .webhook(let token):
+            fields["provider"] = .string("webhook")
+            fields["token"] = .string(token)
+        case .webPush(let endpoint, let p256dh, let auth):
+            let keys = JSONValue.object(["p256dh": .string(p256dh), "auth": .string(auth)])
+            fields["provider"] = .string("webpush")
+            fields["token"] = .object(["endpoint": .string(endpoint), "keys": keys])
+        }
+        try await submit("PUT", "/api/devices/\(device.text)/push", fields, token)
     }
 
     public func disablePush(on device: DeviceID, token: String) async throws(RoostError) {
-        try await changePush("DELETE", device, nil, token)
+        try await submit("DELETE", "/api/devices/\(device.text)/push", [:], token)
     }
 
-    private func changePush(_ method: String, _ device: DeviceID, _ body: [UInt8]?, _ token: String)
-        async throws(RoostError)
-    {
-        let answer = try await transport.call(
-            method, "/api/devices/\(device.text)/push", token: token, body: body, repeatable: true)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
-    }
 }
 
 private struct PushKey: Decodable {
     var key: String
     private enum CodingKeys: String, CodingKey { case key = "vapid_public_key" }
-}
-
-private struct PushBody: Encodable {
-    var address: PushAddress
-    var clear: Bool?
-
-    private enum Key: CodingKey { case provider, token, clear, endpoint, keys }
-
-    func encode(to encoder: any Encoder) throws {
-        var body = encoder.container(keyedBy: Key.self)
-        try body.encodeIfPresent(clear, forKey: .clear)
-        switch address {
-        case .webhook(let token):
-            try body.encode("webhook", forKey: .provider)
-            try body.encode(token, forKey: .token)
-        case .webPush(let endpoint, let p256dh, let auth):
-            try body.encode("webpush", forKey: .provider)
-            var token = body.nestedContainer(keyedBy: Key.self, forKey: .token)
-            try token.encode(endpoint, forKey: .endpoint)
-            try token.encode(["p256dh": p256dh, "auth": auth], forKey: .keys)
-        }
-    }
 }

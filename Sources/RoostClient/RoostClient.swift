@@ -56,9 +56,8 @@ public final class RoostClient: Sendable {
     public func register(
         username: String, password: String, role: String? = nil, token: String? = nil
     ) async throws(RoostError) -> Registration {
-        let body = try HTTPAnswers.encode(AccountBody(username: username, password: password, role: role))
-        let answer = try await transport.call("POST", "/api/register", token: token, body: body, repeatable: false)
-        return try HTTPAnswers.decode(Registration.self, from: answer)
+        let fields = ["username": .string(username), "password": .string(password), "role": role.map(JSONValue.string)]
+        return try await submit("POST", "/api/register", fields, token, repeatable: false).decoded()
     }
 
     /// - Parameters:
@@ -69,12 +68,9 @@ public final class RoostClient: Sendable {
     public func login(
         _ credentials: Credentials, device: DeviceID? = nil, former: AccessToken? = nil
     ) async throws(RoostError) -> AccessToken {
-        let body = try HTTPAnswers.encode(
-            AccountBody(
-                username: credentials.username, password: credentials.password, role: nil, device: device?.text))
-        let answer = try await transport.call(
-            "POST", "/api/login", token: former?.token, body: body, repeatable: true)
-        return try HTTPAnswers.decode(AccessToken.self, from: answer)
+        let fields = ["username": credentials.username, "password": credentials.password, "device_id": device?.text]
+        return try await submit("POST", "/api/login", fields.mapValues { $0.map(JSONValue.string) }, former?.token)
+            .decoded()
     }
 
     public func user(named name: String, token: String) async throws(RoostError) -> User {
@@ -90,20 +86,18 @@ public final class RoostClient: Sendable {
     ) async throws(RoostError) -> Conversation {
         let chosen: ConversationID? =
             type == .direct || type == .self ? nil : id ?? ConversationID(ClientIDs.uuid())
-        let body = try HTTPAnswers.encode(
-            ConversationBody(
-                id: chosen?.description, type: type.name, name: name, users: users.map(\.description)))
-        let answer = try await transport.call("POST", "/api/conversations", token: token, body: body, repeatable: true)
-        return try HTTPAnswers.decode(Conversation.self, from: answer)
+        let fields: [String: JSONValue?] = [
+            "id": chosen.map { .string($0.description) }, "type": .string(type.name),
+            "name": name.map(JSONValue.string), "user_ids": Self.list(users),
+        ]
+        return try await submit("POST", "/api/conversations", fields, token).decoded()
     }
 
     /// The user's conversations, most recently active first, at most 100 per page. Pass the last page's `nextCursor`.
     public func conversations(
         cursor: String? = nil, limit: Int = 50, token: String
     ) async throws(RoostError) -> ConversationPage {
-        var query = [("limit", String(limit))]
-        if let cursor { query.append(("cursor", cursor)) }
-        return try await get("/api/conversations", query, token)
+        try await get("/api/conversations", [("limit", String(limit)), ("cursor", cursor)], token)
     }
 
     public func conversation(_ id: ConversationID, token: String) async throws(RoostError) -> Conversation {
@@ -114,16 +108,14 @@ public final class RoostClient: Sendable {
     public func members(
         of id: ConversationID, cursor: String? = nil, token: String
     ) async throws(RoostError) -> MemberPage {
-        try await get("/api/conversations/\(id)/members", cursor.map { [("after", $0)] } ?? [], token)
+        try await get("/api/conversations/\(id)/members", [("after", cursor)], token)
     }
 
     public func changeMembers(
         of id: ConversationID, _ action: MembershipAction, users: [UserID], token: String
     ) async throws(RoostError) {
-        let body = try HTTPAnswers.encode(MembersBody(users: users.map(\.description), action: action.name))
-        let answer = try await transport.call(
-            "POST", "/api/conversations/\(id)/members", token: token, body: body, repeatable: true)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        let fields = ["user_ids": Self.list(users), "action": .string(action.name)]
+        try await submit("POST", "/api/conversations/\(id)/members", fields, token)
     }
 
     // MARK: Reading
@@ -132,9 +124,7 @@ public final class RoostClient: Sendable {
     public func history(
         of id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
     ) async throws(RoostError) -> [StoredMessage] {
-        var query = [("size", String(size))]
-        if let before { query.append(("before", String(before))) }
-        if let after { query.append(("after", String(after))) }
+        let query = [("size", String(size)), ("before", before?.description), ("after", after?.description)]
         return try await get("/api/conversations/\(id)/messages", query, token)
     }
 
@@ -143,9 +133,7 @@ public final class RoostClient: Sendable {
     public func sync(
         user: UserID, since: Double, cursor: String? = nil, limit: Int? = nil, token: String
     ) async throws(RoostError) -> SyncPage {
-        var query = [("user_id", user.description), ("since", String(since))]
-        if let cursor { query.append(("cursor", cursor)) }
-        if let limit { query.append(("limit", String(limit))) }
+        let query = [("user_id", "\(user)"), ("since", "\(since)"), ("cursor", cursor), ("limit", limit?.description)]
         return try await get("/api/sync", query, token)
     }
 
@@ -159,9 +147,10 @@ public final class RoostClient: Sendable {
 
     @discardableResult
     public func change(settings: AccountSettings, token: String) async throws(RoostError) -> AccountSettings {
-        let body = try HTTPAnswers.encode(settings)
-        let answer = try await transport.call("PUT", "/api/settings", token: token, body: body, repeatable: true)
-        return try HTTPAnswers.decode(AccountSettings.self, from: answer)
+        let fields = [
+            "hide_last_seen": .bool(settings.hideLastSeen), "reachable_by": settings.reachableBy.map(JSONValue.string),
+        ]
+        return try await submit("PUT", "/api/settings", fields, token).decoded()
     }
 
     /// Makes any API call. `target` is the path and query after `/api`, with a leading slash. Only GET is retried on
@@ -174,9 +163,7 @@ public final class RoostClient: Sendable {
 
     /// Ends the token, or all of the user's.
     public func logout(everywhere: Bool = false, token: String) async throws(RoostError) {
-        let body = try HTTPAnswers.encode(["everywhere": everywhere])
-        let answer = try await transport.call("POST", "/api/logout", token: token, body: body, repeatable: true)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        try await submit("POST", "/api/logout", ["everywhere": .bool(everywhere)], token)
     }
 
     /// The user's devices.
@@ -186,20 +173,30 @@ public final class RoostClient: Sendable {
 
     /// Ends the device's session and its tokens, and forgets what it has acknowledged.
     public func remove(_ device: DeviceID, token: String) async throws(RoostError) {
-        let answer = try await transport.call("DELETE", "/api/devices/\(device.text)", token: token, repeatable: true)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        try await submit("DELETE", "/api/devices/\(device.text)", [:], token)
     }
 
-    func get<Value: Decodable>(
-        _ path: String, _ query: [(String, String)], _ token: String
-    ) async throws(RoostError) -> Value {
-        var target = path
-        for (index, (key, value)) in query.enumerated() {
-            target += "\(index == 0 ? "?" : "&")\(key)=\(PercentEncoding.encode(value))"
-        }
-        let answer = try await transport.call("GET", target, token: token, repeatable: true)
-        return try HTTPAnswers.decode(Value.self, from: answer)
+    /// Sends the query parameters that are not nil.
+    func get<Value: Decodable>(_ path: String, _ query: [(String, String?)], _ token: String) async throws(RoostError)
+        -> Value
+    {
+        let items = query.compactMap { key, value in value.map { "\(key)=\(PercentEncoding.encode($0))" } }
+        let target = items.isEmpty ? path : "\(path)?\(items.joined(separator: "&"))"
+        return try await transport.call("GET", target, token: token, repeatable: true).decoded()
     }
+
+    /// Sends the fields that are not nil, and throws unless the call succeeds.
+    @discardableResult
+    func submit(
+        _ method: String, _ target: String, _ fields: [String: JSONValue?], _ token: String?, repeatable: Bool = true
+    ) async throws(RoostError) -> HTTPAnswer {
+        let body = try HTTPAnswers.encode(fields.compactMapValues { $0 })
+        let answer = try await transport.call(method, target, token: token, body: body, repeatable: repeatable)
+        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        return answer
+    }
+
+    private static func list(_ users: [UserID]) -> JSONValue { .array(users.map { .string($0.description) }) }
 }
 
 /// Name and password of an account.
@@ -212,24 +209,6 @@ public struct Credentials: Sendable, Equatable {
     }
 }
 
-private struct AccountBody: Encodable {
-    var username: String
-    var password: String
-    var role: String?
-    var device: String?
-    private enum CodingKeys: String, CodingKey { case username, password, role, device = "device_id" }
-}
-
-private struct ConversationBody: Encodable {
-    var id: String?
-    var type: String
-    var name: String?
-    var users: [String]
-    private enum CodingKeys: String, CodingKey { case id, type, name, users = "user_ids" }
-}
-
-private struct MembersBody: Encodable {
-    var users: [String]
-    var action: String
-    private enum CodingKeys: String, CodingKey { case action, users = "user_ids" }
+extension HTTPAnswer {
+    func decoded<Value: Decodable>() throws(RoostError) -> Value { try HTTPAnswers.decode(Value.self, from: self) }
 }

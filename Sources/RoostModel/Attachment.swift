@@ -4,7 +4,7 @@ public enum FileKind {}
 public typealias FileID = Identifier<FileKind>
 
 /// A file as a message names it. A sender gives only `file`; the server fills in the rest from the upload.
-public struct Attachment: Sendable, Equatable {
+public struct Attachment: Sendable, Equatable, Decodable {
     public static let maxPerMessage = 10
     /// In bytes of UTF-8.
     public static let maxName = 255
@@ -22,6 +22,8 @@ public struct Attachment: Sendable, Equatable {
     public var height: UInt32?
     /// What a client shows until the file is loaded, such as a ThumbHash or a tiny `data:` URL.
     public var preview: String?
+
+    private enum CodingKeys: String, CodingKey { case name, type, size, width, height, preview, file = "file_id" }
 
     public init(
         file: FileID, name: String = "", type: String = "", size: UInt64 = 0, width: UInt32? = nil,

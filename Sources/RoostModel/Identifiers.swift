@@ -139,3 +139,12 @@ public struct Generation: Hashable, Sendable, Comparable {
         a.term != b.term ? a.term < b.term : a.count < b.count
     }
 }
+
+extension Identifier: Decodable {
+    public init(from decoder: any Decoder) throws {
+        guard let uuid = UUID128(try String(from: decoder)) else {
+            throw DecodingError.dataCorrupted(.init(codingPath: decoder.codingPath, debugDescription: "not a UUID"))
+        }
+        self.init(uuid)
+    }
+}

@@ -6,12 +6,7 @@ public struct Registration: Sendable, Equatable, Decodable {
     /// RFC 3339.
     public let createdAt: String
 
-    private enum Keys: String, CodingKey { case userID = "user_id", createdAt = "created_at" }
-    public init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: Keys.self)
-        userID = try values.identifier(.userID)
-        createdAt = try values.decode(String.self, forKey: .createdAt)
-    }
+    private enum CodingKeys: String, CodingKey { case userID = "user_id", createdAt = "created_at" }
 }
 
 /// The result of a login. It identifies the user until it expires or is revoked.
@@ -27,12 +22,8 @@ public struct AccessToken: Sendable, Equatable, Decodable {
         self.expiresIn = expiresIn
     }
 
-    private enum Keys: String, CodingKey { case token = "access_token", userID = "user_id", expiresIn = "expires_in" }
-    public init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: Keys.self)
-        userID = try values.identifier(.userID)
-        token = try values.decode(String.self, forKey: .token)
-        expiresIn = try values.decode(Double.self, forKey: .expiresIn)
+    private enum CodingKeys: String, CodingKey {
+        case token = "access_token", userID = "user_id", expiresIn = "expires_in"
     }
 }
 
@@ -43,14 +34,7 @@ public struct User: Sendable, Equatable, Decodable {
     public let name: String?
     public let avatar: String?
 
-    private enum Keys: String, CodingKey { case userID = "user_id", username, name, avatar }
-    public init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: Keys.self)
-        userID = try values.identifier(.userID)
-        username = try values.decode(String.self, forKey: .username)
-        name = try values.decodeIfPresent(String.self, forKey: .name)
-        avatar = try values.decodeIfPresent(String.self, forKey: .avatar)
-    }
+    private enum CodingKeys: String, CodingKey { case userID = "user_id", username, name, avatar }
 }
 
 public struct Conversation: Sendable, Equatable, Decodable {
@@ -61,19 +45,10 @@ public struct Conversation: Sendable, Equatable, Decodable {
         public let role: String
         public let name: String?
         public let avatar: String?
-        public let readSeq: UInt64
+        @OrEmpty public var readSeq: UInt64
 
-        private enum Keys: String, CodingKey {
+        private enum CodingKeys: String, CodingKey {
             case userID = "user_id", username, role, name, avatar, readSeq = "read_seq"
-        }
-        public init(from decoder: any Decoder) throws {
-            let values = try decoder.container(keyedBy: Keys.self)
-            userID = try values.identifier(.userID)
-            username = try values.decode(String.self, forKey: .username)
-            role = try values.decode(String.self, forKey: .role)
-            name = try values.decodeIfPresent(String.self, forKey: .name)
-            avatar = try values.decodeIfPresent(String.self, forKey: .avatar)
-            readSeq = try values.decodeIfPresent(UInt64.self, forKey: .readSeq) ?? 0
         }
     }
     public let id: ConversationID
@@ -87,38 +62,20 @@ public struct Conversation: Sendable, Equatable, Decodable {
     public let avatar: String?
     /// Seconds after which its messages disappear.
     public let ttl: UInt32?
-    public let readSeq: UInt64
-    public let unread: Int
+    @OrEmpty public var readSeq: UInt64
+    @OrEmpty public var unread: Int
     /// Unread messages that mention the user.
-    public let mentions: Int
+    @OrEmpty public var mentions: Int
     public let lastMessage: StoredMessage?
     /// UNIX seconds.
     public let mutedUntil: Double?
-    public let isArchived: Bool
-    public let isPinned: Bool
+    @OrEmpty public var isArchived: Bool
+    @OrEmpty public var isPinned: Bool
 
-    private enum Keys: String, CodingKey {
+    private enum CodingKeys: String, CodingKey {
         case id, type, name, members, memberCount = "member_count", lastSeq = "last_seq"
-        case avatar, ttl, unread, mentions, archived, pinned
+        case avatar, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
-    }
-    public init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: Keys.self)
-        id = try values.identifier(.id)
-        type = try values.decode(String.self, forKey: .type)
-        name = try values.decodeIfPresent(String.self, forKey: .name)
-        memberCount = try values.decode(Int.self, forKey: .memberCount)
-        members = try values.decode([Member].self, forKey: .members)
-        lastSeq = try values.decode(UInt64.self, forKey: .lastSeq)
-        avatar = try values.decodeIfPresent(String.self, forKey: .avatar)
-        ttl = try values.decodeIfPresent(UInt32.self, forKey: .ttl)
-        readSeq = try values.decodeIfPresent(UInt64.self, forKey: .readSeq) ?? 0
-        unread = try values.decodeIfPresent(Int.self, forKey: .unread) ?? 0
-        mentions = try values.decodeIfPresent(Int.self, forKey: .mentions) ?? 0
-        lastMessage = try values.decodeIfPresent(StoredMessage.self, forKey: .lastMessage)
-        mutedUntil = try values.decodeIfPresent(Double.self, forKey: .mutedUntil)
-        isArchived = try values.decodeIfPresent(Bool.self, forKey: .archived) ?? false
-        isPinned = try values.decodeIfPresent(Bool.self, forKey: .pinned) ?? false
     }
 }
 
@@ -147,49 +104,29 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let originDevice: String
     public let type: String
     public let content: JSONValue
-    public let attachments: [Attachment]
+    @OrEmpty public var attachments: [Attachment]
     /// UNIX seconds.
     public let sentAt: Double
     /// The seq of the message that it answers.
     public let replyTo: UInt64?
     /// User ids, or `all`.
-    public let mentions: [String]
+    @OrEmpty public var mentions: [String]
     public let meta: JSONValue?
     /// UNIX seconds.
     public let expiresAt: Double?
     /// UNIX seconds.
     public let editedAt: Double?
     /// A deleted message has null content.
-    public let isDeleted: Bool
-    public let isPinned: Bool
+    @OrEmpty public var isDeleted: Bool
+    @OrEmpty public var isPinned: Bool
     /// How often each emoji was chosen.
-    public let reactions: [String: Int]
+    @OrEmpty public var reactions: [String: Int]
 
-    private enum Keys: String, CodingKey {
-        case id, seq, type, content, attachments, deleted, pinned, reactions, replyTo = "reply_to", editedAt =
-            "edited_at"
+    private enum CodingKeys: String, CodingKey {
+        case id, seq, type, content, attachments, reactions, isDeleted = "deleted", isPinned = "pinned"
+        case replyTo = "reply_to", editedAt = "edited_at"
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta
-    }
-    public init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: Keys.self)
-        id = try values.identifier(.id)
-        conversation = try values.identifier(.conversation)
-        seq = try values.decode(UInt64.self, forKey: .seq)
-        sender = try values.identifier(.sender)
-        originDevice = try values.decode(String.self, forKey: .originDevice)
-        type = try values.decode(String.self, forKey: .type)
-        content = try values.decode(JSONValue.self, forKey: .content)
-        attachments = try values.decodeIfPresent([DecodedAttachment].self, forKey: .attachments)?.map(\.value) ?? []
-        sentAt = try values.decode(Double.self, forKey: .sentAt)
-        replyTo = try values.decodeIfPresent(UInt64.self, forKey: .replyTo)
-        mentions = try values.decodeIfPresent([String].self, forKey: .mentions) ?? []
-        meta = try values.decodeIfPresent(JSONValue.self, forKey: .meta)
-        expiresAt = try values.decodeIfPresent(Double.self, forKey: .expiresAt)
-        editedAt = try values.decodeIfPresent(Double.self, forKey: .editedAt)
-        isDeleted = try values.decodeIfPresent(Bool.self, forKey: .deleted) ?? false
-        isPinned = try values.decodeIfPresent(Bool.self, forKey: .pinned) ?? false
-        reactions = try values.decodeIfPresent([String: Int].self, forKey: .reactions) ?? [:]
     }
 }
 
@@ -199,12 +136,7 @@ public struct SyncPage: Sendable, Equatable, Decodable {
         public let conversation: ConversationID
         public let messages: [StoredMessage]
 
-        private enum Keys: String, CodingKey { case conversation = "conversation_id", messages }
-        public init(from decoder: any Decoder) throws {
-            let values = try decoder.container(keyedBy: Keys.self)
-            conversation = try values.identifier(.conversation)
-            messages = try values.decode([StoredMessage].self, forKey: .messages)
-        }
+        private enum CodingKeys: String, CodingKey { case conversation = "conversation_id", messages }
     }
     public let synced: [Part]
     public let nextCursor: String?
@@ -214,7 +146,7 @@ public struct SyncPage: Sendable, Equatable, Decodable {
 }
 
 /// A user's account settings.
-public struct AccountSettings: Sendable, Equatable, Codable {
+public struct AccountSettings: Sendable, Equatable, Decodable {
     /// Hides from others when the user was last online.
     public var hideLastSeen: Bool
     /// Who may write first or add the user to groups: `everyone`, `contacts` or `nobody`. Nil leaves it as it is.
@@ -256,12 +188,23 @@ public struct OwnDevice: Sendable, Equatable, Decodable {
     }
 }
 
+/// A field that the server leaves out when it is false, zero or empty.
+@propertyWrapper
+public struct OrEmpty<Value: Sendable & Equatable & Decodable>: Sendable, Equatable, Decodable {
+    public let wrappedValue: Value
+    public init(wrappedValue: Value) { self.wrappedValue = wrappedValue }
+}
+
+protocol HasEmptyValue { init() }
+extension Bool: HasEmptyValue {}
+extension Int: HasEmptyValue {}
+extension UInt64: HasEmptyValue {}
+extension Array: HasEmptyValue {}
+extension Dictionary: HasEmptyValue {}
+
 extension KeyedDecodingContainer {
-    func identifier<Kind>(_ key: Key) throws -> Identifier<Kind> {
-        let text = try decode(String.self, forKey: key)
-        guard let id = Identifier<Kind>(text) else {
-            throw DecodingError.dataCorruptedError(forKey: key, in: self, debugDescription: "not a UUID")
-        }
-        return id
+    /// Synthesised initialisers prefer this overload.
+    func decode<Value: HasEmptyValue>(_ type: OrEmpty<Value>.Type, forKey key: Key) throws -> OrEmpty<Value> {
+        OrEmpty(wrappedValue: try decodeIfPresent(Value.self, forKey: key) ?? Value())
     }
 }
