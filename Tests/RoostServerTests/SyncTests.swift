@@ -2,9 +2,9 @@ import NIOConcurrencyHelpers
 import NIOCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
+@testable import RoostProtocol
 @testable import RoostServer
 
 /// What leaders answer to the steps of a sync, over messages in memory.

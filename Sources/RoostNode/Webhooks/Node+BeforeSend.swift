@@ -122,16 +122,13 @@ extension Node {
     }
 
     private static func question(about send: SendCommand, _ preview: SendPreview) -> ByteBuffer {
-        var json = JSONText()
-        json.object {
+        let json = JSONText.object {
             $0.field("message", send)
-            $0.key("sender")
-            $0.object {
+            $0.object("sender") {
                 $0.field("id", send.sender.description)
                 $0.field("device_id", send.device.text)
             }
-            $0.key("conversation")
-            $0.object {
+            $0.object("conversation") {
                 $0.field("id", send.conversation.description)
                 $0.field("type", preview.type.name)
                 $0.field("name", preview.name)

@@ -51,8 +51,7 @@ extension PartitionState {
                 $0.field("type", command.type.name)
                 $0.field("name", command.id.isDerived ? nil : command.name)
                 $0.field("creator_id", command.creator.description)
-                $0.key("member_ids")
-                $0.array(Set(command.members + [command.creator]).sorted()) { $0.value($1.description) }
+                $0.field("member_ids", Set(command.members + [command.creator]).sorted())
             }
         case .createAccount(let user, let createdAt):
             return account(user)?.createdAt == createdAt ? describe(user, as: .userCreated) : nil
@@ -81,9 +80,7 @@ extension PartitionState {
     }
 
     private static func event(_ type: EventType, _ fields: (inout JSONText) -> Void) -> (EventType, JSONText) {
-        var json = JSONText()
-        json.object(fields)
-        return (type, json)
+        (type, .object(fields))
     }
 
     private static func eventType(of message: Message) -> EventType? {

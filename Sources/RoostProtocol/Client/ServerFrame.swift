@@ -9,8 +9,7 @@ package protocol TextFrame {
 
 extension TextFrame {
     package var text: ByteBuffer {
-        var json = JSONText()
-        json.object {
+        let json = JSONText.object {
             $0.field("op", op)
             writeFields(to: &$0)
         }

@@ -14,6 +14,8 @@ package struct JSONText: Sendable, JSONWritable {
         write(&self)
     }
 
+    package static func object(_ fields: (inout JSONText) -> Void) -> JSONText { JSONText { $0.object(fields) } }
+
     package mutating func object(_ content: (inout JSONText) -> Void) {
         separate()
         bytes.writeInteger(UInt8(ascii: "{"))

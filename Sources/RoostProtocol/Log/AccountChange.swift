@@ -83,7 +83,7 @@ public struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireReco
 }
 
 extension AccountChange: WireValue {
-    private enum Kind: UInt8 {
+    private enum Kind: UInt8, WireTag {
         case disabled = 1
         case hidesLastSeen = 2
         case reachability = 3
@@ -97,22 +97,16 @@ extension AccountChange: WireValue {
     }
 
     func encode(into buffer: inout ByteBuffer) {
-        func put(_ kind: Kind, _ value: some WireValue) {
-            buffer.writeByte(kind.rawValue)
-            value.encode(into: &buffer)
-        }
         switch self {
-        case .disabled(let disabled): put(.disabled, disabled)
-        case .hidesLastSeen(let hides): put(.hidesLastSeen, hides)
-        case .hidesReceipts(let hides): put(.hidesReceipts, hides)
-        case .reachability(let reachability): put(.reachability, reachability)
-        case .profile(let profile): put(.profile, profile)
-        case .passwordHash(let hash, let former):
-            put(.passwordHash, hash)
-            buffer.write(former)
-        case .block(let user): put(.block, user)
-        case .unblock(let user): put(.unblock, user)
-        case .deleted(let cleanup): put(.deleted, cleanup)
+        case .disabled(let disabled): buffer.write(Kind.disabled, disabled)
+        case .hidesLastSeen(let hides): buffer.write(Kind.hidesLastSeen, hides)
+        case .hidesReceipts(let hides): buffer.write(Kind.hidesReceipts, hides)
+        case .reachability(let reachability): buffer.write(Kind.reachability, reachability)
+        case .profile(let profile): buffer.write(Kind.profile, profile)
+        case .passwordHash(let hash, let former): buffer.write(Kind.passwordHash, hash, former)
+        case .block(let user): buffer.write(Kind.block, user)
+        case .unblock(let user): buffer.write(Kind.unblock, user)
+        case .deleted(let cleanup): buffer.write(Kind.deleted, cleanup)
         case .cleanedUp: buffer.writeByte(Kind.cleanedUp.rawValue)
         }
     }

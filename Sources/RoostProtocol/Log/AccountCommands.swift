@@ -52,17 +52,13 @@ public struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bin
     var home: HomePartition { .of(user) }
 
     static var fields: some WireFields<Self> {
-        FieldList({
-            (
-                $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
-                $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup, $0.isDeleted
-            )
-        }) {
-            Self(
-                user: $0, username: $1, passwordHash: $2, role: $3, disabled: $4, hidesLastSeen: $5, hidesReceipts: $6,
-                reachability: $7, profile: $8, blocked: $9, createdAt: $10, revocations: $11, cleanup: $12,
-                isDeleted: $13)
-        }
+        FieldList(
+            {
+                (
+                    $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
+                    $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup, $0.isDeleted
+                )
+            }, Self.init)
     }
 }
 

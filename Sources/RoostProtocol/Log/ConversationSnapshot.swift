@@ -94,16 +94,13 @@ public struct ConversationSnapshot: Sendable, Equatable, WireRecord {
     }
 
     static var fields: some WireFields<Self> {
-        FieldList({
-            (
-                $0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.lastSeq, $0.memberCount, $0.members,
-                $0.settings, $0.reading
-            )
-        }) {
-            Self(
-                id: $0, type: $1, name: $2, avatar: $3, ttl: $4, createdAt: $5, lastSeq: $6, memberCount: $7,
-                members: $8, settings: $9, reading: $10)
-        }
+        FieldList(
+            {
+                (
+                    $0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.lastSeq, $0.memberCount, $0.members,
+                    $0.settings, $0.reading
+                )
+            }, Self.init)
     }
 }
 

@@ -214,3 +214,13 @@ public struct SessionGrant: Sendable, Equatable, WireRecord {
 
     static var fields: some WireFields<Self> { FieldList({ ($0.generation, $0.role, $0.startAt) }, Self.init) }
 }
+
+extension Person: JSONRecord {
+    package func writeFields(to json: inout JSONText) {
+        json.field("user_id", user.description)
+        json.field("username", username)
+        json.field("name", name)
+        json.field("avatar", avatar)
+        if isDeleted { json.field("deleted", true) }
+    }
+}

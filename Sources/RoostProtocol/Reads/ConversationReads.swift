@@ -52,7 +52,7 @@ public struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireRecor
 }
 
 /// A conversation's position in its members' lists, which are sorted by latest activity.
-public struct ConversationPlace: Sendable, Hashable, Comparable, WireRecord {
+public struct ConversationPlace: Sendable, Hashable, Comparable, WireRecord, BinaryCodable {
     /// When something was sent last, or it was made; microseconds since 1970.
     public var activeAt: Int64
     public var conversation: ConversationID

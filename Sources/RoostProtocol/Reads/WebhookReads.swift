@@ -55,8 +55,7 @@ public struct WebhookEvent: Sendable, Equatable, WireRecord {
             $0.field("id", id)
             $0.field("type", type)
             $0.field("timestamp", Timestamps.rfc3339(time))
-            $0.key("data")
-            $0.raw { $0.writeImmutableBuffer(data) }
+            $0.field("data", data)
         }
         return text.bytes
     }

@@ -15,7 +15,7 @@ struct BlockRoutes {
     private func list(_ caller: Caller) async throws -> Response {
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
         let people = try await node.people(account.blocked)
-        return .json { $0.array(account.blocked.compactMap { people[$0] }) { $0.person($1) } }
+        return .json { $0.value(account.blocked.compactMap { people[$0] }) }
     }
 
     /// Changes the account first, which stops first messages and group invitations. Safe to retry after a failure.

@@ -166,28 +166,13 @@ extension NodeService {
     }
 }
 
-extension JSONText {
-    mutating func message(_ message: Message) {
-        value(message)
-    }
-}
-
 extension ConversationPlace {
     /// Opaque to clients.
-    fileprivate var cursor: String {
-        var bytes = ByteBuffer()
-        bytes.writeInteger(activeAt)
-        bytes.writeInteger(conversation.uuid.high)
-        bytes.writeInteger(conversation.uuid.low)
-        return Base64URL.encode(Array(bytes.readableBytesView))
-    }
+    fileprivate var cursor: String { Base64URL.encode(Array(encoded.readableBytesView)) }
 
     fileprivate init?(cursor: String) {
         guard cursor.utf8.count <= 64, let decoded = Base64URL.decode(cursor.utf8) else { return nil }
         var bytes = ByteBuffer(bytes: decoded)
-        guard bytes.readableBytes == 24, let activeAt = bytes.readInteger(as: Int64.self),
-            let high = bytes.readInteger(as: UInt64.self), let low = bytes.readInteger(as: UInt64.self)
-        else { return nil }
-        self.init(activeAt: activeAt, conversation: ConversationID(UUID128(high: high, low: low)))
+        try? self.init(decoding: &bytes)
     }
 }

@@ -56,8 +56,7 @@ struct HistoryRoutes {
             try Task.checkCancellation()
             messages += try await read(id, caller, before: seq + 1, after: seq - 1, skip: 0, limit: 1)
         }
-        let found = messages
-        return .json { $0.array(found) { $0.message($1) } }
+        return .json { $0.value(messages) }
     }
 
     private func reactions(_ seq: UInt64, _ id: ConversationID, _ caller: Caller) async throws -> Response {
@@ -65,8 +64,8 @@ struct HistoryRoutes {
         let people = try await node.people(reactions.lazy.map(\.user))
         return .object {
             $0.objects("reactions", reactions) { json, set in
-                json.fields(of: people[set.user] ?? Person(user: set.user, username: ""))
-                json.array("emoji", set.emoji) { $0.value($1) }
+                people.known(set.user).writeFields(to: &json)
+                json.field("emoji", set.emoji)
             }
         }
     }
@@ -85,7 +84,7 @@ struct HistoryRoutes {
         let people = try await node.people(received.lazy.map(\.user))
         return .object {
             $0.objects("receipts", received) { json, member in
-                json.fields(of: people[member.user] ?? Person(user: member.user, username: ""))
+                people.known(member.user).writeFields(to: &json)
                 json.field("read", member.read >= seq)
             }
             let isFull = members.count == Int(Self.maxMembers)
@@ -98,7 +97,7 @@ struct HistoryRoutes {
         if let seq: UInt64 = try request.query("around", in: 1...UInt64(Int64.max) - 1) {
             let older = try await read(id, caller, before: seq + 1, after: nil, skip: 0, limit: (size + 1) / 2)
             let newer = size < 2 ? [] : try await read(id, caller, before: nil, after: seq, skip: 0, limit: size / 2)
-            return .json { $0.array(newer.reversed() + older) { $0.message($1) } }
+            return .json { $0.value(newer.reversed() + older) }
         }
         let page: UInt32 = try request.query("page", in: 1...1_000_000) ?? 1
         let before: UInt64? = try request.query("before", in: 0...UInt64(Int64.max))
@@ -117,8 +116,7 @@ struct HistoryRoutes {
                 limit: size - UInt32(messages.count))
             messages += part
         }
-        let whole = messages
-        return .json { $0.array(whole) { $0.message($1) } }
+        return .json { $0.value(messages) }
     }
 
     private func isFull(_ part: [Message]) -> Bool {

@@ -31,15 +31,6 @@ extension NodeService {
 }
 
 extension JSONText {
-    mutating func person(_ person: Person) { object { $0.fields(of: person) } }
-
-    mutating func fields(of person: Person) {
-        field("user_id", person.user.description)
-        field("username", person.username)
-        field("name", person.name)
-        field("avatar", person.avatar)
-        if person.isDeleted { field("deleted", true) }
-    }
 
     mutating func conversation(_ conversation: ConversationSnapshot, _ people: [UserID: Person]) {
         object {
@@ -67,10 +58,15 @@ extension JSONText {
 
     mutating func member(_ member: MemberSnapshot, _ people: [UserID: Person]) {
         object {
-            $0.fields(of: people[member.user] ?? Person(user: member.user, username: ""))
+            people.known(member.user).writeFields(to: &$0)
             $0.field("role", member.role.name)
             $0.field("delivered_seq", member.delivered)
             $0.field("read_seq", member.read)
         }
     }
+}
+
+extension [UserID: Person] {
+    /// An account that was not found has an empty name.
+    func known(_ user: UserID) -> Person { self[user] ?? Person(user: user, username: "") }
 }

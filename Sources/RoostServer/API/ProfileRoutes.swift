@@ -49,7 +49,7 @@ extension JSONBody {
 
 extension JSONText {
     mutating func profile(of account: AccountRecord) {
-        fields(of: Person(account))
+        Person(account).writeFields(to: &self)
         key("meta")
         raw(account.profile.meta ?? "null")
         field("role", account.role.name)

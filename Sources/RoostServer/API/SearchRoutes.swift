@@ -33,7 +33,7 @@ struct SearchRoutes {
         let pages = read.conversation == nil ? try await node.askAll { _ in read } : [try await node.ask(read)]
         let page = Self.merge(pages, limit: Int(limit))
         return .object {
-            $0.array("messages", page.messages) { $0.message($1) }
+            $0.field("messages", page.messages)
             $0.field("next_cursor", page.reached.map(String.init))
         }
     }

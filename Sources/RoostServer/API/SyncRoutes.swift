@@ -46,8 +46,7 @@ struct SyncRoutes {
         guard let next = SealedText.seal(page.cursor.bytes, by: keys) else {
             throw Problem.unavailable("the cluster has no signing key yet")
         }
-        let full = page
-        return .json { Self.write(full, next: next, into: &$0) }
+        return .json { Self.write(page, next: next, into: &$0) }
     }
 
     struct Page: Sendable {
@@ -129,7 +128,7 @@ struct SyncRoutes {
         json.object {
             $0.objects("synced", groups) { json, group in
                 json.field("conversation_id", group[0].conversation.description)
-                json.array("messages", group) { $0.message($1) }
+                json.field("messages", group)
             }
             $0.field("next_cursor", next)
             $0.field("more", page.hasMore)

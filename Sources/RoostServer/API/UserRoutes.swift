@@ -26,13 +26,13 @@ struct UserRoutes {
         if request.query("ids") != nil {
             let users = try request.users("ids", atMost: Self.maxListed)
             let people = try await node.people(users)
-            return .json { $0.array(users.compactMap { people[$0] }) { $0.person($1) } }
+            return .json { $0.value(users.compactMap { people[$0] }) }
         }
         guard let name = request.query("username") else { throw Problem.missing("username") }
         guard let user = UsernameRules.userID(of: name), let person = try await node.people([user])[user] else {
             throw Problem(.unknownUser)
         }
-        return .json { $0.person(person) }
+        return .json { $0.value(person) }
     }
 
     private func find(_ beginning: String, _ request: Request, _ caller: Caller) async throws -> Response {
@@ -45,6 +45,6 @@ struct UserRoutes {
         let found = try await node.askAll { _ in read }.joined().sorted {
             ($0.name ?? $0.username, $0.user) < ($1.name ?? $1.username, $1.user)
         }
-        return .json { $0.array(found.prefix(Int(limit))) { $0.person($1) } }
+        return .json { $0.value(Array(found.prefix(Int(limit)))) }
     }
 }

@@ -34,8 +34,7 @@ struct AdminMessageRoutes {
         answer.devices = records.flatMap { $0 ?? [] }.map { MessageFate(location, device: $0, online: online) }
         answer.unknown = zip(asked, records).filter { $0.1 == nil }.map(\.0)
         answer.replicas = try await replicas
-        let complete = answer
-        return .json { Self.write(id, complete, into: &$0) }
+        return .json { Self.write(id, answer, into: &$0) }
     }
 
     /// Finds the oldest message with this id. Otherwise anybody could hide a message by reusing its id.
@@ -78,9 +77,9 @@ struct AdminMessageRoutes {
             $0.field("term", location.term)
             $0.field("leader", location.leader.name)
             $0.array("replicas", answer.replicas) { $0.replica($1) }
-            $0.array("readers", location.readers) { $0.value($1.description) }
+            $0.field("readers", location.readers)
             $0.array("devices", answer.devices) { $0.fate($1) }
-            $0.array("devices_unknown", answer.unknown) { $0.value($1.description) }
+            $0.field("devices_unknown", answer.unknown)
         }
     }
 }

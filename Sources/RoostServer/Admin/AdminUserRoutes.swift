@@ -34,7 +34,7 @@ struct AdminUserRoutes {
         let after = try request.id("after", UserID.self)
         let accounts = try await node.askAll { _ in AccountsRead(after: after, limit: limit) }
         let page = Array(accounts.joined().sorted { $0.user < $1.user }.prefix(Int(limit)))
-        var response = Response.json { $0.array(page) { $0.account($1) } }
+        var response = Response.json { $0.objects(page) { $0.fields(of: $1) } }
         if page.count == Int(limit), let last = page.last {
             let next = "</admin/users?after=\(last.user)&limit=\(limit)>; rel=\"next\""
             response.headers.add(name: "link", value: next)
@@ -48,7 +48,7 @@ struct AdminUserRoutes {
         let account = try await Accounts(node: node, passwords: passwords).create(
             username: credentials.username, password: credentials.password,
             role: credentials.role ?? .user, from: context.address, byOperator: true)
-        return .json { $0.account(account) }
+        return .object { $0.fields(of: account) }
     }
 
     private func set(_ user: UserID, disabled: Bool) async throws -> Response {
@@ -73,26 +73,15 @@ struct AdminUserRoutes {
         let partition = PartitionID(of: user.uuid, count: node.configuration.partitions)
         let leader = await node.view().partitions.first { $0.id == partition }?.leader
         return .object {
-            $0.field("user_id", user.description)
-            $0.field("username", account.username)
-            $0.field("role", account.role.name)
-            $0.field("disabled", account.disabled)
-            $0.field("created_at", Timestamps.rfc3339(account.createdAt))
+            $0.fields(of: account)
             $0.field("partition", Int(partition.value))
             $0.field("leader", leader?.name)
-            $0.array("devices", devices) { json, record in
+            $0.objects("devices", devices) { json, record in
                 let view = online.first { $0.device == record.device }
-                json.object {
-                    $0.field("device_id", record.device.text)
-                    $0.field("session", view?.session.description)
-                    $0.field("node_id", view?.node.name)
-                    $0.key("pending")
-                    if let pending {
-                        $0.value(pending.reduce(0) { $0 + ($1.device == record.device ? $1.count : 0) })
-                    } else {
-                        $0.raw("null")
-                    }
-                }
+                json.field("device_id", record.device)
+                json.field("session", view?.session.description)
+                json.field("node_id", view?.node.name)
+                json.field("pending", pending?.filter { $0.device == record.device }.map(\.count).reduce(0, +))
             }
             $0.field("conversations", conversations)
         }
@@ -130,13 +119,11 @@ struct AdminUserRoutes {
 }
 
 extension JSONText {
-    mutating func account(_ account: AccountRecord) {
-        object {
-            $0.field("user_id", account.user.description)
-            $0.field("username", account.username)
-            $0.field("role", account.role.name)
-            $0.field("disabled", account.disabled)
-            $0.field("created_at", Timestamps.rfc3339(account.createdAt))
-        }
+    mutating func fields(of account: AccountRecord) {
+        field("user_id", account.user.description)
+        field("username", account.username)
+        field("role", account.role.name)
+        field("disabled", account.disabled)
+        field("created_at", Timestamps.rfc3339(account.createdAt))
     }
 }

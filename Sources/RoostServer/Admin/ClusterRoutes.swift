@@ -49,52 +49,50 @@ struct ClusterRoutes {
     }
 
     func cluster(_ view: NodeView) -> JSONText {
-        JSONText {
-            $0.object {
-                $0.field("cluster", view.cluster)
-                $0.field("cluster_id", view.clusterID.description)
-                $0.field("node_id", view.node.name)
-                $0.field("version", Release.version)
-                $0.field("status", view.phase.rawValue)
-                $0.field("waiting_for", view.waitingFor)
-                $0.field("sessions", view.localSessions)
-                $0.field("unfilled_replicas", view.unfilled)
-                $0.field("unfilled_replicas_everywhere", view.unfilledEverywhere)
-                $0.array("leaderless_partitions", view.leaderless) { $0.value(Int($1.value)) }
-                $0.field("unsettled_partitions", view.unsettled)
-                $0.array("awaited_nodes", view.awaited) { $0.value($1.name) }
-                $0.objects("filling", view.filling) { json, filling in
-                    json.field("node_id", filling.node.name)
-                    json.field("replicas", filling.replicas)
-                    json.field("missing_entries", filling.missingEntries)
-                }
-                $0.field("online_devices", view.onlineDevices)
-                $0.objects("certificates", certificates?.inUse ?? []) { json, certificate in
-                    json.field("kind", certificate.kind)
-                    json.field("valid_from", Int(certificate.leaf.starts.timeIntervalSince1970))
-                    json.field("expires_at", Int(certificate.leaf.expires.timeIntervalSince1970))
-                }
-                $0.key("storage")
-                $0.storage(view.storage)
-                $0.objects("members", view.members) { json, member in
-                    json.field("id", member.id.name)
-                    json.field("status", member.status.name)
-                    json.field("epoch", member.epoch)
-                    json.field("incarnation", member.incarnation)
+        JSONText.object {
+            $0.field("cluster", view.cluster)
+            $0.field("cluster_id", view.clusterID.description)
+            $0.field("node_id", view.node.name)
+            $0.field("version", Release.version)
+            $0.field("status", view.phase.rawValue)
+            $0.field("waiting_for", view.waitingFor)
+            $0.field("sessions", view.localSessions)
+            $0.field("unfilled_replicas", view.unfilled)
+            $0.field("unfilled_replicas_everywhere", view.unfilledEverywhere)
+            $0.array("leaderless_partitions", view.leaderless) { $0.value(Int($1.value)) }
+            $0.field("unsettled_partitions", view.unsettled)
+            $0.array("awaited_nodes", view.awaited) { $0.value($1.name) }
+            $0.objects("filling", view.filling) { json, filling in
+                json.field("node_id", filling.node.name)
+                json.field("replicas", filling.replicas)
+                json.field("missing_entries", filling.missingEntries)
+            }
+            $0.field("online_devices", view.onlineDevices)
+            $0.objects("certificates", certificates?.inUse ?? []) { json, certificate in
+                json.field("kind", certificate.kind)
+                json.field("valid_from", Int(certificate.leaf.starts.timeIntervalSince1970))
+                json.field("expires_at", Int(certificate.leaf.expires.timeIntervalSince1970))
+            }
+            $0.key("storage")
+            $0.storage(view.storage)
+            $0.objects("members", view.members) { json, member in
+                json.field("id", member.id.name)
+                json.field("status", member.status.name)
+                json.field("epoch", member.epoch)
+                json.field("incarnation", member.incarnation)
+                json.field("host", member.host)
+                if let port = member.clientPort { json.field("client_port", port) }
+                if let port = member.adminPort { json.field("admin_port", port) }
+            }
+            $0.object("ring") {
+                $0.field("version", view.ringVersion)
+                $0.field("replication", view.replication)
+                $0.field("partitions", node.configuration.partitions)
+                $0.objects("members", view.ring) { json, member in
+                    json.field("id", member.node.name)
+                    json.field("state", member.state.name)
                     json.field("host", member.host)
-                    if let port = member.clientPort { json.field("client_port", port) }
-                    if let port = member.adminPort { json.field("admin_port", port) }
-                }
-                $0.object("ring") {
-                    $0.field("version", view.ringVersion)
-                    $0.field("replication", view.replication)
-                    $0.field("partitions", node.configuration.partitions)
-                    $0.objects("members", view.ring) { json, member in
-                        json.field("id", member.node.name)
-                        json.field("state", member.state.name)
-                        json.field("host", member.host)
-                        json.field("peer_port", Int(member.peerPort))
-                    }
+                    json.field("peer_port", Int(member.peerPort))
                 }
             }
         }
@@ -145,7 +143,6 @@ struct ClusterRoutes {
             users = await node.onlineUsers(after: after, limit: Int(limit))
             if users.count == Int(limit) { next = users.last }
         }
-        let nextAfter = next
         let devices = await node.presence(of: users).sorted { ($0.user, $0.device) < ($1.user, $1.device) }
         return .object {
             $0.object("version") { json in
@@ -156,7 +153,7 @@ struct ClusterRoutes {
                 json.field("user_id", group[0].user.description)
                 json.array("devices", group) { $0.presence($1) }
             }
-            $0.field("next_after", nextAfter?.description)
+            $0.field("next_after", next)
         }
     }
 }

@@ -39,15 +39,10 @@ package struct NodeStatus: Sendable {
         let room = Self.maxBytes / max(2, view.ring.count)
         parts.sort { $0.1.bytes.readableBytes < $1.1.bytes.readableBytes }
         while parts.reduce(0, { $0 + $1.1.bytes.readableBytes }) > room { parts.removeLast() }
-        return JSONText { json in
-            json.object {
-                $0.field("node_id", view.node.name)
-                $0.field("answered", true)
-                for (key, part) in parts {
-                    $0.key(key)
-                    $0.value(part)
-                }
-            }
+        return JSONText.object {
+            $0.field("node_id", view.node.name)
+            $0.field("answered", true)
+            for (key, part) in parts { $0.field(key, part) }
         }
     }
 }

@@ -14,11 +14,6 @@ struct OverviewRoutes {
     let own: NodeStatus
     private let last = LastOverview()
 
-    init(node: any NodeService, own: NodeStatus) {
-        self.node = node
-        self.own = own
-    }
-
     func add(to table: RouteTable) {
         table.get("/admin/overview") { _, _ in
             .json(try await last.get(now: node.now, lifetime: Self.lifetimeNanoseconds, gather: gather))
@@ -30,24 +25,20 @@ struct OverviewRoutes {
         let ring = await node.view().ring.filter { $0.state != .removed }.map(\.node)
         let nodes = Set(ring + [node.nodeID]).sorted()
         let answers = try await concurrently(nodes, width: nodes.count) { await status(of: $0) }
-        return JSONText { json in
-            json.object {
-                $0.field("node_id", node.nodeID.name)
-                $0.field("at", microseconds: at)
-                $0.array("nodes", answers) { $0.value($1) }
-            }
+        return JSONText.object {
+            $0.field("node_id", node.nodeID.name)
+            $0.field("at", microseconds: at)
+            $0.field("nodes", answers)
         }
     }
 
     private func status(of other: NodeID) async -> JSONText {
         if other == node.nodeID { return await own.text() }
         let status = await node.within(milliseconds: Self.milliseconds) { await node.status(of: other) }
-        return JSONText { json in
-            if let status { return json.raw { $0.writeImmutableBuffer(status) } }
-            json.object {
-                $0.field("node_id", other.name)
-                $0.field("answered", false)
-            }
+        if let status { return JSONText { $0.value(status) } }
+        return .object {
+            $0.field("node_id", other.name)
+            $0.field("answered", false)
         }
     }
 }

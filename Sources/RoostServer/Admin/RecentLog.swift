@@ -27,13 +27,11 @@ package struct RecentLog: LogHandler {
 
     package func log(event: LogEvent) {
         let fields = metadata.merging(event.metadata ?? [:]) { $1 }.sorted { $0.key < $1.key }
-        let line = JSONText { json in
-            json.object {
-                $0.field("at", microseconds: Int64(Date().timeIntervalSince1970 * 1e6))
-                $0.field("level", event.level.rawValue)
-                $0.field("message", Self.shortened("\(event.message)"))
-                $0.object("fields") { for (name, value) in fields { $0.field(name, Self.shortened("\(value)")) } }
-            }
+        let line = JSONText.object {
+            $0.field("at", microseconds: Int64(Date().timeIntervalSince1970 * 1e6))
+            $0.field("level", event.level.rawValue)
+            $0.field("message", Self.shortened("\(event.message)"))
+            $0.object("fields") { for (name, value) in fields { $0.field(name, Self.shortened("\(value)")) } }
         }
         lines.withLockedValue {
             if $0.count == Self.maxLines { _ = $0.removeFirst() }

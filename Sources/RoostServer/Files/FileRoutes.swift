@@ -38,14 +38,12 @@ struct FileRoutes {
         default: break
         }
         let url = try await FileTicket(purpose: .upload, file: file, user: user).url(for: request, at: node)
-        return .json { json in
-            json.object {
-                $0.field("file_id", file.description)
-                $0.object("upload") {
-                    $0.field("method", "PUT")
-                    $0.field("url", url)
-                    $0.object("headers") { $0.field("content-type", attachment.type) }
-                }
+        return .object {
+            $0.field("file_id", file.description)
+            $0.object("upload") {
+                $0.field("method", "PUT")
+                $0.field("url", url)
+                $0.object("headers") { $0.field("content-type", attachment.type) }
             }
         }
     }
@@ -66,12 +64,10 @@ struct FileRoutes {
         }
         let attachment = try await node.ask(FileRead(file, for: user))
         let url = try await FileTicket(purpose: .download, file: file, user: user).url(for: request, at: node)
-        var response = Response.json { json in
-            json.object {
-                attachment.writeFields(to: &$0)
-                $0.field("url", url)
-                $0.field("expires_in", FileTicket.Purpose.download.seconds)
-            }
+        var response = Response.object {
+            attachment.writeFields(to: &$0)
+            $0.field("url", url)
+            $0.field("expires_in", FileTicket.Purpose.download.seconds)
         }
         response.headers.add(name: "cache-control", value: "no-store")
         if redirects {

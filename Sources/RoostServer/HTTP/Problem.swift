@@ -27,8 +27,7 @@ package struct Problem: Error, Sendable, Equatable {
     }
 
     package var reply: Response {
-        var json = JSONText()
-        json.object {
+        let json = JSONText.object {
             $0.field("type", "about:blank")
             $0.field("title", status.reasonPhrase)
             $0.field("status", Int(status.code))

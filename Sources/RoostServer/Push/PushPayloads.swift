@@ -14,17 +14,15 @@ struct PushPayloads: Sendable {
 
     /// The `data` of a webhook. All pushes have the same subject, and those of a user stand together.
     func webhook(_ users: [[Push]], about subject: Push) -> ByteBuffer {
-        JSONText { json in
-            json.object { json in
-                write(subject: subject, isShort: false, into: &json)
-                json.array("to", users) { json, pushes in
-                    json.object { json in
-                        write(recipientOf: pushes, into: &json)
-                        json.objects("devices", pushes) { json, push in
-                            json.field("device_id", push.target.device.text)
-                            json.field("provider", "\(push.subscription.provider)")
-                            json.field("token", push.subscription.token)
-                        }
+        JSONText.object { json in
+            write(subject: subject, isShort: false, into: &json)
+            json.array("to", users) { json, pushes in
+                json.object { json in
+                    write(recipientOf: pushes, into: &json)
+                    json.objects("devices", pushes) { json, push in
+                        json.field("device_id", push.target.device.text)
+                        json.field("provider", "\(push.subscription.provider)")
+                        json.field("token", push.subscription.token)
                     }
                 }
             }
@@ -34,13 +32,11 @@ struct PushPayloads: Sendable {
     /// What a service worker gets. It is shortened if it does not fit.
     func webPush(_ push: Push) -> ByteBuffer {
         func text(isShort: Bool) -> ByteBuffer {
-            JSONText { json in
-                json.object {
-                    $0.field("type", push.type)
-                    write(recipientOf: [push], into: &$0)
-                    write(subject: push, isShort: isShort, into: &$0)
-                    if isShort { $0.field("truncated", true) }
-                }
+            JSONText.object {
+                $0.field("type", push.type)
+                write(recipientOf: [push], into: &$0)
+                write(subject: push, isShort: isShort, into: &$0)
+                if isShort { $0.field("truncated", true) }
             }.bytes
         }
         let whole = text(isShort: false)

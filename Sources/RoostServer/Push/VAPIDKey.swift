@@ -16,12 +16,10 @@ struct VAPIDKey {
 
     /// The value of the `Authorization` header. `expires` is in UNIX seconds.
     func authorization(for origin: String, contact: String, expires: Int) throws -> String {
-        let claims = JSONText { json in
-            json.object {
-                $0.field("aud", origin)
-                $0.field("exp", expires)
-                $0.field("sub", contact)
-            }
+        let claims = JSONText.object {
+            $0.field("aud", origin)
+            $0.field("exp", expires)
+            $0.field("sub", contact)
         }
         let parts = [Array(#"{"typ":"JWT","alg":"ES256"}"#.utf8), Array(claims.bytes.readableBytesView)]
         let signed = parts.map { Base64URL.encode($0) }.joined(separator: ".")

@@ -71,25 +71,15 @@ struct SurveyFile: Codable {
     }
 
     private var survey: SurvivorSurvey? {
-        var bytes = ByteBuffer(bytes: record)
-        guard format == Self.format, let record = try? FoundingRecord(decoding: &bytes) else { return nil }
-        var known: Ring?
-        if let ring {
-            var bytes = ByteBuffer(bytes: ring)
-            guard let decoded = try? Ring(decoding: &bytes) else { return nil }
-            known = decoded
-        }
-        var list: [SurvivorSurvey.Replica] = []
-        for replica in replicas {
-            var bytes = ByteBuffer(bytes: replica.configuration)
-            guard let configuration = try? RaftConfiguration(decoding: &bytes) else { return nil }
-            list.append(
-                .init(
-                    partition: PartitionID(replica.partition), term: replica.term, lastIndex: replica.lastIndex,
-                    appliedIndex: replica.appliedIndex,
-                    wholeIndex: replica.wholeIndex, wholeTerm: replica.wholeTerm, configuration: configuration))
-        }
-        return SurvivorSurvey(
-            node: NodeID(node), store: StoreID(store), record: record, nonce: nonce, ring: known, replicas: list)
+        guard format == Self.format else { return nil }
+        return try? SurvivorSurvey(
+            node: NodeID(node), store: StoreID(store), record: .decoded(ByteBuffer(bytes: record)), nonce: nonce,
+            ring: ring.map { try .decoded(ByteBuffer(bytes: $0)) },
+            replicas: replicas.map {
+                SurvivorSurvey.Replica(
+                    partition: PartitionID($0.partition), term: $0.term, lastIndex: $0.lastIndex,
+                    appliedIndex: $0.appliedIndex, wholeIndex: $0.wholeIndex, wholeTerm: $0.wholeTerm,
+                    configuration: try .decoded(ByteBuffer(bytes: $0.configuration)))
+            })
     }
 }

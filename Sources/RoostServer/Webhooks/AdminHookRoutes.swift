@@ -54,7 +54,7 @@ struct AdminHookRoutes {
         // Without the URL, which may contain credentials.
         json.object {
             $0.field("name", hook.name)
-            $0.array("events", hook.events.patterns) { $0.value($1) }
+            $0.field("events", hook.events.patterns)
             $0.field("state", pauseReason != nil ? "paused" : error != nil ? "failing" : "ok")
             $0.field("reason", pauseReason ?? error)
             $0.field("lag_entries", lag)
