@@ -1,5 +1,5 @@
 /// What a run checks: Roost's guarantees, and the Raft properties beneath them.
-package enum Promise: String, Sendable, CaseIterable, Comparable {
+package enum Promise: String, Sendable, Codable, CaseIterable, Comparable {
     /// Accepted means synced on a majority, and nothing accepted is ever lost.
     case durable
     /// Every device of every member gets every message it may read.
@@ -42,12 +42,14 @@ package enum Promise: String, Sendable, CaseIterable, Comparable {
     case linearizable
     /// The state machines' own invariants.
     case invariant
+    /// The process survives the run.
+    case crash
 
     package static func < (a: Promise, b: Promise) -> Bool { a.rawValue < b.rawValue }
 }
 
 /// A promise that did not hold, and how.
-package struct Breach: Sendable, Hashable {
+package struct Breach: Sendable, Hashable, Codable {
     package var promise: Promise
     package var text: String
     package init(_ promise: Promise, _ text: String) {

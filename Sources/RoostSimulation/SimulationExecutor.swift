@@ -7,19 +7,21 @@ package import RoostModel
 package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked Sendable {
     // Unchecked: everything runs on the thread that calls `run`, which reports any job enqueued from another thread.
 
-    private struct Event {
+    private struct Event: HeapItem {
         var time: UInt64
         var tie: UInt64
         var sequence: UInt64
         var body: @Sendable () -> Void
         var timer: SimulationTimer?
+
+        func precedes(_ other: Event) -> Bool { (time, tie, sequence) < (other.time, other.tie, other.sequence) }
     }
 
     /// Virtual nanoseconds since the run began.
     package private(set) var now: UInt64 = 0
     package var generator: SeededGenerator
     private var ready: [UnownedJob] = []
-    private var events: [Event] = []
+    private var events = EventHeap<Event>()
     private var sequence: UInt64 = 0
     private var running = false
     /// Steps since time went on.
@@ -57,8 +59,7 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
         sequence += 1
         let event = Event(
             time: now + delay, tie: generator.next(), sequence: sequence, body: body, timer: timer)
-        events.append(event)
-        siftUp(events.count - 1)
+        events.push(event)
         return timer
     }
 
@@ -80,12 +81,11 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
                 job.runSynchronously(isolatedTo: asUnownedSerialExecutor(), taskExecutor: asUnownedTaskExecutor())
                 continue
             }
-            guard let next = events.first, next.time <= deadline else {
+            guard let next = events.first, next.time <= deadline, let event = events.pop() else {
                 now = max(now, deadline)
                 stepsOfInstant = 0
                 return false
             }
-            let event = popEvent()
             if event.time > now { stepsOfInstant = 0 }
             now = max(now, event.time)
             if event.timer?.isCancelled != true { event.body() }
@@ -99,43 +99,5 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
         running = true
         body()
         running = was
-    }
-
-    // MARK: A binary heap
-
-    private func before(_ a: Int, _ b: Int) -> Bool {
-        (events[a].time, events[a].tie, events[a].sequence) < (events[b].time, events[b].tie, events[b].sequence)
-    }
-
-    /// An array's own `swapAt` retains and releases both.
-    private func swap(_ a: Int, _ b: Int) { events.withUnsafeMutableBufferPointer { $0.swapAt(a, b) } }
-
-    private func siftUp(_ start: Int) {
-        var child = start
-        while child > 0 {
-            let parent = (child - 1) / 2
-            guard before(child, parent) else { return }
-            swap(child, parent)
-            child = parent
-        }
-    }
-
-    private func popEvent() -> Event {
-        let first = events[0]
-        let last = events.removeLast()
-        if !events.isEmpty {
-            events[0] = last
-            var parent = 0
-            while true {
-                var least = parent
-                for child in 2 * parent + 1...2 * parent + 2 where child < events.count {
-                    if before(child, least) { least = child }
-                }
-                if least == parent { break }
-                swap(parent, least)
-                parent = least
-            }
-        }
-        return first
     }
 }

@@ -1,5 +1,5 @@
 /// The result of a run.
-package struct SimulationReport: Sendable {
+package struct SimulationReport: Sendable, Codable {
     package var seed: UInt64
     /// Sorted; empty if every promise held.
     package var breaches: [Breach] = []
@@ -15,6 +15,8 @@ package struct SimulationReport: Sendable {
     package var faults: [String: Int] = [:]
     /// Equal for equal runs.
     package var digest: UInt64 = 0
+    /// The real time that it took, if the caller measured it.
+    package var seconds = 0.0
 
     package init(seed: UInt64) { self.seed = seed }
 }

@@ -106,11 +106,7 @@ struct BenchReport: Encodable, Equatable {
 
     var isClean: Bool { lost == 0 && duplicates == 0 && outOfOrder == 0 && unanswered == 0 && drained }
 
-    var json: String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
-    }
+    var json: String { Console.json(self, isPretty: true) }
 
     var lines: [String] {
         var lines = [

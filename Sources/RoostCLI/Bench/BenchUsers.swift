@@ -1,6 +1,7 @@
 internal import Foundation
 internal import RoostClient
 internal import RoostModel
+internal import RoostServer
 
 /// Makes the accounts and conversations of a run.
 struct BenchUsers {
@@ -25,7 +26,7 @@ struct BenchUsers {
         }
         if users.count < count {
             let first = users.count
-            users += try await BoundedTasks.map(first..<count, atOnce: Self.concurrency) { number in
+            users += try await concurrently(first..<count, width: Self.concurrency) { number in
                 try await make(number)
             }
             if let file { try save(users, to: file) }
@@ -58,7 +59,7 @@ struct BenchUsers {
     }
 
     func conversations(_ plan: BenchPlan, _ users: [BenchUser]) async throws -> [ConversationID] {
-        try await BoundedTasks.map(plan.conversations.indices, atOnce: 2 * Self.concurrency) { index in
+        try await concurrently(plan.conversations.indices, width: 2 * Self.concurrency) { index in
             let conversation = plan.conversations[index]
             let ids = conversation.users.dropFirst().compactMap { UserID(users[$0].userID) }
             let owner = users[conversation.users[0]]
@@ -95,31 +96,5 @@ struct BenchUsers {
         guard Console.write(Array(data), to: descriptor) else {
             throw Failure("--users-file: \(file) can't be written: \(String(cString: strerror(errno)))", .cantCreate)
         }
-    }
-}
-
-enum BoundedTasks {
-    /// Maps concurrently, `atOnce` at a time; results in order. The first error ends it.
-    static func map<Input: Sendable, Output: Sendable>(
-        _ inputs: some Collection<Input>, atOnce: Int, _ body: @escaping @Sendable (Input) async throws -> Output
-    ) async throws -> [Output] {
-        let inputs = Array(inputs)
-        var results = [Output?](repeating: nil, count: inputs.count)
-        try await withThrowingTaskGroup(of: (Int, Output).self) { group in
-            var next = 0
-            func add() {
-                guard next < inputs.count else { return }
-                let index = next
-                next += 1
-                let input = inputs[index]
-                group.addTask { (index, try await body(input)) }
-            }
-            for _ in 0..<atOnce { add() }
-            while let (index, output) = try await group.next() {
-                results[index] = output
-                add()
-            }
-        }
-        return results.compactMap { $0 }
     }
 }

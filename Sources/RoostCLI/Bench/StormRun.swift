@@ -177,11 +177,7 @@ struct StormReport: Encodable {
         lost == 0 && duplicates == 0 && outOfOrder == 0 && unanswered == 0 && drained && !back.contains { $0 == nil }
     }
 
-    var json: String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
-    }
+    var json: String { Console.json(self, isPretty: true) }
 
     var lines: [String] {
         func seconds(_ value: Double?) -> String { value.map { BenchReport.number($0, 1) + " s" } ?? "NOT IN TIME" }

@@ -20,7 +20,7 @@ private struct CreateAPIKey: AsyncParsableCommand {
 
     func run() async throws {
         let answer = try await options.with { try await $0.post("/admin/apikeys", ["name": name, "scope": scope]) }
-        try options.show(answer, [answer["key"]?.stringValue ?? "?"])
+        options.show(answer, [answer["key"]?.stringValue ?? "?"])
     }
 }
 
@@ -34,7 +34,7 @@ private struct ListAPIKeys: AsyncParsableCommand {
         let rows = (answer.arrayValue ?? []).map { key in
             ["name", "scope", "id", "created_at", "expires_at"].map { key[$0]?.stringValue ?? "-" }
         }
-        try options.show(answer, Console.table(["NAME", "SCOPE", "ID", "CREATED", "EXPIRES"], rows))
+        options.show(answer, Console.table(["NAME", "SCOPE", "ID", "CREATED", "EXPIRES"], rows))
     }
 }
 
@@ -51,7 +51,7 @@ private struct RotateAPIKey: AsyncParsableCommand {
         let answer = try await options.with {
             try await $0.post("/admin/apikeys/\(named.key)/rotate?grace_seconds=\(graceSeconds)", [:])
         }
-        try options.show(answer, [answer["key"]?.stringValue ?? "?"])
+        options.show(answer, [answer["key"]?.stringValue ?? "?"])
     }
 }
 
@@ -64,7 +64,7 @@ private struct RevokeAPIKey: AsyncParsableCommand {
 
     func run() async throws {
         let answer = try await options.with { try await $0.delete("/admin/apikeys/\(named.key)") }
-        try options.show(answer, ["revoked \(named.key)"])
+        options.show(answer, ["revoked \(named.key)"])
     }
 }
 

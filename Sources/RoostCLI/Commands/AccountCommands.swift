@@ -78,16 +78,8 @@ enum ClientCalls {
         _ method: String, _ target: String, token: String?, body: [UInt8]?, _ servers: [String],
         tls: ClientTLS?
     ) async throws -> [UInt8] {
-        let answer = try await reporting {
-            let client = try RoostClient(servers: servers, tls: tls)
-            do {
-                let answer = try await client.call(method, target, token: token, body: body)
-                await client.shutdown()
-                return answer
-            } catch {
-                await client.shutdown()
-                throw error
-            }
+        let answer = try await RoostClient.with(servers, tls: tls) {
+            try await $0.call(method, target, token: token, body: body)
         }
         guard answer.isSuccess else { throw Failure(HTTPAnswers.error(of: answer)) }
         return answer.body

@@ -104,7 +104,7 @@ struct BenchCommand: AsyncParsableCommand {
             pairs: pairs ?? (groups == 0 && idle == 0 ? 8 : 0), groups: groups, groupSize: groupSize, idle: idle,
             senders: try pick("--sender-nodes", senderNodes, names, all),
             receivers: try pick("--receiver-nodes", receiverNodes, names, all), idleServers: all)
-        OpenFileLimit.raise()
+        ProcessSetup.raiseFileLimit()
         let progress = isatty(2) == 1
         let report = try await reporting {
             let settings = try await prepare(plan, addresses, progress)
@@ -132,7 +132,7 @@ struct BenchCommand: AsyncParsableCommand {
         let plan = BenchPlan(
             pairs: pairs ?? (groups == 0 ? 20 : 0), groups: groups, groupSize: groupSize, idle: sessions,
             senders: others, receivers: others, idleServers: victim, refuges: others)
-        OpenFileLimit.raise()
+        ProcessSetup.raiseFileLimit()
         let progress = isatty(2) == 1
         let report = try await reporting {
             let settings = try await prepare(plan, addresses, progress)

@@ -40,7 +40,7 @@ struct CallCommand: AsyncParsableCommand {
             guard let time = SinceExpression.parse(since, now: now) else {
                 throw Failure("--since: \"\(since)\" is neither UNIX seconds nor \"N minutes ago\"", .usage)
             }
-            target += (target.contains("?") ? "&" : "?") + "since=\(Self.seconds(time))"
+            target += (target.contains("?") ? "&" : "?") + String(format: "since=%.6f", min(time, 9e12))
         }
         guard target.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) else {
             throw Failure("--endpoint must be percent-encoded", .usage)
@@ -52,12 +52,6 @@ struct CallCommand: AsyncParsableCommand {
         Console.out(String(decoding: answer, as: UTF8.self))
     }
 
-    /// Never with an exponent.
-    private static func seconds(_ time: Double) -> String {
-        let microseconds = Int64(min(time, 9_000_000_000_000) * 1_000_000)
-        let fraction = String(microseconds % 1_000_000)
-        return "\(microseconds / 1_000_000).\(String(repeating: "0", count: 6 - fraction.count))\(fraction)"
-    }
 }
 
 enum Tokens {

@@ -20,10 +20,10 @@ private struct ListKeys: AsyncParsableCommand {
             let rows = (answer.arrayValue ?? []).map { key in
                 [
                     key["id"]?.stringValue ?? "?", key["created_at"]?.stringValue ?? "-",
-                    key["active_at"]?.stringValue ?? "not yet", KeysCommand.signs(key) ? "yes" : "no",
+                    key["active_at"]?.stringValue ?? "not yet", key["signs"] == .bool(true) ? "yes" : "no",
                 ]
             }
-            try options.show(answer, Console.table(["KEY", "CREATED", "ACTIVE", "SIGNS"], rows))
+            options.show(answer, Console.table(["KEY", "CREATED", "ACTIVE", "SIGNS"], rows))
         }
     }
 }
@@ -43,14 +43,14 @@ private struct RotateKeys: AsyncParsableCommand {
             let answer = try await client.post("/admin/keys/rotate", [:])
             let id = answer["id"]?.stringValue ?? "?"
             if !noWait { try await wait(for: id, client) }
-            try options.show(answer, [noWait ? "\(id) will be in use once every node has it" : "\(id) is in use"])
+            options.show(answer, [noWait ? "\(id) will be in use once every node has it" : "\(id) is in use"])
         }
     }
 
     private func wait(for id: String, _ client: AdminClient) async throws {
         while true {
             let keys = try await client.get("/admin/keys").arrayValue ?? []
-            if keys.contains(where: { $0["id"]?.stringValue == id && KeysCommand.signs($0) }) { return }
+            if keys.contains(where: { $0["id"]?.stringValue == id && $0["signs"] == .bool(true) }) { return }
             try await Task.sleep(for: .milliseconds(300))
         }
     }
@@ -69,13 +69,7 @@ private struct RemoveKey: AsyncParsableCommand {
     func run() async throws {
         try await options.with { client in
             let answer = try await client.delete("/admin/keys/\(key)")
-            try options.show(answer, ["removed \(key)"])
+            options.show(answer, ["removed \(key)"])
         }
-    }
-}
-
-extension KeysCommand {
-    fileprivate static func signs(_ key: JSONValue) -> Bool {
-        if case .bool(true)? = key["signs"] { true } else { false }
     }
 }

@@ -49,7 +49,6 @@ struct NodeCommand: AsyncParsableCommand {
     private func run(_ node: NodeID, logger: Logger) async throws {
         let config = try own.configuration(config, node)
         let pages = try web.source()
-        OpenFileLimit.raise()
         if exitWithParent { watchParent(drainMilliseconds: config.timing.drainMilliseconds) }
         do {
             try await NodeRunner.run(
@@ -76,15 +75,5 @@ struct NodeCommand: AsyncParsableCommand {
             Thread.sleep(forTimeInterval: Double(drainMilliseconds) / 1_000 + 5)
             _exit(ExitCode.failure.rawValue)
         }
-    }
-}
-
-/// Each connection needs a descriptor; the soft limit is often 1,024.
-enum OpenFileLimit {
-    static func raise() {
-        var limit = rlimit()
-        guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return }
-        limit.rlim_cur = limit.rlim_max
-        _ = setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
     }
 }

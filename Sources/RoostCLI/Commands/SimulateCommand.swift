@@ -142,10 +142,7 @@ struct SimulateCommand: AsyncParsableCommand {
 
     private func runOne(_ seed: UInt64, _ options: SimulationRun.Options) throws {
         let print: ((String) -> Void)? = trace ? { Console.out($0) } : nil
-        var run = try SimulationRun(seed: seed, options: options, trace: print)
-        let start = ContinuousClock.now
-        let report = try run.run()
-        let outcome = SimulationOutcome(report, seconds: start.duration(to: .now).seconds)
+        let outcome = try SimulationReport(running: seed, options, trace: print)
         if json {
             Console.out(outcome.line)
         } else {
@@ -206,7 +203,7 @@ struct SimulateCommand: AsyncParsableCommand {
             ]
             let seeds = try Self.range(seeds, "--seeds")
             let caught = try firstCaught(by: Array(seeds), list, rule.name)
-            let promises = Set(caught?.breaches.map(\.promise) ?? []).sorted().joined(separator: ", ")
+            let promises = Set(caught?.breaches.map(\.promise.rawValue) ?? []).sorted().joined(separator: ", ")
             let needed = caught.map { String($0.seed - seeds.lowerBound + 1) } ?? "not in \(seeds.count)"
             if caught == nil { isMissed = true }
             Console.out("| \(rule.rule) | \(rule.name) | \(rule.scenario.rawValue) | \(promises) | \(needed) |")
@@ -226,10 +223,10 @@ struct SimulateCommand: AsyncParsableCommand {
     }
 
     /// The lowest seed that breaks a promise with the rule broken, and none without.
-    private func firstCaught(by seeds: [UInt64], _ arguments: [String], _ rule: String) throws -> SimulationOutcome? {
+    private func firstCaught(by seeds: [UInt64], _ arguments: [String], _ rule: String) throws -> SimulationReport? {
         var seeds = seeds
         while !seeds.isEmpty {
-            var caught: SimulationOutcome?
+            var caught: SimulationReport?
             try SimulationPool(jobs: jobCount, arguments: arguments + ["--rule", rule]).run(
                 seeds, until: { caught?.seed }
             ) { outcome in

@@ -23,9 +23,7 @@ struct StatusCommand: AsyncParsableCommand {
                 let all: JSONValue = .object([
                     "cluster": view.cluster, "partitions": view.partitions, "links": view.links,
                 ])
-                let encoder = JSONEncoder()
-                encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-                Console.out(String(decoding: try encoder.encode(all), as: UTF8.self))
+                Console.out(Console.json(all, isPretty: true))
             } else {
                 for line in view.lines { Console.out(line) }
             }

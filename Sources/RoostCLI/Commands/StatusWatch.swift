@@ -1,6 +1,7 @@
 internal import Dispatch
 internal import Foundation
 internal import RoostClient
+internal import RoostServer
 
 /// What `status` shows, as one node has it at one moment.
 struct StatusView: Equatable {
@@ -36,8 +37,11 @@ struct StatusWatch {
     let isTerminal: Bool
 
     func run() async throws {
-        let interrupts = Self.endOnInterrupt(isTerminal)
-        defer { interrupts.forEach { $0.cancel() } }
+        let interrupts = SignalWatch { [isTerminal] in
+            if isTerminal { Console.write("\n", to: 1) }
+            exit(0)
+        }
+        defer { withExtendedLifetime(interrupts) {} }
         if isTerminal { Console.write("\u{1b}[2J", to: 1) }
         var former: StatusView?
         var trouble: String?
@@ -80,18 +84,6 @@ struct StatusWatch {
 
     private static var time: String { MessagePrinter.time(Int64(Date().timeIntervalSince1970 * 1e6)) }
 
-    private static func endOnInterrupt(_ isTerminal: Bool) -> [any DispatchSourceSignal] {
-        [SIGINT, SIGTERM].map { number in
-            signal(number, SIG_IGN)
-            let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
-            source.setEventHandler {
-                if isTerminal { Console.write("\n", to: 1) }
-                exit(0)
-            }
-            source.resume()
-            return source
-        }
-    }
 }
 
 /// Describes the differences between two status snapshots.

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
+internal import RoostServer
 
 struct TortureCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -80,7 +81,7 @@ struct TortureCommand: AsyncParsableCommand {
         }
         let seed = seed ?? UInt64.random(in: 1...999_999_999)
         let path = try newDirectory(seed)
-        OpenFileLimit.raise()
+        ProcessSetup.raiseFileLimit()
         var run = TortureRun(
             options: .init(
                 seed: seed, nodes: nodes, rate: rate, seconds: minutes * 60, faults: kinds, stops: stops,
@@ -132,7 +133,7 @@ struct TortureCommand: AsyncParsableCommand {
         }
         let seed = seed ?? UInt64.random(in: 1...999_999_999)
         let path = try newDirectory(seed)
-        OpenFileLimit.raise()
+        ProcessSetup.raiseFileLimit()
         let run = AbuseRun(
             options: .init(
                 attacks: chosen ?? Attack.all, nodes: nodes, rate: rate, seconds: seconds, rule: .init(factor: factor),

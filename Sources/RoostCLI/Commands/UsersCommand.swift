@@ -35,14 +35,8 @@ struct AdminOptions: ParsableArguments {
             urls: urls, token: adminToken ?? file?.security.adminToken, tls: config.tls(), body)
     }
 
-    func show(_ value: JSONValue, _ lines: [String]) throws {
-        guard json else {
-            for line in lines { Console.out(line) }
-            return
-        }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        Console.out(String(decoding: try encoder.encode(value), as: UTF8.self))
+    func show(_ value: JSONValue, _ lines: [String]) {
+        for line in json ? [Console.json(value)] : lines { Console.out(line) }
     }
 }
 
@@ -64,7 +58,7 @@ private struct CreateUser: AsyncParsableCommand {
             let answer = try await client.post(
                 "/admin/users", ["username": username, "password": password, "role": role])
             let id = answer["user_id"]?.stringValue ?? "?"
-            try options.show(answer, ["created \(username), role \(role), user id \(id)"])
+            options.show(answer, ["created \(username), role \(role), user id \(id)"])
         }
     }
 }
@@ -79,14 +73,13 @@ private struct ListUsers: AsyncParsableCommand {
             let users = try await all(client)
             let answer = JSONValue.array(users)
             let rows = users.map { user in
-                let disabled = if case .bool(true)? = user["disabled"] { true } else { false }
-                return [
+                [
                     user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
-                    disabled ? "disabled" : "active",
+                    user["disabled"] == .bool(true) ? "disabled" : "active",
                     user["user_id"]?.stringValue ?? "?",
                 ]
             }
-            try options.show(answer, Console.table(["USERNAME", "ROLE", "STATUS", "USER ID"], rows))
+            options.show(answer, Console.table(["USERNAME", "ROLE", "STATUS", "USER ID"], rows))
         }
     }
 
@@ -138,7 +131,7 @@ private struct NamedAccount: ParsableArguments {
         try await options.with { client in
             let id = try id()
             let answer = try await client.post("/admin/users/\(id)/\(action)", [:])
-            try options.show(answer, ["\(done) \(username ?? id.description)"])
+            options.show(answer, ["\(done) \(username ?? id.description)"])
         }
     }
 

@@ -63,41 +63,26 @@ struct WebSocketCommand: AsyncParsableCommand {
         }
         if let userID, UserID(userID) != id { throw Failure("--user-id is not \(user)'s id, which is \(id)", .usage) }
 
-        let client = try await reporting { try RoostClient(servers: urls, tls: servers.configOptions.tls()) }
-        let watched: [UserID: String]
-        let chat: Chat?
-        do {
-            (watched, chat) = try await reporting {
-                let watched = try await watchedUsers(client, token: entry.token)
-                return (watched, try await self.chat(with: target, of: id, client, token: entry.token))
-            }
-        } catch {
-            await client.shutdown()
-            throw error
+        try await RoostClient.with(urls, tls: servers.configOptions.tls()) { client in
+            let watched = try await watchedUsers(client, token: entry.token)
+            let chat = try await chat(with: target, of: id, client, token: entry.token)
+            var options = SessionOptions()
+            options.beginsWithFirstServer = true
+            var observer: (@Sendable (ByteBuffer) -> Void)?
+            if json { observer = { frame in Console.out(String(buffer: frame)) } }
+            let token = AccessToken(token: entry.token, userID: id, expiresIn: entry.expires)
+            let session = await client.connect(
+                .token(token), device: device, start: start, options: options, frameObserver: observer)
+            let names = NameCache(client: client, token: entry.token)
+            for (member, name) in chat?.members ?? [:] { names.remember(name, for: member) }
+            let printer = MessagePrinter(user: id, chat: chat?.id) { names[$0] }
+            let terminal = SessionTerminal(
+                session: session, client: client, token: entry.token, names: names, printer: printer,
+                showsMessages: !json,
+                watched: watched, chat: chat, stays: stay,
+                lastSeconds: Self.lastSeconds)
+            if try await terminal.run() { throw ExitCode.failure }
         }
-        var options = SessionOptions()
-        options.beginsWithFirstServer = true
-        var observer: (@Sendable (ByteBuffer) -> Void)?
-        if json { observer = { frame in Console.out(String(buffer: frame)) } }
-        let token = AccessToken(token: entry.token, userID: id, expiresIn: entry.expires)
-        let session = await client.connect(
-            .token(token), device: device, start: start, options: options, frameObserver: observer)
-        let names = NameCache(client: client, token: entry.token)
-        for (member, name) in chat?.members ?? [:] { names.remember(name, for: member) }
-        let printer = MessagePrinter(user: id, chat: chat?.id) { names[$0] }
-        let terminal = SessionTerminal(
-            session: session, client: client, token: entry.token, names: names, printer: printer, showsMessages: !json,
-            watched: watched, chat: chat, stays: stay,
-            lastSeconds: Self.lastSeconds)
-        let failed: Bool
-        do {
-            failed = try await reporting { try await terminal.run() }
-        } catch {
-            await client.shutdown()
-            throw error
-        }
-        await client.shutdown()
-        if failed { throw ExitCode.failure }
     }
 
     private func target() throws -> SendTarget? {

@@ -56,7 +56,7 @@ struct MachineChecks {
 
     /// - Parameter running: the limit of the node's process, which under a service manager is not the shell's.
     func openFiles(running: Int?) -> Finding {
-        OpenFileLimit.raise()
+        ProcessSetup.raiseFileLimit()
         return .openFiles(
             limit: running ?? sysconf(Int32(_SC_OPEN_MAX)),
             of: running == nil ? "a node started from this shell" : "the node",

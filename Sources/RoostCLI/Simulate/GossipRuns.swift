@@ -80,9 +80,5 @@ private struct GossipOutcome: Encodable {
         failures = report.failures
     }
 
-    var line: String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
-    }
+    var line: String { Console.json(self) }
 }

@@ -12,10 +12,7 @@ enum SimulationWorker {
             if getppid() != parent { return }
             // Lets the parent know which seed it was if this process crashes.
             Console.out("begin \(seed)")
-            let start = ContinuousClock.now
-            var run = try SimulationRun(seed: seed, options: options)
-            let report = try run.run()
-            Console.out(SimulationOutcome(report, seconds: start.duration(to: .now).seconds).line)
+            Console.out(try SimulationReport(running: seed, options).line)
         }
     }
 }
@@ -47,7 +44,7 @@ final class SimulationPool {
 
     /// `bound`: once there is one, seeds above it are not wanted any more.
     func run(
-        _ seeds: [UInt64], until bound: () -> UInt64? = { nil }, _ body: (SimulationOutcome) -> Void
+        _ seeds: [UInt64], until bound: () -> UInt64? = { nil }, _ body: (SimulationReport) -> Void
     ) throws {
         waiting = seeds[...]
         for _ in 0..<jobs { try startNext(of: seeds.count) }
@@ -70,12 +67,12 @@ final class SimulationPool {
     /// The process has ended and its output is read. Its remaining seeds go to another process.
     private func ended(
         _ number: Int, _ exit: ChildProcess.Exit, of total: Int, _ bound: UInt64?,
-        _ body: (SimulationOutcome) -> Void
+        _ body: (SimulationReport) -> Void
     ) throws {
         guard let child = children.removeValue(forKey: number) else { return }
         var rest = child.seeds.filter { $0 < bound ?? .max }
         if exit != .code(0), let seed = child.current ?? rest.first, seed < bound ?? .max {
-            body(SimulationOutcome(crashed: seed, exit.description))
+            body(SimulationReport(crashed: seed, exit.description))
             rest.removeAll { $0 == seed }
         }
         waiting = (rest + waiting)[...]
@@ -102,7 +99,7 @@ final class SimulationPool {
         children[number] = Child(process: process, seeds: part)
     }
 
-    private func take(_ data: Data, of number: Int, _ body: (SimulationOutcome) -> Void) {
+    private func take(_ data: Data, of number: Int, _ body: (SimulationReport) -> Void) {
         guard var child = children.removeValue(forKey: number) else { return }
         child.text.append(data)
         while let end = child.text.firstIndex(of: UInt8(ascii: "\n")) {
@@ -111,7 +108,7 @@ final class SimulationPool {
             let text = String(decoding: line, as: UTF8.self)
             if text.hasPrefix("begin ") {
                 child.current = UInt64(text.dropFirst(6))
-            } else if let outcome = try? JSONDecoder().decode(SimulationOutcome.self, from: line) {
+            } else if let outcome = try? JSONDecoder().decode(SimulationReport.self, from: line) {
                 child.current = nil
                 child.seeds.removeAll { $0 == outcome.seed }
                 body(outcome)

@@ -64,6 +64,12 @@ enum Console {
 
     private static let lock = NSLock()
 
+    static func json(_ value: some Encodable, isPretty: Bool = false) -> String {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes, isPretty ? .prettyPrinted : []]
+        return (try? String(decoding: encoder.encode(value), as: UTF8.self)) ?? "{}"
+    }
+
     /// Columns as wide as their widest cell, two spaces apart.
     static func table(_ header: [String], _ rows: [[String]]) -> [String] {
         let all = [header] + rows

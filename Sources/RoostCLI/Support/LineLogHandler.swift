@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Foundation
 internal import Logging
+internal import RoostProtocol
 
 /// One line an event on standard error: time (UTC), level, message, metadata by name.
 struct LineLogHandler: LogHandler {
@@ -38,9 +39,7 @@ struct LineLogHandler: LogHandler {
         let line = Line(
             time: Self.timestamp(), level: Self.name(event.level).lowercased(), node: node,
             message: "\(event.message)", details: details)
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return (try? String(decoding: encoder.encode(line), as: UTF8.self)) ?? text(event, details)
+        return Console.json(line)
     }
 
     private static func name(_ level: Logger.Level) -> String {
@@ -66,16 +65,8 @@ struct LineLogHandler: LogHandler {
         return String(quoted)
     }
 
+    /// To the millisecond.
     private static func timestamp() -> String {
-        let milliseconds = Int64(Date().timeIntervalSince1970 * 1_000)
-        var seconds = time_t(milliseconds / 1_000)
-        var parts = tm()
-        gmtime_r(&seconds, &parts)
-        func pad(_ value: some BinaryInteger, _ width: Int = 2) -> String {
-            let text = String(value)
-            return String(repeating: "0", count: max(0, width - text.count)) + text
-        }
-        return "\(parts.tm_year + 1900)-\(pad(parts.tm_mon + 1))-\(pad(parts.tm_mday))T\(pad(parts.tm_hour)):"
-            + "\(pad(parts.tm_min)):\(pad(parts.tm_sec)).\(pad(milliseconds % 1_000, 3))Z"
+        Timestamps.rfc3339(Int64(Date().timeIntervalSince1970 * 1e6)).dropLast(4) + "Z"
     }
 }

@@ -83,3 +83,16 @@ struct ServerOptions: ParsableArguments {
         return server + nodes.filter { !server.contains($0) }
     }
 }
+
+extension RoostClient {
+    /// Runs `body` with a client that is shut down afterwards.
+    static func with<Value>(_ servers: [String], tls: ClientTLS?, _ body: (RoostClient) async throws -> Value)
+        async throws -> Value
+    {
+        let client = try await reporting { try RoostClient(servers: servers, tls: tls) }
+        let result: Result<Value, any Error>
+        do { result = .success(try await reporting { try await body(client) }) } catch { result = .failure(error) }
+        await client.shutdown()
+        return try result.get()
+    }
+}

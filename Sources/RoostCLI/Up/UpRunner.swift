@@ -2,6 +2,7 @@ internal import Dispatch
 internal import Foundation
 internal import RoostModel
 internal import RoostNode
+internal import RoostServer
 
 /// The shell around `Supervisor`: processes, signals and timers. Everything of it runs on one queue.
 final class UpRunner: @unchecked Sendable {
@@ -16,7 +17,7 @@ final class UpRunner: @unchecked Sendable {
     private var children: [ChildProcess?]
     private var splitters: [[LineSplitter]]
     private var readyLines: [ReadyLine?]
-    private var signals: [any DispatchSourceSignal] = []
+    private var signals: SignalWatch?
     private var done: CheckedContinuation<Int32, Never>?
     private let width: Int
     private var stopping = false
@@ -48,19 +49,9 @@ final class UpRunner: @unchecked Sendable {
         await withCheckedContinuation { continuation in
             queue.async {
                 self.done = continuation
-                self.watchSignals()
+                self.signals = SignalWatch([SIGINT, SIGTERM, SIGHUP], on: self.queue) { [weak self] in self?.stop() }
                 self.feed(.start)
             }
-        }
-    }
-
-    private func watchSignals() {
-        for number in [SIGINT, SIGTERM, SIGHUP] {
-            signal(number, SIG_IGN)
-            let source = DispatchSource.makeSignalSource(signal: number, queue: queue)
-            source.setEventHandler { [weak self] in self?.stop() }
-            source.resume()
-            signals.append(source)
         }
     }
 

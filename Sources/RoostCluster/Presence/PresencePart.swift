@@ -30,7 +30,6 @@ struct PresencePart: Sendable {
     }
 
     var isVisible: Bool { hiddenSince == nil }
-    var isAssembling: Bool { assembly != nil }
     var digest: PresenceDigest { PresenceDigest(node: node, epoch: epoch, version: version) }
 
     /// Whether to ask the owner now, and if so records it. A delta arrives quickly or not at all, but a snapshot may be

@@ -31,11 +31,6 @@ extension PresenceTable {
         return table.entries.sorted(by: PresenceEntry.ordered)
     }
 
-    /// Calls `body` with every device at a visible node, in no stated order, without copying.
-    package func forEachDevice(on node: NodeID, _ body: (PresenceEntry) -> Void) {
-        visibleTable(of: node)?.entries.forEach(body)
-    }
-
     private func visibleTable(of node: NodeID) -> PresenceEntryTable? {
         if node == me { return own }
         guard let index = find(node), parts[index].isVisible else { return nil }

@@ -123,14 +123,7 @@ package struct SessionRequest: Sendable {
 
 /// Renders a conversation as the HTTP API does. Calls back on the core executor, with nil if it is unavailable.
 package typealias ConversationDescriber =
-    @Sendable (ConversationID, @escaping @Sendable (ConversationDescription?) -> Void) -> Void
-
-package enum ConversationDescription: Sendable {
-    /// A JSON object.
-    case member(ByteBuffer)
-    /// The user is no member of it, or no longer.
-    case left
-}
+    @Sendable (ConversationID, @escaping @Sendable (ConversationFrame?) -> Void) -> Void
 
 package typealias TokenCheck = @Sendable (String, @escaping @Sendable (TokenVerdict) -> Void) -> Void
 

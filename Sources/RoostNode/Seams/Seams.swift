@@ -121,20 +121,7 @@ package struct LinkIdentity: Sendable, Equatable {
     /// Other addresses to try in turn.
     package var alternatives: [NodeID: [String]] = [:]
     /// Those that were taken out of the ring.
-    package var removed: [NodeID]
-    package init(
-        cluster: String, clusterID: UUID128, node: NodeID, store: StoreID, epoch: Epoch, address: String,
-        peers: [NodeID: String], removed: [NodeID] = []
-    ) {
-        self.cluster = cluster
-        self.clusterID = clusterID
-        self.node = node
-        self.store = store
-        self.epoch = epoch
-        self.address = address
-        self.peers = peers
-        self.removed = removed
-    }
+    package var removed: [NodeID] = []
 }
 
 /// The socket of a session; called on the core executor only.

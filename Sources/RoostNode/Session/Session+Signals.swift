@@ -69,17 +69,13 @@ extension Session {
     private func describeNext() {
         guard socket != nil, let describe = request.describe, let conversation = news.next() else { return }
         describe(conversation) { [weak self] description in
-            self?.onCore { $0.described(conversation, description) }
+            self?.onCore { $0.described(description) }
         }
     }
 
-    private func described(_ conversation: ConversationID, _ description: ConversationDescription?) {
+    private func described(_ description: ConversationFrame?) {
         news.done()
-        if let description, socket != nil { write(ConversationFrame(conversation, description.json)) }
+        if let description, socket != nil { write(description) }
         describeNext()
     }
-}
-
-extension ConversationDescription {
-    fileprivate var json: ByteBuffer? { if case .member(let json) = self { json } else { nil } }
 }

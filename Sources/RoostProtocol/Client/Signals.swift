@@ -88,7 +88,7 @@ public struct TypingFrame: TextFrame, Sendable, Equatable {
 }
 
 /// A conversation has changed.
-package struct ConversationFrame: TextFrame {
+package struct ConversationFrame: TextFrame, Sendable {
     var conversation: ConversationID
     /// The same JSON as over HTTP; nil if the user has left.
     var description: ByteBuffer?

@@ -132,7 +132,7 @@ struct ConversationRoutes {
 }
 
 /// A page of a user's conversation list, and the cursor of the next one.
-struct ConversationPage: Sendable {
+struct ConversationPlaces: Sendable {
     static let maxLimit: UInt32 = 100
     var places: [ConversationPlace]
     var next: String?
@@ -140,8 +140,8 @@ struct ConversationPage: Sendable {
 
 extension NodeService {
     /// The page that the query's `limit` and `cursor` ask for.
-    func conversationPage(_ request: Request, of user: UserID) async throws -> ConversationPage {
-        let limit: UInt32 = try request.query("limit", in: 1...ConversationPage.maxLimit) ?? 50
+    func conversationPage(_ request: Request, of user: UserID) async throws -> ConversationPlaces {
+        let limit: UInt32 = try request.query("limit", in: 1...ConversationPlaces.maxLimit) ?? 50
         var after: ConversationPlace?
         if let text = request.query("cursor"), !text.isEmpty {
             guard let place = ConversationPlace(cursor: text) else { throw Problem.invalid("cursor is not valid") }
@@ -150,17 +150,17 @@ extension NodeService {
         let place = after
         let places = try await askAll { _ in ConversationListRead(of: user, after: place, limit: limit) }
         let page = Array(places.joined().sorted().prefix(Int(limit)))
-        return ConversationPage(places: page, next: page.count == Int(limit) ? page.last?.cursor : nil)
+        return ConversationPlaces(places: page, next: page.count == Int(limit) ? page.last?.cursor : nil)
     }
 
     /// Renders a conversation for a session. Nil if it is unavailable right now.
-    func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationDescription? {
+    func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationFrame? {
         switch await read(ConversationRead(conversation, for: user)) {
         case .success(let found?):
             var json = JSONText()
             json.conversation(found, (try? await people(in: [found])) ?? [:])
-            return .member(json.bytes)
-        case .success(nil), .failure(.notMember): return .left
+            return ConversationFrame(conversation, json.bytes)
+        case .success(nil), .failure(.notMember): return ConversationFrame(conversation, nil)
         case .failure: return nil
         }
     }

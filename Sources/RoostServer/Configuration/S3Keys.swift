@@ -1,4 +1,5 @@
 internal import Foundation
+internal import RoostModel
 internal import RoostNode
 
 /// `files.s3` of `cluster.json`.
@@ -11,11 +12,12 @@ enum S3Keys {
             throw section.failure("endpoint", "must be an address such as https://s3.example, without a path")
         }
         let bucket = try section.string("bucket")
-        guard !bucket.isEmpty, percentEncoded(bucket) == bucket else {
+        guard !bucket.isEmpty, PercentEncoding.encode(bucket) == bucket else {
             throw section.failure("bucket", "must consist of letters, digits, '.', '_' and '-'")
         }
         let prefix = try section.optionalString("prefix") ?? ""
-        guard !prefix.hasPrefix("/"), prefix.split(separator: "/").allSatisfy({ percentEncoded(String($0)) == $0 })
+        guard !prefix.hasPrefix("/"),
+            prefix.split(separator: "/").allSatisfy({ PercentEncoding.encode(String($0)) == $0 })
         else {
             throw section.failure(
                 "prefix", "must be a relative path of letters, digits, '.', '_' and '-', such as chat/")

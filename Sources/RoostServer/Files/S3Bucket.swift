@@ -71,7 +71,7 @@ struct S3Bucket: Sendable {
         guard let id = Self.element("UploadId", in: try await send(.POST, file, "uploads=").body) else {
             throw Failure(description: "S3 POST: the answer has no UploadId")
         }
-        let upload = "uploadId=" + percentEncoded(id)
+        let upload = "uploadId=" + PercentEncoding.encode(id)
         do {
             var parts = ""
             for (number, first) in zip(1..., stride(from: 0, to: count, by: Self.blocksPerPart)) {
@@ -147,13 +147,4 @@ struct S3Bucket: Sendable {
 
 func hex(_ bytes: some Sequence<UInt8>) -> String {
     bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-}
-
-/// Escapes all but the unreserved characters of RFC 3986.
-func percentEncoded(_ text: String) -> String {
-    text.utf8.map { byte in
-        let character = Character(Unicode.Scalar(byte))
-        let isPlain = character.isASCII && (character.isLetter || character.isNumber || "-._~".contains(character))
-        return isPlain ? String(character) : "%" + hex([byte]).uppercased()
-    }.joined()
 }

@@ -75,7 +75,7 @@ struct TransferRoutes {
         return [
             "content-type": isCode ? "application/octet-stream" : file.type,
             "content-disposition":
-                "\(isShown ? "inline" : "attachment"); filename*=UTF-8''\(percentEncoded(file.name))",
+                "\(isShown ? "inline" : "attachment"); filename*=UTF-8''\(PercentEncoding.encode(file.name))",
             "x-content-type-options": "nosniff",
             "content-security-policy": "sandbox; default-src 'none'; media-src 'self'",
             "cross-origin-resource-policy": "cross-origin",

@@ -1,6 +1,6 @@
 /// Runs `body` for every item, at most `width` at a time, and returns what it gave in the order of the items.
-func concurrently<Item: Sendable, Result: Sendable>(
-    _ items: [Item], width: Int = 16, _ body: @escaping @Sendable (Item) async throws -> Result
+package func concurrently<Item: Sendable, Result: Sendable>(
+    _ items: some Sequence<Item>, width: Int = 16, _ body: @escaping @Sendable (Item) async throws -> Result
 ) async throws -> [Result] {
     try await withThrowingTaskGroup(of: (Int, Result).self) { group in
         var found: [(Int, Result)] = []

@@ -1,8 +1,8 @@
-internal import Dispatch
+package import Dispatch
 internal import Foundation
 
 /// What the process asks of the operating system once, at its start.
-enum ProcessSetup {
+package enum ProcessSetup {
     static func apply() {
         // A peer that went away is an error of the write, not the end of the process.
         signal(SIGPIPE, SIG_IGN)
@@ -43,7 +43,7 @@ enum ProcessSetup {
     }
 
     /// Every session is a descriptor, and the usual soft limit is 1024.
-    private static func raiseFileLimit() {
+    package static func raiseFileLimit() {
         var limit = rlimit()
         guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return }
         limit.rlim_cur = limit.rlim_max
@@ -51,14 +51,17 @@ enum ProcessSetup {
     }
 }
 
-/// Calls a handler on SIGTERM and SIGINT for as long as it exists.
-final class SignalWatch {
+/// Calls a handler for each signal, for as long as it exists.
+package final class SignalWatch {
     private var sources: [any DispatchSourceSignal] = []
 
-    init(_ handler: @escaping @Sendable () -> Void) {
-        for number in [SIGTERM, SIGINT] {
+    package init(
+        _ numbers: [Int32] = [SIGTERM, SIGINT], on queue: DispatchQueue = .global(),
+        _ handler: @escaping @Sendable () -> Void
+    ) {
+        for number in numbers {
             signal(number, SIG_IGN)
-            let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
+            let source = DispatchSource.makeSignalSource(signal: number, queue: queue)
             source.setEventHandler(handler: handler)
             source.resume()
             sources.append(source)

@@ -10,7 +10,7 @@ struct GossipCluster {
     var now: UInt64 = 1_000_000_000
     var watch: GossipWatch
     var nodes: [GossipNode] = []
-    var queue = GossipQueue()
+    var queue = EventHeap<GossipQueue.Item>()
     var messages = GossipMessages()
     var generator: SeededGenerator
     /// Indexed by (from, to): whether the sender sees the link as up, and whether messages get through.

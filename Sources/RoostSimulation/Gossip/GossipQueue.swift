@@ -1,7 +1,7 @@
 import RoostProtocol
 
 /// Events ordered by time, then by insertion.
-struct GossipQueue {
+enum GossipQueue {
     enum Event {
         /// A message arrives; `slot` is its place among the messages under way.
         case arrival(from: Int32, to: Int32, slot: Int32)
@@ -13,51 +13,12 @@ struct GossipQueue {
         case call(Int32)
     }
 
-    struct Item {
+    struct Item: HeapItem {
         var at: UInt64
         var order: UInt64
         var event: Event
-    }
 
-    /// A heap with four children to a node: shallow, and siblings lie together.
-    private var items: [Item] = []
-
-    var first: Item? { items.first }
-    var count: Int { items.count }
-
-    @inline(__always)
-    private static func precedes(_ a: Item, _ b: Item) -> Bool { a.at != b.at ? a.at < b.at : a.order < b.order }
-
-    mutating func push(_ item: Item) {
-        items.append(item)
-        var child = items.count - 1
-        while child > 0 {
-            let parent = (child - 1) / 4
-            guard Self.precedes(item, items[parent]) else { break }
-            items[child] = items[parent]
-            child = parent
-        }
-        items[child] = item
-    }
-
-    mutating func pop() -> Item? {
-        guard let top = items.first, let last = items.popLast() else { return nil }
-        guard !items.isEmpty else { return top }
-        var parent = 0
-        while true {
-            let start = 4 * parent + 1
-            guard start < items.count else { break }
-            var least = start
-            for child in (start + 1)..<max(start + 1, min(start + 4, items.count))
-            where Self.precedes(items[child], items[least]) {
-                least = child
-            }
-            guard Self.precedes(items[least], last) else { break }
-            items[parent] = items[least]
-            parent = least
-        }
-        items[parent] = last
-        return top
+        func precedes(_ other: Item) -> Bool { (at, order) < (other.at, other.order) }
     }
 }
 

@@ -4,9 +4,9 @@ import NIOCore
 import NIOEmbedded
 import RoostCluster
 import RoostModel
-import RoostNode
 import RoostProtocol
 
+@testable import RoostNode
 @testable import RoostServer
 
 /// Connections between a node and a stranger, without sockets, on a clock that stands unless the input moves it. The input

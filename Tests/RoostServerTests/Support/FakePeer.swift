@@ -3,9 +3,9 @@ import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
 import RoostModel
-import RoostNode
 import RoostProtocol
 
+@testable import RoostNode
 @testable import RoostServer
 
 /// A node as its transport sees it: an identity, and what it was told.

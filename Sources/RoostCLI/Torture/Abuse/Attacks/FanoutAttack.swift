@@ -1,11 +1,12 @@
 internal import RoostModel
+internal import RoostServer
 
 extension Attack {
     /// One message is 256 deliveries; each of them is acknowledged.
     static let fanout = Attack(
         name: "fanout", summary: "a user sends 1,000 messages a second to a group with 256 devices online", callers: 257
     ) { attacker in
-        let accounts = try await BoundedTasks.map(0..<16, atOnce: 8) { _ in try await attacker.account() }
+        let accounts = try await concurrently(0..<16, width: 8) { _ in try await attacker.account() }
         let talk = try await attacker.group(
             of: accounts[0], with: accounts.dropFirst().compactMap { UserID($0.userID) })
         let batch = Array(repeating: HostileSession.message(to: talk, bytes: 100), count: 50)

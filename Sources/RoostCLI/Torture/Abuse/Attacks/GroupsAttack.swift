@@ -1,5 +1,6 @@
 internal import RoostClient
 internal import RoostModel
+internal import RoostServer
 
 extension Attack {
     /// Any request by or about the victim involves 600,000 members.
@@ -9,10 +10,10 @@ extension Attack {
         callers: 64
     ) { attacker in
         let accounts = [try await attacker.account(), try await attacker.account()]
-        let crowd = try await BoundedTasks.map(0..<1_020, atOnce: 16) { _ in try await attacker.stranger().id }
+        let crowd = try await concurrently(0..<1_020, width: 16) { _ in try await attacker.stranger().id }
         let victims = Array(attacker.others.prefix(2))
         // The last ones are refused.
-        _ = try await BoundedTasks.map(0..<40, atOnce: 8) { number in
+        _ = try await concurrently(0..<40, width: 8) { number in
             let owner = accounts[number % 2]
             let partner = accounts[1 - number % 2]
             let members = victims + crowd + [UserID(partner.userID)].compactMap(\.self)

@@ -1,4 +1,5 @@
 internal import RoostModel
+internal import RoostServer
 
 extension Attack {
     /// Each change is a log entry, and every member is notified of it.
@@ -7,7 +8,7 @@ extension Attack {
         callers: 16
     ) { attacker in
         let account = try await attacker.account()
-        let crowd = try await BoundedTasks.map(0..<500, atOnce: 16) { _ in try await attacker.stranger().id }
+        let crowd = try await concurrently(0..<500, width: 16) { _ in try await attacker.stranger().id }
         let talk = try await attacker.group(of: account, with: crowd + attacker.others)
         let list = crowd.map { "\"\($0)\"" }.joined(separator: ",")
         return { caller in

@@ -1,4 +1,5 @@
 internal import RoostModel
+internal import RoostServer
 
 extension Attack {
     /// Each call looks at all conversations of the caller, however little it returns.
@@ -9,7 +10,7 @@ extension Attack {
     ) { attacker in
         let account = try await attacker.account()
         // Some are refused: each partition has a part of the limit.
-        _ = try await BoundedTasks.map(0..<9_000, atOnce: 64) { number in
+        _ = try await concurrently(0..<9_000, width: 64) { number in
             try? await attacker.group(of: account, with: [], at: number)
         }
         return { caller in

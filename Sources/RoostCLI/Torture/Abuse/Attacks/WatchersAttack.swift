@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import RoostServer
 
 extension Attack {
     static let watchers = Attack(
@@ -6,7 +7,7 @@ extension Attack {
         callers: 24
     ) { attacker in
         let account = try await attacker.account()
-        let crowd = try await BoundedTasks.map(0..<512, atOnce: 16) { _ in try await attacker.stranger().id }
+        let crowd = try await concurrently(0..<512, width: 16) { _ in try await attacker.stranger().id }
         _ = try await attacker.group(of: account, with: crowd)
         let list = crowd.map { "\"\($0)\"" }.joined(separator: ",")
         let batch = [ByteBuffer](repeating: ByteBuffer(string: #"{"op":"subscribe","presence":[\#(list)]}"#), count: 10)

@@ -1,46 +1,12 @@
 internal import Foundation
 internal import RoostSimulation
 
-/// A run's report as a worker hands it over: one line of JSON.
-struct SimulationOutcome: Codable {
-    struct Broken: Codable {
-        var promise: String
-        var text: String
-    }
-    var seed: UInt64
-    var breaches: [Broken]
-    var virtualMilliseconds: UInt64
-    var steps: UInt64
-    var sent: Int
-    var accepted: Int
-    var delivered: Int
-    var reads: Int
-    var terms: Int
-    var faults: [String: Int]
-    var digest: String
-    /// Of real time.
-    var seconds: Double
-
-    init(_ report: SimulationReport, seconds: Double) {
-        seed = report.seed
-        breaches = report.breaches.map { Broken(promise: $0.promise.rawValue, text: $0.text) }
-        virtualMilliseconds = report.virtualMilliseconds
-        steps = report.steps
-        sent = report.sent
-        accepted = report.accepted
-        delivered = report.delivered
-        reads = report.reads
-        terms = report.terms
-        faults = report.faults
-        digest = String(report.digest, radix: 16)
-        self.seconds = seconds
-    }
-
-    /// Of a run that ended its process.
+/// A worker hands each report over as one line of JSON.
+extension SimulationReport {
+    /// For a run that ended its process.
     init(crashed seed: UInt64, _ how: String) {
-        self.seed = seed
-        breaches = [Broken(promise: "crash", text: "the process ended: \(how)")]
-        virtualMilliseconds = 0
+        self.init(seed: seed)
+        breaches = [Breach(.crash, "the process ended: \(how)")]
         steps = 0
         sent = 0
         accepted = 0
@@ -52,19 +18,23 @@ struct SimulationOutcome: Codable {
         seconds = 0
     }
 
-    var line: String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
+    init(running seed: UInt64, _ options: SimulationRun.Options, trace: ((String) -> Void)? = nil) throws {
+        let start = ContinuousClock.now
+        var run = try SimulationRun(seed: seed, options: options, trace: trace)
+        self = try run.run()
+        seconds = start.duration(to: .now).seconds
     }
 
-    func text(of breach: Broken) -> String { "seed \(seed): \(breach.promise): \(breach.text)" }
+    var line: String { Console.json(self) }
+
+    func text(of breach: Breach) -> String { "seed \(seed): \(breach.promise.rawValue): \(breach.text)" }
 
     /// The same for every run of a seed.
     var summary: String {
         let list = faults.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }.joined(separator: ", ")
         return "seed \(seed): \(virtualMilliseconds / 1_000) virtual s, \(steps) steps, \(sent) sent, "
-            + "\(accepted) accepted, \(delivered) delivered, \(reads) reads, \(terms) terms, digest \(digest); \(list)"
+            + "\(accepted) accepted, \(delivered) delivered, \(reads) reads, \(terms) terms, "
+            + "digest \(String(digest, radix: 16));  \(list)"
     }
 }
 
@@ -76,10 +46,10 @@ struct SimulationTotal {
     private var faults: [String: Int] = [:]
     private var breaches: [String: Int] = [:]
 
-    mutating func add(_ outcome: SimulationOutcome) {
+    mutating func add(_ outcome: SimulationReport) {
         runs += 1
         if !outcome.breaches.isEmpty { failed.append(outcome.seed) }
-        for promise in Set(outcome.breaches.map(\.promise)) { breaches[promise, default: 0] += 1 }
+        for promise in Set(outcome.breaches.map(\.promise.rawValue)) { breaches[promise, default: 0] += 1 }
         outcomes.virtual += Double(outcome.virtualMilliseconds) / 1_000
         outcomes.steps += Double(outcome.steps)
         outcomes.sent += outcome.sent
