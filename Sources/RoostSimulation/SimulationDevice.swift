@@ -338,7 +338,7 @@ package final class SimulationDevice: @unchecked Sendable {
         case .skipped(let frame): skipped.append(frame)
         case .accepted(let answer): takeAccepted(answer)
         case .presence(let told): onPresence?(self, told)
-        case .receipts(let told): onReceipts?(told)
+        case .signal(.receipts(let told)): onReceipts?(told)
         case .caughtUp(let incomplete): if !incomplete { onCaughtUp?(self) }
         case .error(let error):
             if refusedWatch(error) { return }

@@ -122,7 +122,7 @@ struct ServerFrameTests {
         let conversation = Samples.conversation.description
         #expect(
             written == #"{"op":"typing","conversation_id":"\#(conversation)","user_ids":["\#(Self.user)"],"count":1}"#)
-        #expect(try parse(written) == .typing(frame))
+        #expect(try parse(written) == .signal(.typing(frame)))
         let crowd = TypingFrame(conversation: Samples.conversation, users: Array(repeating: Samples.user, count: 12))
         #expect(crowd.users.count == 10 && crowd.count == 12)
     }

@@ -113,7 +113,11 @@ import Testing
         bob.session?.markRead(group, 4)
         let marks: () -> [MemberMark] = {
             (ada.session?.frames ?? []).flatMap { frame -> [MemberMark] in
-                if case .receipts(let told) = frame, case .marks(let marks) = told.receipts { marks } else { [] }
+                if case .signal(.receipts(let told)) = frame, case .marks(let marks) = told.receipts {
+                    marks
+                } else {
+                    []
+                }
             }
         }
         #expect(world.run(5_000) { marks().contains { $0.user == bob.user && $0.read == 4 } }, "seed \(seed)")

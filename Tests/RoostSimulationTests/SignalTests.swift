@@ -7,7 +7,7 @@ import Testing
 /// What is never stored: told quickly, or not at all.
 @Suite(.simulated) struct SignalTests {
     private func typing(_ device: SimulationDevice) -> [TypingFrame] {
-        (device.session?.frames ?? []).compactMap { if case .typing(let frame) = $0 { frame } else { nil } }
+        (device.session?.frames ?? []).compactMap { if case .signal(.typing(let frame)) = $0 { frame } else { nil } }
     }
 
     @Test(arguments: World.seeds(4)) func othersSeeWhoIsTyping(seed: UInt64) throws {
@@ -51,7 +51,11 @@ import Testing
         #expect(world.propose(.hideReceipts(.init(ada.user, true, in: partition))) == .done, "seed \(seed)")
         func told(_ device: SimulationDevice, of user: UserID) -> MemberMark? {
             let marks = (device.session?.frames ?? []).flatMap { frame -> [MemberMark] in
-                if case .receipts(let told) = frame, case .marks(let marks) = told.receipts { marks } else { [] }
+                if case .signal(.receipts(let told)) = frame, case .marks(let marks) = told.receipts {
+                    marks
+                } else {
+                    []
+                }
             }
             return marks.last { $0.user == user }
         }

@@ -114,7 +114,8 @@ struct SessionTerminal {
             case .presenceRefused(let users):
                 let names = users.map { watched[$0] ?? $0.description }.joined(separator: ", ")
                 Console.note("not watched, because they have not written to you yet: \(names)")
-            case .typing(_, let users):
+            case .signal(.typing(let frame)):
+                let users = frame.users
                 guard showsMessages, !users.isEmpty else { continue }
                 await self.names.load(users)
                 let names = users.map { printer.name(of: $0) }.joined(separator: ", ")
@@ -122,7 +123,7 @@ struct SessionTerminal {
             case .serverError(let error):
                 failed = true
                 Console.error("\(error)")
-            case .receipts(let frame):
+            case .signal(.receipts(let frame)):
                 guard showsMessages, isTyped, frame.conversation == chat?.id, case .marks(let marks) = frame.receipts
                 else { continue }
                 for reader in await state.newReaders(marks) where reader != printer.user {

@@ -303,9 +303,8 @@ package struct ConnectionMachine: Sendable {
             guard let refused = watched.subscribed(frame), !refused.isEmpty else { break }
             actions.append(.notify(.presenceRefused(refused)))
         case .presence(let frame): if watched.received(frame) { actions.append(.tell(frame)) }
-        case .typing(let frame): actions.append(.notify(.typing(frame.conversation, users: frame.users)))
+        case .signal(let signal): actions.append(.notify(.signal(signal)))
         case .tokenExpiring: if options.canLogIn { actions.append(.renew) }
-        case .receipts(let frame): actions.append(.notify(.receipts(frame)))
         case .conversation(let id, nil): actions.append(.notify(.left(id)))
         case .conversation(_, let json?):
             guard let conversation = try? HTTPAnswers.value(Conversation.self, of: json) else { break }

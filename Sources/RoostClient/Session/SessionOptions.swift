@@ -48,10 +48,7 @@ public enum SessionNotice: Sendable, Equatable {
     case skipped(ConversationID, from: UInt64, to: UInt64)
     /// These users are not watched, because they share no conversation with this user.
     case presenceRefused([UserID])
-    /// Everybody else who is typing there now; forget it after 8 s without news.
-    case typing(ConversationID, users: [UserID])
-    /// How far members have received and read a conversation by now.
-    case receipts(ReceiptsFrame)
+    case signal(ServerSignal)
     /// The user was added to the conversation, or its name, members or settings changed.
     case conversation(Conversation)
     case left(ConversationID)

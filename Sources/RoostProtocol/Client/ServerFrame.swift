@@ -30,8 +30,7 @@ public enum ServerFrame: Sendable, Equatable {
     case subscribed(SubscribedFrame)
     case tokenExpiring(TokenExpiringFrame)
     case tokenAccepted(TokenAcceptedFrame)
-    case typing(TypingFrame)
-    case receipts(ReceiptsFrame)
+    case signal(ServerSignal)
     /// The JSON as over HTTP; nil if the user has left it.
     case conversation(ConversationID, ByteBuffer?)
     /// A frame of a newer server: to be ignored.
@@ -53,12 +52,10 @@ public enum ServerFrame: Sendable, Equatable {
         case "presence": return .presence(try .init(json))
         case "token_expiring": return .tokenExpiring(try .init(json))
         case "token_accepted": return .tokenAccepted(try .init(json))
-        case "typing": return .typing(try .init(json))
-        case "receipts": return .receipts(try .init(json))
         case "conversation":
             let frame = try ConversationFrame(json)
             return .conversation(frame.conversation, frame.description)
-        case let op: return .unknown(op: op)
+        case let op: return try ServerSignal(op: op, json).map(Self.signal) ?? .unknown(op: op)
         }
     }
 }

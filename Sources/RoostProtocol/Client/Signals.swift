@@ -58,6 +58,22 @@ extension ClientSignal.Kind: WireValue {
     }
 }
 
+/// What others are doing, as a client reads it.
+public enum ServerSignal: Sendable, Equatable {
+    /// Everybody else who is typing there now. Forget it after 8 s without news.
+    case typing(TypingFrame)
+    /// How far members have received and read a conversation by now.
+    case receipts(ReceiptsFrame)
+
+    init?(op: String, _ json: JSONObject) throws(FrameError) {
+        switch op {
+        case "typing": self = .typing(try .init(json))
+        case "receipts": self = .receipts(try .init(json))
+        default: return nil
+        }
+    }
+}
+
 /// Who is typing, for one session. Its own user is omitted.
 public struct TypingFrame: TextFrame, Sendable, Equatable {
     /// The most ids in one frame. `count` has the total.
