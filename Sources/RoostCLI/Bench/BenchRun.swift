@@ -29,16 +29,7 @@ struct BenchRun {
         load = BenchLoad(settings: settings)
     }
 
-    func run() async throws -> BenchReport {
-        do {
-            let report = try await phases()
-            await load.shutDown()
-            return report
-        } catch {
-            await load.shutDown()
-            throw error
-        }
-    }
+    func run() async throws -> BenchReport { try await ensuring(load.shutDown) { try await phases() } }
 
     private func phases() async throws -> BenchReport {
         var meters = ProcessMeters(processes)

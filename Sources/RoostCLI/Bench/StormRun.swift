@@ -33,16 +33,7 @@ struct StormRun {
         load = BenchLoad(settings: settings)
     }
 
-    func run() async throws -> StormReport {
-        do {
-            let report = try await phases()
-            await load.shutDown()
-            return report
-        } catch {
-            await load.shutDown()
-            throw error
-        }
-    }
+    func run() async throws -> StormReport { try await ensuring(load.shutDown) { try await phases() } }
 
     private func phases() async throws -> StormReport {
         let opening = BenchLoop.now

@@ -190,19 +190,16 @@ struct BenchCommand: AsyncParsableCommand {
         let accounts = BenchUsers(clients: clients, run: run) { text in
             if progress { Console.write("\r\u{1b}[Kcreating \(text)", to: 2) }
         }
-        do {
+        let shutDown = { for client in clients { await client.shutdown() } }
+        return try await ensuring(shutDown) {
             let users = try await accounts.prepare(plan.users, file: usersFile)
             let conversations = try await accounts.conversations(plan, users)
-            for client in clients { await client.shutdown() }
             let senders = max(1, plan.senderCount)
             return BenchSettings(
                 run: run, size: size, window: window, ratePerSender: rate.map { $0 / Double(senders) },
                 messagesPerSender: messages.map { max(1, $0 / UInt64(senders)) }, servers: addresses, tls: tls,
                 plan: plan, users: users, conversations: conversations,
                 habits: reacting ? .reacting : BenchHabits())
-        } catch {
-            for client in clients { await client.shutdown() }
-            throw error
         }
     }
 

@@ -7,15 +7,6 @@ extension SimulationReport {
     init(crashed seed: UInt64, _ how: String) {
         self.init(seed: seed)
         breaches = [Breach(.crash, "the process ended: \(how)")]
-        steps = 0
-        sent = 0
-        accepted = 0
-        delivered = 0
-        reads = 0
-        terms = 0
-        faults = [:]
-        digest = ""
-        seconds = 0
     }
 
     init(running seed: UInt64, _ options: SimulationRun.Options, trace: ((String) -> Void)? = nil) throws {
@@ -34,7 +25,7 @@ extension SimulationReport {
         let list = faults.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }.joined(separator: ", ")
         return "seed \(seed): \(virtualMilliseconds / 1_000) virtual s, \(steps) steps, \(sent) sent, "
             + "\(accepted) accepted, \(delivered) delivered, \(reads) reads, \(terms) terms, "
-            + "digest \(String(digest, radix: 16));  \(list)"
+            + "digest \(String(digest, radix: 16)); \(list)"
     }
 }
 

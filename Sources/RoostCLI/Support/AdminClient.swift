@@ -30,14 +30,7 @@ struct AdminClient {
         let http = HTTPClient(on: MultiThreadedEventLoopGroup.singleton.next(), options: options)
         let client = AdminClient(
             transport: HTTPTransport(client: http, servers: addresses, timeoutSeconds: timeoutSeconds), token: token)
-        do {
-            let value = try await reporting { try await body(client) }
-            await http.shutdown()
-            return value
-        } catch {
-            await http.shutdown()
-            throw error
-        }
+        return try await ensuring(http.shutdown) { try await reporting { try await body(client) } }
     }
 
     func get(_ target: String) async throws -> JSONValue {

@@ -54,3 +54,11 @@ extension ExitCode {
 func reporting<Value>(_ body: () async throws -> Value) async throws -> Value {
     do { return try await body() } catch { throw Failure(describing: error) ?? error }
 }
+
+/// Runs `body`, then `cleanUp`, even if `body` throws.
+func ensuring<Value>(_ cleanUp: () async -> Void, after body: () async throws -> Value) async throws -> Value {
+    let result: Result<Value, any Error>
+    do { result = .success(try await body()) } catch { result = .failure(error) }
+    await cleanUp()
+    return try result.get()
+}

@@ -90,9 +90,6 @@ extension RoostClient {
         async throws -> Value
     {
         let client = try await reporting { try RoostClient(servers: servers, tls: tls) }
-        let result: Result<Value, any Error>
-        do { result = .success(try await reporting { try await body(client) }) } catch { result = .failure(error) }
-        await client.shutdown()
-        return try result.get()
+        return try await ensuring(client.shutdown) { try await reporting { try await body(client) } }
     }
 }

@@ -31,7 +31,6 @@ extension NodeService {
 }
 
 extension JSONText {
-
     mutating func conversation(_ conversation: ConversationSnapshot, _ people: [UserID: Person]) {
         object {
             $0.field("id", conversation.id.description)

@@ -16,14 +16,12 @@ struct PushPayloads: Sendable {
     func webhook(_ users: [[Push]], about subject: Push) -> ByteBuffer {
         JSONText.object { json in
             write(subject: subject, isShort: false, into: &json)
-            json.array("to", users) { json, pushes in
-                json.object { json in
-                    write(recipientOf: pushes, into: &json)
-                    json.objects("devices", pushes) { json, push in
-                        json.field("device_id", push.target.device.text)
-                        json.field("provider", "\(push.subscription.provider)")
-                        json.field("token", push.subscription.token)
-                    }
+            json.objects("to", users) { json, pushes in
+                write(recipientOf: pushes, into: &json)
+                json.objects("devices", pushes) { json, push in
+                    json.field("device_id", push.target.device.text)
+                    json.field("provider", "\(push.subscription.provider)")
+                    json.field("token", push.subscription.token)
                 }
             }
         }.bytes
