@@ -9,10 +9,11 @@ package protocol TextFrame {
 
 extension TextFrame {
     package var text: ByteBuffer {
-        let json = JSONText.object {
-            $0.field("op", op)
-            writeFields(to: &$0)
-        }
+        var json = JSONText()
+        json.bytes.writeStaticString(#"{"op":"#)
+        json.value(op)
+        writeFields(to: &json)
+        json.bytes.writeStaticString("}")
         return json.bytes
     }
 }

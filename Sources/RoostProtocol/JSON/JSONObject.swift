@@ -7,12 +7,19 @@ struct JSONObject {
     /// Names with a backslash are decoded once, not at every lookup.
     private var escaped: [(name: String, value: JSONSpan)] = []
 
+    /// One bit per name in `plain`. Most lookups are for absent fields, and end here.
+    private var filter: UInt64 = 0
+
+    private static func bit(first: UInt8, length: Int) -> UInt64 { 1 &<< UInt64(Int(first) + 5 * length) }
+
     /// Reads the object whose opening brace is next.
     init(_ scanner: inout JSONScanner) throws(JSONError) {
         bytes = scanner.bytes
         plain.reserveCapacity(12)
         try scanner.object(depth: 0) { name, value in
-            if name.escaped { escaped.append((node(name).unquoted, value)) } else { plain.append((name, value)) }
+            if name.escaped { return escaped.append((node(name).unquoted, value)) }
+            plain.append((name, value))
+            filter |= Self.bit(first: bytes[name.range.lowerBound + 1], length: name.range.count - 2)
         }
     }
 
@@ -49,7 +56,13 @@ struct JSONObject {
     }
 
     /// The last field of this name, and how many there are.
+    @inline(__always)
     private func find(_ name: StaticString) -> (value: JSONSpan?, count: Int) {
+        let bit = Self.bit(first: name.utf8Start[0], length: name.utf8CodeUnitCount)
+        return filter & bit == 0 && escaped.isEmpty ? (nil, 0) : search(name)
+    }
+
+    private func search(_ name: StaticString) -> (value: JSONSpan?, count: Int) {
         let name = UnsafeRawBufferPointer(start: name.utf8Start, count: name.utf8CodeUnitCount)
         var found: (value: JSONSpan?, count: Int) = (nil, 0)
         for field in plain where field.name.range.count == name.count + 2 {

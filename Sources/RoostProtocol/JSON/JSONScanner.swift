@@ -129,9 +129,25 @@ struct JSONScanner {
                 at += length
             default:
                 at += 1
+                skipPlainText()
             }
         }
         throw error("unterminated string")
+    }
+
+    /// Skips to the next quote, backslash, control character or non-ASCII byte, eight bytes at a time.
+    private mutating func skipPlainText() {
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        while at + 8 <= bytes.count {
+            let word = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self))
+            // A byte that underflows gets its high bit set. Its borrow can only affect later bytes.
+            let quotes = (word ^ (ones * 0x22)) &- ones
+            let backslashes = (word ^ (ones * 0x5c)) &- ones
+            let controls = word &- ones * 0x20
+            let special = (word | quotes | backslashes | controls) & (ones * 0x80)
+            at += special.trailingZeroBitCount / 8
+            if special != 0 { return }
+        }
     }
 
     private mutating func escape() throws(JSONError) {
