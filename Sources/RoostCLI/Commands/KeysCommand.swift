@@ -15,16 +15,14 @@ private struct ListKeys: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        try await options.with { client in
-            let answer = try await client.get("/admin/keys")
-            let rows = (answer.arrayValue ?? []).map { key in
-                [
-                    key["id"]?.stringValue ?? "?", key["created_at"]?.stringValue ?? "-",
-                    key["active_at"]?.stringValue ?? "not yet", key["signs"] == .bool(true) ? "yes" : "no",
-                ]
-            }
-            options.show(answer, Console.table(["KEY", "CREATED", "ACTIVE", "SIGNS"], rows))
+        let answer = try await options.with { try await $0.get("/admin/keys") }
+        let rows = (answer.arrayValue ?? []).map { key in
+            [
+                key["id"]?.stringValue ?? "?", key["created_at"]?.stringValue ?? "-",
+                key["active_at"]?.stringValue ?? "not yet", key["signs"] == .bool(true) ? "yes" : "no",
+            ]
         }
+        options.show(answer, Console.table(["KEY", "CREATED", "ACTIVE", "SIGNS"], rows))
     }
 }
 
@@ -67,9 +65,7 @@ private struct RemoveKey: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        try await options.with { client in
-            let answer = try await client.delete("/admin/keys/\(key)")
-            options.show(answer, ["removed \(key)"])
-        }
+        let answer = try await options.with { try await $0.delete("/admin/keys/\(key)") }
+        options.show(answer, ["removed \(key)"])
     }
 }

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import RoostServer
 
 /// Standard output and error, a line at a time. Lines of several threads do not mix.
 enum Console {
@@ -46,20 +47,7 @@ enum Console {
     /// Returns whether everything was written. For the console, a failure can be ignored.
     @discardableResult
     static func write(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
-        lock.withLock {
-            var start = 0
-            while start < bytes.count {
-                let count = bytes[start...].withUnsafeBytes { Foundation.write(descriptor, $0.baseAddress, $0.count) }
-                if count > 0 {
-                    start += count
-                } else if count < 0, errno == EINTR {
-                    continue
-                } else {
-                    return false
-                }
-            }
-            return true
-        }
+        lock.withLock { ProcessSetup.write(bytes, to: descriptor) }
     }
 
     private static let lock = NSLock()

@@ -51,7 +51,7 @@ public enum CommandResult: Sendable, Equatable {
     case rejected(Rejection)
 }
 
-private enum CommandResultTag: UInt8 {
+private enum CommandResultTag: UInt8, WireTag {
     case sent = 1
     case created = 2
     case conversation = 3
@@ -67,17 +67,10 @@ extension CommandResult: WireValue, BinaryCodable {
             buffer.writeID(conversation)
             buffer.writeVarint(seq)
             buffer.writeInteger(sentAt)
-        case .created(let time):
-            buffer.writeByte(CommandResultTag.created.rawValue)
-            buffer.writeInteger(time)
-        case .conversation(let snapshot):
-            buffer.writeByte(CommandResultTag.conversation.rawValue)
-            snapshot.encode(into: &buffer)
-        case .done:
-            buffer.writeByte(CommandResultTag.done.rawValue)
-        case .rejected(let rejection):
-            buffer.writeByte(CommandResultTag.rejected.rawValue)
-            buffer.writeByte(rejection.rawValue)
+        case .created(let time): buffer.write(CommandResultTag.created, time)
+        case .conversation(let snapshot): buffer.write(CommandResultTag.conversation, snapshot)
+        case .done: buffer.write(CommandResultTag.done)
+        case .rejected(let rejection): buffer.write(CommandResultTag.rejected, rejection)
         }
     }
 

@@ -37,6 +37,8 @@ public enum HandshakeCodec {
         case proof = 5
         case join = 6
         case joined = 7
+
+        var head: [UInt8] { [rawValue] + magic }
     }
 
     private static let magic: [UInt8] = Array("ROOST".utf8)
@@ -49,35 +51,25 @@ public enum HandshakeCodec {
         case .hello(let hello): write(hello, as: .hello, into: &buffer)
         case .accept(let hello): write(hello, as: .accept, into: &buffer)
         case .refuse(let refusal):
-            buffer.writeByte(Tag.refuse.rawValue)
-            buffer.writeBytes(magic)
+            buffer.writeBytes(Tag.refuse.head)
             buffer.writeByte(refusal.code.rawValue)
             buffer.writeText(refusal.text.prefix(utf8Bytes: WireBounds.name))
-        case .challenge(let bytes): write(bytes, as: .challenge, into: &buffer)
-        case .proof(let bytes): write(bytes, as: .proof, into: &buffer)
+        case .challenge(let bytes): buffer.writeBytes(Tag.challenge.head + bytes)
+        case .proof(let bytes): buffer.writeBytes(Tag.proof.head + bytes)
         case .join(let hello):
-            buffer.writeByte(Tag.join.rawValue)
-            buffer.writeBytes(magic)
+            buffer.writeBytes(Tag.join.head)
             buffer.writeInteger(hello.minVersion)
             buffer.writeInteger(hello.maxVersion)
             buffer.write(hello.cluster, hello.member)
         case .joined(let record, let ring):
-            buffer.writeByte(Tag.joined.rawValue)
-            buffer.writeBytes(magic)
+            buffer.writeBytes(Tag.joined.head)
             buffer.write(record, ring)
         }
         buffer.setInteger(UInt32(buffer.writerIndex - start - 4), at: start)
     }
 
-    private static func write(_ bytes: [UInt8], as tag: Tag, into buffer: inout ByteBuffer) {
-        buffer.writeByte(tag.rawValue)
-        buffer.writeBytes(magic)
-        buffer.writeBytes(bytes)
-    }
-
     private static func write(_ hello: HandshakeHello, as tag: Tag, into buffer: inout ByteBuffer) {
-        buffer.writeByte(tag.rawValue)
-        buffer.writeBytes(magic)
+        buffer.writeBytes(tag.head)
         buffer.writeInteger(hello.minVersion)
         buffer.writeInteger(hello.maxVersion)
         buffer.write(hello.cluster, hello.clusterID, hello.node, hello.store, hello.epoch, hello.lane, hello.address)

@@ -38,14 +38,8 @@ extension PartitionID: WireValue {
     }
 }
 
-extension Generation: WireValue {
-    func encode(into buffer: inout ByteBuffer) {
-        buffer.writeVarint(term)
-        buffer.writeVarint(count)
-    }
-    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        self.init(term: try buffer.readVarint(), count: try buffer.readVarint())
-    }
+extension Generation: WireRecord {
+    static var fields: some WireFields<Self> { FieldList({ ($0.term, $0.count) }, Self.init(term:count:)) }
 }
 
 extension AccountRole: WireTag {}

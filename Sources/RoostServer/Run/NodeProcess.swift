@@ -197,13 +197,13 @@ struct NodeProcess: Sendable {
         let line =
             "ready \(own.id) client=\(Self.scheme(certificates.client))://\(own.host):\(client.port)"
             + " admin=\(Self.scheme(certificates.admin))://\(config.security.adminHost):\(admin.port)\n"
-        ProcessSetup.write(line)
+        ProcessSetup.write(Array(line.utf8))
     }
 
     private static func scheme(_ tls: ListenerTLS?) -> String { tls == nil ? "http" : "https" }
 
     /// The line that tells such programs that the node has left the cluster.
-    func announceLeft() { ProcessSetup.write("left \(own.id)\n") }
+    func announceLeft() { ProcessSetup.write(Array("left \(own.id)\n".utf8)) }
 
     /// The error and exit code for a node that cannot continue.
     func failure(_ line: String, isRemoved: Bool) -> NodeRunError {

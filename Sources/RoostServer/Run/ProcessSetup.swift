@@ -22,15 +22,17 @@ package enum ProcessSetup {
         _ = mallopt(mmapThreshold, 1 << 20)
     }
 
-    /// To standard output. Errors are ignored: nobody is there to be told, and the node serves all the same.
-    static func write(_ line: String) {
-        var rest = Array(line.utf8)[...]
+    /// Returns whether everything was written.
+    @discardableResult
+    package static func write(_ bytes: [UInt8], to descriptor: Int32 = 1) -> Bool {
+        var rest = bytes[...]
         while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { Foundation.write(STDOUT_FILENO, $0.baseAddress, $0.count) }
+            let count = rest.withUnsafeBytes { Foundation.write(descriptor, $0.baseAddress, $0.count) }
             if count < 0, errno == EINTR { continue }
-            guard count > 0 else { return }
+            guard count > 0 else { return false }
             rest.removeFirst(count)
         }
+        return true
     }
 
     /// Descriptors that client connections may take: some are for the database, the other nodes and the admin port, so
