@@ -1,6 +1,7 @@
 internal import Crypto
 internal import Foundation
 internal import NIOCore
+internal import RoostModel
 internal import RoostNode
 
 /// What one backup adds to those before it. Objects are named by their SHA-256.
@@ -55,7 +56,7 @@ package struct BackupStore: Sendable {
 
     private static func bucket(_ location: String, _ environment: [String: String]) throws(NodeRunError) -> S3Bucket {
         let parts = location.split(separator: "/").dropFirst().map(String.init)
-        guard let name = parts.first, parts.allSatisfy({ percentEncoded($0) == $0 }) else {
+        guard let name = parts.first, parts.allSatisfy({ PercentEncoding.encode($0) == $0 }) else {
             throw NodeRunError(.usage, "\(location): use letters, digits, '.', '_' and '-' for bucket and prefix")
         }
         guard let key = environment["AWS_ACCESS_KEY_ID"], let secret = environment["AWS_SECRET_ACCESS_KEY"] else {

@@ -16,7 +16,8 @@ struct DataRoutes {
 
     func add(to table: RouteTable) {
         table.post("/admin/data/begin") { request, context in
-            context.audit.set(String(try request.json([String: String].self)["purpose"]?.prefix(128) ?? ""))
+            let purpose: String = try request.json().optional("purpose") ?? ""
+            context.audit.set(String(purpose.prefix(128)))
             let id = await node.view().clusterID
             guard id != .zero else { throw Problem.unavailable("the cluster is not founded yet") }
             return .object {
@@ -30,7 +31,7 @@ struct DataRoutes {
             try await read(context.id("id"), from: request.query("offset", in: 0...Int.max) ?? 0)
         }
         table.post("/admin/data/import") { request, _ in
-            try await apply(request.json([String: [String]].self)["commands"] ?? [])
+            try await apply(request.json().optional("commands") ?? [])
         }
         table.post("/admin/data/backed-up") { _, _ in
             // A node with a full disk can still be backed up.

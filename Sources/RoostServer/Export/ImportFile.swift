@@ -58,7 +58,7 @@ struct ImportFile: Sendable {
 
     private mutating func take(_ bytes: Range<Int>) throws {
         let text = data[bytes]
-        if let field = try JSONBody.duplicate(in: ByteBuffer(bytes: text)) {
+        if let field = try JSONBody(ByteBuffer(bytes: text)).duplicate {
             throw Problem.invalid("duplicate field \(field)")
         }
         switch try decoder.decode(Header.self, from: text).record {
