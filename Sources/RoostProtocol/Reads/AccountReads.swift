@@ -6,7 +6,7 @@ public struct AccountRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(_ user: UserID) { self.user = user }
 
     public typealias Answer = AccountRecord?
-    static var tag: ReadTag { .account }
+    static var tag: UInt8 { 1 }
     var home: HomePartition { .of(user) }
     public var request: ReadRequest { .account(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
@@ -22,7 +22,7 @@ public struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [AccountRecord]
-    static var tag: ReadTag { .accounts }
+    static var tag: UInt8 { 2 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .accounts(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.limit) }, Self.init) }
@@ -38,7 +38,7 @@ public struct WelcomesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [Welcome]
-    static var tag: ReadTag { .welcomes }
+    static var tag: UInt8 { 25 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .welcomes(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.guest) }, Self.init) }
@@ -68,7 +68,7 @@ public struct PeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(_ users: [UserID]) { self.users = users }
 
     public typealias Answer = [Person]
-    static var tag: ReadTag { .people }
+    static var tag: UInt8 { 29 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .people(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
@@ -86,7 +86,7 @@ public struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [Person]
-    static var tag: ReadTag { .findPeople }
+    static var tag: UInt8 { 30 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .findPeople(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.beginning, $0.viewer, $0.limit) }, Self.init) }
@@ -123,7 +123,7 @@ public struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(of user: UserID) { self.user = user }
 
     public typealias Answer = [DeviceRecord]?
-    static var tag: ReadTag { .devices }
+    static var tag: UInt8 { 3 }
     var home: HomePartition { .of(user) }
     public var request: ReadRequest { .devices(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
@@ -135,7 +135,7 @@ public struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(of users: [UserID]) { self.users = users }
 
     public typealias Answer = [DeviceRecord]
-    static var tag: ReadTag { .knownDevices }
+    static var tag: UInt8 { 14 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .knownDevices(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
@@ -147,7 +147,7 @@ public struct LastSeenRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(of users: [UserID]) { self.users = users }
 
     public typealias Answer = [UserLastSeen]
-    static var tag: ReadTag { .lastSeen }
+    static var tag: UInt8 { 15 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .lastSeen(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
@@ -178,7 +178,7 @@ public struct ContactsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [UserID]
-    static var tag: ReadTag { .contacts }
+    static var tag: UInt8 { 16 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .contacts(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.among) }, Self.init) }
@@ -196,7 +196,7 @@ public struct SessionRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = SessionGrant?
-    static var tag: ReadTag { .session }
+    static var tag: UInt8 { 4 }
     var home: HomePartition { .of(user) }
     public var request: ReadRequest { .session(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.token) }, Self.init) }

@@ -7,7 +7,7 @@ public struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(after: UInt64) { self.after = after }
 
     public typealias Answer = LogPage
-    static var tag: ReadTag { .log }
+    static var tag: UInt8 { 128 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .log(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init) }
@@ -37,7 +37,7 @@ public struct ReadableConversationsRead: Sendable, Equatable, DeclaredRead, Wire
     }
 
     public typealias Answer = [ConversationID]
-    static var tag: ReadTag { .readableConversations }
+    static var tag: UInt8 { 129 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .readableConversations(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.first) }, Self.init) }
@@ -54,7 +54,7 @@ public struct ArchivedConversationRead: Sendable, Equatable, DeclaredRead, WireR
     }
 
     public typealias Answer = ArchivedConversation?
-    static var tag: ReadTag { .archivedConversation }
+    static var tag: UInt8 { 130 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .archivedConversation(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }
@@ -73,7 +73,7 @@ public struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 
     public typealias Answer = [ArchivedMessage]
-    static var tag: ReadTag { .archivedMessages }
+    static var tag: UInt8 { 131 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .archivedMessages(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.reader, $0.after) }, Self.init) }

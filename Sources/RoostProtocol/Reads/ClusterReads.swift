@@ -5,7 +5,7 @@ public struct SigningKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = [SigningKey]
-    static var tag: ReadTag { .signingKeys }
+    static var tag: UInt8 { 9 }
     var home: HomePartition { .first }
     public var request: ReadRequest { .signingKeys(self) }
 }
@@ -14,7 +14,7 @@ public struct APIKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = [APIKey]
-    static var tag: ReadTag { .apiKeys }
+    static var tag: UInt8 { 88 }
     var home: HomePartition { .first }
     public var request: ReadRequest { .apiKeys(self) }
 }
@@ -25,7 +25,7 @@ public struct KeysHeldRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(digest: UInt64) { self.digest = digest }
 
     public typealias Answer = Bool
-    static var tag: ReadTag { .keysHeld }
+    static var tag: UInt8 { 24 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .keysHeld(self) }
     static var fields: some WireFields<Self> { FieldList({ WireWord($0.digest) }) { Self(digest: $0.value) } }
@@ -36,7 +36,7 @@ public struct NodeStatusRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = ByteBuffer
-    static var tag: ReadTag { .nodeStatus }
+    static var tag: UInt8 { 33 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .nodeStatus(self) }
 }
@@ -45,7 +45,7 @@ public struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = Ring?
-    static var tag: ReadTag { .ring }
+    static var tag: UInt8 { 21 }
     var home: HomePartition { .first }
     public var request: ReadRequest { .ring(self) }
 }
@@ -55,7 +55,7 @@ public struct VotersRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = [NodeID]
-    static var tag: ReadTag { .voters }
+    static var tag: UInt8 { 22 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .voters(self) }
 }
@@ -66,7 +66,7 @@ public struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public init(index: UInt64) { self.index = index }
 
     public typealias Answer = ReplicaStatus
-    static var tag: ReadTag { .replica }
+    static var tag: UInt8 { 20 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .replica(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.index }, Self.init) }

@@ -11,7 +11,7 @@ public struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = ConversationSnapshot?
-    static var tag: ReadTag { .conversation }
+    static var tag: UInt8 { 5 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .conversation(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init) }
@@ -27,7 +27,7 @@ public struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [ConversationSnapshot]
-    static var tag: ReadTag { .conversations }
+    static var tag: UInt8 { 6 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .conversations(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.conversations, $0.viewer) }, Self.init) }
@@ -45,7 +45,7 @@ public struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 
     public typealias Answer = [ConversationPlace]
-    static var tag: ReadTag { .conversationList }
+    static var tag: UInt8 { 26 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .conversationList(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.after, $0.limit) }, Self.init) }
@@ -73,7 +73,7 @@ public struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireReco
     public init(of user: UserID) { self.user = user }
 
     public typealias Answer = UInt64
-    static var tag: ReadTag { .conversationCount }
+    static var tag: UInt8 { 27 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .conversationCount(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
@@ -93,7 +93,7 @@ public struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [MemberSnapshot]?
-    static var tag: ReadTag { .members }
+    static var tag: UInt8 { 28 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .members(self) }
     static var fields: some WireFields<Self> {
@@ -111,7 +111,7 @@ public struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = ConversationCursors?
-    static var tag: ReadTag { .cursors }
+    static var tag: UInt8 { 10 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .cursors(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }

@@ -11,7 +11,7 @@ public struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = Attachment
-    static var tag: ReadTag { .file }
+    static var tag: UInt8 { 112 }
     var home: HomePartition { .of(file) }
     public var request: ReadRequest { .file(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.reader) }, Self.init) }
@@ -29,7 +29,7 @@ public struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [FileRecord]
-    static var tag: ReadTag { .files }
+    static var tag: UInt8 { 113 }
     var home: HomePartition { among.first.map { .of($0) } ?? .given }
     public var request: ReadRequest { .files(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.among) }, Self.init) }
@@ -57,7 +57,7 @@ public struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [Standing]
-    static var tag: ReadTag { .fileUses }
+    static var tag: UInt8 { 114 }
     var home: HomePartition { uses.first.map { .of($0.conversation) } ?? .given }
     public var request: ReadRequest { .fileUses(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.uses, $0.reader) }, Self.init) }
@@ -82,7 +82,7 @@ public struct FileCopyRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = Progress
-    static var tag: ReadTag { .fileCopy }
+    static var tag: UInt8 { 115 }
     var home: HomePartition { .of(record.id) }
     public var request: ReadRequest { .fileCopy(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.record, $0.source) }, Self.init) }
@@ -100,7 +100,7 @@ public struct FileBlockRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = ByteBuffer?
-    static var tag: ReadTag { .fileBlock }
+    static var tag: UInt8 { 116 }
     var home: HomePartition { .of(file) }
     public var request: ReadRequest { .fileBlock(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.block) }, Self.init) }

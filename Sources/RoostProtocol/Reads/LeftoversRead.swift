@@ -14,7 +14,7 @@ public struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = Leftovers?
-    static var tag: ReadTag { .leftovers }
+    static var tag: UInt8 { 80 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .leftovers(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.cleanup, $0.after) }, Self.init) }

@@ -24,7 +24,7 @@ public struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// The limit on contents per answer, well within a frame. An answer always fits one message.
     public static let answerBytes = 1 << 20
     public typealias Answer = [Message]
-    static var tag: ReadTag { .history }
+    static var tag: UInt8 { 7 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .history(self) }
     static var fields: some WireFields<Self> {
@@ -48,7 +48,7 @@ public struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = Backlog
-    static var tag: ReadTag { .backlog }
+    static var tag: UInt8 { 13 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .backlog(self) }
     static var fields: some WireFields<Self> {
@@ -95,7 +95,7 @@ public struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [UserReactions]
-    static var tag: ReadTag { .reactions }
+    static var tag: UInt8 { 32 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .reactions(self) }
     static var fields: some WireFields<Self> {
@@ -113,7 +113,7 @@ public struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = MessageLocation?
-    static var tag: ReadTag { .message }
+    static var tag: UInt8 { 11 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .message(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.among) }, Self.init) }
@@ -186,7 +186,7 @@ public struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 
     public typealias Answer = [DevicePending]
-    static var tag: ReadTag { .unacknowledged }
+    static var tag: UInt8 { 12 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .unacknowledged(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.devices) }, Self.init) }
@@ -215,7 +215,7 @@ public struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [BacklogSize]
-    static var tag: ReadTag { .backlogSizes }
+    static var tag: UInt8 { 34 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .backlogSizes(self) }
     static var fields: some WireFields<Self> {
@@ -246,7 +246,7 @@ public struct OutlinesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = [MessageOutline]
-    static var tag: ReadTag { .outlines }
+    static var tag: UInt8 { 35 }
     var home: HomePartition { .of(conversation) }
     public var request: ReadRequest { .outlines(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.before, $0.limit) }, Self.init) }
@@ -284,7 +284,7 @@ public struct ReportsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = [MessageReport]
-    static var tag: ReadTag { .reports }
+    static var tag: UInt8 { 31 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .reports(self) }
 }

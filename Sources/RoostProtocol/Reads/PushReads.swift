@@ -6,7 +6,7 @@ public struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = PushSetup?
-    static var tag: ReadTag { .pushSetup }
+    static var tag: UInt8 { 104 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .pushSetup(self) }
 }
@@ -17,7 +17,7 @@ public struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord 
     public init(among users: [UserID]) { self.users = users }
 
     public typealias Answer = [PushRecipient]
-    static var tag: ReadTag { .pushRecipients }
+    static var tag: UInt8 { 105 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .pushRecipients(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
@@ -56,7 +56,7 @@ public struct ActiveDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     /// In the order of `users`.
     public typealias Answer = [[DeviceID]]
-    static var tag: ReadTag { .activeDevices }
+    static var tag: UInt8 { 106 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .activeDevices(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
@@ -69,7 +69,7 @@ public struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     /// In the order of `users`.
     public typealias Answer = [UInt64]
-    static var tag: ReadTag { .badges }
+    static var tag: UInt8 { 107 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .badges(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }

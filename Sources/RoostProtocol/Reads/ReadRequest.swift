@@ -19,7 +19,8 @@ extension PartitionRead {
 
 /// One kind of read: its fields, its encoding and its traits.
 protocol DeclaredRead: PartitionRead, WireValue where Answer: WireValue {
-    static var tag: ReadTag { get }
+    /// The first byte of an encoded read. Never reuse a number.
+    static var tag: UInt8 { get }
     /// The protocol version that introduced it. It is sent only once every node speaks that version.
     static var since: UInt16 { get }
     /// The partition to ask.
@@ -94,114 +95,28 @@ public enum ReadRequest: Sendable, Equatable {
     case sync(SyncRequest)
 }
 
-/// The first byte of an encoded read. Never reuse a number.
-enum ReadTag: UInt8 {
-    case account = 1
-    case accounts = 2
-    case devices = 3
-    case session = 4
-    case conversation = 5
-    case conversations = 6
-    case history = 7
-    case sync = 8
-    case signingKeys = 9
-    case cursors = 10
-    case message = 11
-    case unacknowledged = 12
-    case backlog = 13
-    case knownDevices = 14
-    case lastSeen = 15
-    case contacts = 16
-    case replica = 20
-    case ring = 21
-    case voters = 22
-    case keysHeld = 24
-    case welcomes = 25
-    case conversationList = 26
-    case conversationCount = 27
-    case members = 28
-    case people = 29
-    case findPeople = 30
-    case reports = 31
-    case reactions = 32
-    case nodeStatus = 33
-    case backlogSizes = 34
-    case outlines = 35
-    case search = 40
-    case leftovers = 80
-    case apiKeys = 88
-    case events = 96
-    case feeds = 97
-    case sendPreview = 98
-    case pushSetup = 104
-    case pushRecipients = 105
-    case activeDevices = 106
-    case badges = 107
-    case file = 112
-    case files = 113
-    case fileUses = 114
-    case fileCopy = 115
-    case fileBlock = 116
-    case log = 128
-    case readableConversations = 129
-    case archivedConversation = 130
-    case archivedMessages = 131
-}
+/// Finds a type of read by its tag.
+struct ReadTag: RawRepresentable, CustomStringConvertible {
+    private static let kinds: [any DeclaredRead.Type] = [
+        AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, ReportsRead.self,
+        DevicesRead.self, KnownDevicesRead.self, PushSetupRead.self, PushRecipientsRead.self, ActiveDevicesRead.self,
+        BadgesRead.self, LastSeenRead.self, ContactsRead.self, SessionRead.self, ConversationRead.self,
+        ConversationsRead.self, ConversationListRead.self, ConversationCountRead.self, MembersRead.self,
+        CursorsRead.self, HistoryRead.self, BacklogRead.self, LeftoversRead.self, SearchRead.self, FileRead.self,
+        FilesRead.self, FileUsesRead.self, FileCopyRead.self, FileBlockRead.self, LogRead.self,
+        ReadableConversationsRead.self, ArchivedConversationRead.self, ArchivedMessagesRead.self, MessageRead.self,
+        ReactionsRead.self, UnacknowledgedRead.self, BacklogSizesRead.self, OutlinesRead.self, EventsRead.self,
+        FeedsRead.self, SendPreviewRead.self, SigningKeysRead.self, APIKeysRead.self, KeysHeldRead.self,
+        NodeStatusRead.self, RingRead.self, VotersRead.self, ReplicaRead.self, SyncRequest.self,
+    ]
 
-extension ReadTag {
-    var kind: any DeclaredRead.Type {
-        switch self {
-        case .account: AccountRead.self
-        case .accounts: AccountsRead.self
-        case .welcomes: WelcomesRead.self
-        case .people: PeopleRead.self
-        case .findPeople: FindPeopleRead.self
-        case .reports: ReportsRead.self
-        case .devices: DevicesRead.self
-        case .knownDevices: KnownDevicesRead.self
-        case .pushSetup: PushSetupRead.self
-        case .pushRecipients: PushRecipientsRead.self
-        case .activeDevices: ActiveDevicesRead.self
-        case .badges: BadgesRead.self
-        case .lastSeen: LastSeenRead.self
-        case .contacts: ContactsRead.self
-        case .session: SessionRead.self
-        case .conversation: ConversationRead.self
-        case .conversations: ConversationsRead.self
-        case .conversationList: ConversationListRead.self
-        case .conversationCount: ConversationCountRead.self
-        case .members: MembersRead.self
-        case .cursors: CursorsRead.self
-        case .history: HistoryRead.self
-        case .backlog: BacklogRead.self
-        case .leftovers: LeftoversRead.self
-        case .search: SearchRead.self
-        case .file: FileRead.self
-        case .files: FilesRead.self
-        case .fileUses: FileUsesRead.self
-        case .fileCopy: FileCopyRead.self
-        case .fileBlock: FileBlockRead.self
-        case .log: LogRead.self
-        case .readableConversations: ReadableConversationsRead.self
-        case .archivedConversation: ArchivedConversationRead.self
-        case .archivedMessages: ArchivedMessagesRead.self
-        case .message: MessageRead.self
-        case .reactions: ReactionsRead.self
-        case .unacknowledged: UnacknowledgedRead.self
-        case .backlogSizes: BacklogSizesRead.self
-        case .outlines: OutlinesRead.self
-        case .events: EventsRead.self
-        case .feeds: FeedsRead.self
-        case .sendPreview: SendPreviewRead.self
-        case .signingKeys: SigningKeysRead.self
-        case .apiKeys: APIKeysRead.self
-        case .keysHeld: KeysHeldRead.self
-        case .nodeStatus: NodeStatusRead.self
-        case .ring: RingRead.self
-        case .voters: VotersRead.self
-        case .replica: ReplicaRead.self
-        case .sync: SyncRequest.self
-        }
+    let kind: any DeclaredRead.Type
+    var rawValue: UInt8 { kind.tag }
+    var description: String { "\(kind)" }
+
+    init?(rawValue: UInt8) {
+        guard let kind = Self.kinds.first(where: { $0.tag == rawValue }) else { return nil }
+        self.kind = kind
     }
 }
 
@@ -269,7 +184,9 @@ extension ReadRequest {
 extension ReadRequest: WireValue, BinaryCodable {
     public func encode(into buffer: inout ByteBuffer) {
         let read = read
-        buffer.writeByte(type(of: read).tag.rawValue)
+        let kind = type(of: read)
+        assert(ReadTag(rawValue: kind.tag)?.kind == kind, "\(kind) is not in ReadTag.kinds, or its tag is taken")
+        buffer.writeByte(kind.tag)
         read.encode(into: &buffer)
     }
 

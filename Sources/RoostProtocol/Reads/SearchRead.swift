@@ -19,7 +19,7 @@ public struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = SearchPage
-    static var tag: ReadTag { .search }
+    static var tag: UInt8 { 40 }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
     public var request: ReadRequest { .search(self) }
     static var fields: some WireFields<Self> {

@@ -37,7 +37,7 @@ public struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = SyncReply
-    static var tag: ReadTag { .sync }
+    static var tag: UInt8 { 8 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .sync(self) }
     static var fields: some WireFields<Self> {

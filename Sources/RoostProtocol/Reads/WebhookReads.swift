@@ -13,7 +13,7 @@ public struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = EventsAnswer
-    static var tag: ReadTag { .events }
+    static var tag: UInt8 { 96 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .events(self) }
     static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.isPolling) }, Self.init) }
@@ -68,7 +68,7 @@ public struct FeedsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     public init() {}
 
     public typealias Answer = [FeedStatus]
-    static var tag: ReadTag { .feeds }
+    static var tag: UInt8 { 97 }
     var home: HomePartition { .given }
     public var request: ReadRequest { .feeds(self) }
 }
@@ -100,7 +100,7 @@ public struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     public typealias Answer = SendPreview
-    static var tag: ReadTag { .sendPreview }
+    static var tag: UInt8 { 98 }
     var home: HomePartition { .of(send.conversation) }
     public var request: ReadRequest { .sendPreview(self) }
     static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }
