@@ -15,18 +15,22 @@ extension Enterable {
 }
 
 extension Node: @preconcurrency Enterable {
+    // Safe: only code on the core executor enters it, which debug builds check.
     func enter<T: Sendable>(_ body: (isolated Node) -> T) -> T { body(self) }
 }
 
 extension Partition: @preconcurrency Enterable {
+    // Safe: only code on the core executor enters it, which debug builds check.
     func enter<T: Sendable>(_ body: (isolated Partition) -> T) -> T { body(self) }
 }
 
 extension Session: @preconcurrency Enterable {
+    // Safe: only code on the core executor enters it, which debug builds check.
     func enter<T: Sendable>(_ body: (isolated Session) -> T) -> T { body(self) }
 }
 
 extension PeerQueue: @preconcurrency Enterable {
+    // Safe: only code on the core executor enters it, which debug builds check.
     func enter<T: Sendable>(_ body: (isolated PeerQueue) -> T) -> T { body(self) }
 }
 
