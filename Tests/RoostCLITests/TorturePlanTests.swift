@@ -39,6 +39,7 @@ import Testing
                 case .fill(let node): full.insert(node)
                 case .empty(let node): full.remove(node)
                 case .drop(let client): #expect((0..<20).contains(client))
+                case .restart: Issue.record("only an upgrade restarts a node with another program")
                 }
             }
             #expect(down.isEmpty && stopped.isEmpty && cut.isEmpty && full.isEmpty, "\(round)")
