@@ -323,7 +323,8 @@ import Testing
             }
             // 4,000 a second. 1,000 are free, and so are the 2,730 at most that are read with the close frame.
             let pings = repeatElement(TestFrame.make(.ping, []), count: 6_000).joined()
-            try await connection.send(frame: Array(pings) + TestFrame.make(.close, []))
+            // On a stalled machine the server has stopped waiting for this. Had it closed early, the time would tell.
+            try? await connection.send(frame: Array(pings) + TestFrame.make(.close, []))
             _ = await connection.readToEnd()
             #expect(ContinuousClock.now - start > .milliseconds(500))
         }
