@@ -105,6 +105,7 @@ extension HTTPLimits {
         var limits = HTTPLimits(headMilliseconds: 300_000)
         limits.answerMilliseconds = 300_000
         limits.bodyMilliseconds = 300_000
+        limits.writeMilliseconds = 300_000
         return limits
     }
 }
