@@ -30,7 +30,12 @@ extension Node {
         guard !disk.isFull, load.queuedReads == 0, load.queuedWrites < 64, record != nil else { return }
         guard let step = disk.scrubber.nextStep(wall: context.clock.wall(), size: disk.bytes) else { return }
         readStorage({ (store: any NodeStore) throws(StoreError) -> (ScrubStep, UInt64) in
-            (try store.scrub(step.place, limit: step.limit, maxBytes: Scrubber.maxBytes), try store.size())
+            var found = try store.scrub(step.place, limit: step.limit, maxBytes: Scrubber.maxBytes)
+            // An empty table is not worth a second.
+            while found.rows == 0, found.isClean, let next = found.next {
+                found = try store.scrub(next, limit: step.limit, maxBytes: Scrubber.maxBytes)
+            }
+            return (found, try store.size())
         }) { node, result in
             let wall = node.context.clock.wall()
             switch result {
