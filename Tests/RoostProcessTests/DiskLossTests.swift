@@ -160,7 +160,7 @@ extension ProcessSuite {
                     try await eventually("it is filled", within: .seconds(60)) { await filled(cluster, victim) }
                 }
                 let errors = try cluster.child(victim).errors
-                let lacks = loss == .olderDirectory ? "entries that it had confirmed" : "commits that it had confirmed"
+                let lacks = loss == .olderDirectory ? "entries that it had confirmed" : "writes that it had confirmed"
                 #expect(errors.contains(lacks), "\(errors)")
                 let names = try FileManager.default.contentsOfDirectory(atPath: data)
                 #expect(names.count { $0.hasPrefix("damaged-") } == 1, "\(names)")
