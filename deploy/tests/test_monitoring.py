@@ -69,6 +69,7 @@ class MonitoringTests(DeployTest):
         hook = {"url": "http://127.0.0.1:1/", "secret": "whsec_" + "A" * 32}
         self.write_config(3, security={"admin_token": TOKEN}, hooks=[hook])
         processes = self.start_nodes()
+        self.execute(ROOST, "backup", "--to", "backup")
         self.execute("promtool", "check", "metrics", input=get(self.nodes[0]["admin_port"], "/metrics"))
 
         targets = {f"10.0.0.{n}:9001": f"127.0.0.1:{node['admin_port']}" for n, node in enumerate(self.nodes, 1)}
