@@ -95,29 +95,19 @@ package actor Node: CoreActor {
     var push = PushState()
 
     // The turn.
-    private var turn = Turn()
+    var turn = Turn()
     var writes = WriteBacklog()
     var retryAlarm = Alarm()
-    private var stateAlarm = Alarm()
-    private var tickTimer: (any ScheduledTimer)?
-    private var ticks: UInt64 = 0
-    private var tickDue: UInt64 = 0
+    var stateAlarm = Alarm()
+    var tickTimer: (any ScheduledTimer)?
+    var ticks: UInt64 = 0
+    var tickDue: UInt64 = 0
     private(set) var isStopped = false
 
     struct SessionEntry: Sendable {
         var session: Session
         /// Partitions that have not answered its open yet.
         var unanswered: PartitionSet
-    }
-
-    /// What has something to send, to propose or to write when the turn ends.
-    private struct Turn {
-        var isScheduled = false
-        var peers: [PeerQueue] = []
-        var partitions: [Partition] = []
-        var sessions: [Session] = []
-        /// Partitions whose state rows are not with the writer yet.
-        var unflushed: Set<PartitionID> = []
     }
 
     /// The caller has already raised the epoch in `facts` and synced it.
@@ -208,161 +198,5 @@ package actor Node: CoreActor {
         guard failure == nil, !isStopped else { return }
         failure = line
         onFailure(line)
-    }
-
-    // MARK: The turn
-
-    func needTurn() {
-        guard !turn.isScheduled else { return }
-        turn.isScheduled = true
-        context.clock.soon { self.onCore { $0.endTurn() } }
-    }
-
-    func mark(_ partition: Partition) {
-        guard partition.onCore({ !exchange(&$0.isMarked, with: true) }) else { return }
-        turn.partitions.append(partition)
-        needTurn()
-    }
-
-    func mark(_ session: Session) {
-        turn.sessions.append(session)
-        needTurn()
-    }
-
-    func mark(_ peer: PeerQueue) {
-        turn.peers.append(peer)
-        needTurn()
-    }
-
-    /// Calls `completion` once the write is synced. If its outcome is unknown, the process exits instead.
-    func write(
-        _ write: PartitionWrite, _ urgency: PendingWrite.Urgency, completion: @escaping @Sendable () -> Void
-    ) {
-        writes.add(PendingWrite(write, urgency) { _ in completion() })
-        if !writes.isEmpty { needTurn() }
-    }
-
-    /// Sends everything collected in this turn. Frames to this node are handled at once and may cause more work, for up
-    /// to 8 rounds. The rest waits for the next turn.
-    private func endTurn() {
-        var rounds = 0
-        while rounds < 8 {
-            rounds += 1
-            if !openings.sessions.isEmpty { openGathered() }
-            let touched = exchange(&turn.partitions, with: [])
-            for partition in touched {
-                let hasRowsDue = partition.onCore {
-                    $0.isMarked = false
-                    $0.flushProposals()
-                    return $0.hasRowsDue
-                }
-                if hasRowsDue { turn.unflushed.insert(partition.id) }
-            }
-            guard let own = peers[me], let place = turn.peers.firstIndex(where: { $0 === own }) else { break }
-            turn.peers.remove(at: place)
-            let frames = own.onCore { $0.takeForSelf() }
-            receive(frames, from: me)
-        }
-        turn.isScheduled = false
-        submitWrites()
-        let out = exchange(&turn.peers, with: [])
-        for peer in out where peer.id != me { flush(peer) }
-        for peer in out where peer.id == me { turn.peers.append(peer) }
-        let sessions = exchange(&turn.sessions, with: [])
-        for session in sessions { session.onCore { $0.flush() } }
-        if !turn.peers.isEmpty || !turn.partitions.isEmpty || !turn.sessions.isEmpty || !writes.isEmpty { needTurn() }
-        scheduleStateFlush()
-        trimCachesIfGrown()
-    }
-
-    private func flushStates() {
-        guard !turn.unflushed.isEmpty else { return }
-        for id in turn.unflushed.sorted() { partitions[id]?.onCore { $0.flushState(urgent: false) } }
-        turn.unflushed.removeAll(keepingCapacity: true)
-    }
-
-    /// State rows share a transaction with log entries if there are any, and otherwise wait a little.
-    private func submitWrites() {
-        guard !writes.isEmpty else { return }
-        flushStates()
-        context.storage.submit(
-            writes.take().map { made in
-                var write = made
-                write.completion = { [weak self] result in self?.onCore { $0.written(made, result) } }
-                return write
-            })
-    }
-
-    private func scheduleStateFlush() {
-        guard !turn.unflushed.isEmpty, !stateAlarm.isSet else { return }
-        stateAlarm.set(context.clock.now() + 20_000_000, context.clock) { [weak self] in
-            self?.onCore {
-                $0.stateAlarm.hasRung()
-                $0.flushStates()
-                $0.submitWrites()
-            }
-        }
-    }
-
-    // MARK: Housekeeping
-
-    /// Every 100 ms.
-    private func scheduleTick() {
-        tickDue = context.clock.now() + 100_000_000
-        tickTimer = schedule(afterMilliseconds: 100) {
-            $0.tick()
-            $0.scheduleTick()
-        }
-    }
-
-    /// Spreads work over the ticks, so that each partition has its turn once in `period` of them.
-    func partitionsDue(at tick: UInt64, period: UInt64) -> [Partition] {
-        stride(from: Int(tick % period), to: sortedPartitions.count, by: Int(period)).map { sortedPartitions[$0] }
-    }
-
-    private func tick() {
-        ticks += 1
-        feelLag(since: tickDue)
-        retryCalls()
-        sendHeartbeats()
-        if !hooks.isEmpty { for partition in sortedPartitions { partition.onCore { $0.tendFeeds() } } }
-        if ticks % 5 == 0 { reopenStreams() }
-        if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
-        if ticks % 20 == 0 { balanceLeaders() }
-        if ticks % 5 == 0, phase == .draining { handOverLeaderships() }
-        if ticks % 10 == 0 {
-            watchClocks()
-            tendSigningKeys()
-            askForRemovals()
-        }
-        if phase == .starting { checkServing() }
-        if ticks % 50 == 0 { tellWaiting() }
-        if ticks % 5 == 0 {
-            ensureSigningKey()
-            ensureRing()
-            announceOwn()
-            mendReplicas()
-            leaveOn()
-        }
-        sweepDevices(tick: ticks)
-        tickPush(ticks)
-        trimCaches(tick: ticks)
-        if ticks % 5 == 0 { tickRepairs() }
-        if ticks % 10 == 0 {
-            scrubOn()
-            indexOn(second: ticks / 10)
-        }
-        // Each once a second.
-        for partition in partitionsDue(at: ticks, period: 10) {
-            partition.onCore {
-                $0.sweepExpired()
-                $0.sweepDeletedAccounts()
-                $0.sweepFiles()
-                $0.flushState(urgent: false)
-            }
-        }
-        // One partition after the other.
-        let led = sortedPartitions
-        if !led.isEmpty { led[Int(ticks % UInt64(led.count))].onCore { $0.sweepRetention() } }
     }
 }

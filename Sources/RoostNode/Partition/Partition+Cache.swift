@@ -26,43 +26,6 @@ extension Partition {
         }
     }
 
-    /// Reads the tables as they are, which may be a little behind the state.
-    func readState<T: Sendable>(
-        for user: UserID? = nil, _ job: @escaping @Sendable (StateReader) throws -> T,
-        failed: @escaping @Sendable (isolated Partition) -> Void = { _ in },
-        _ body: @escaping @Sendable (isolated Partition, T) -> Void
-    ) {
-        let id = id
-        readStore(
-            for: user, { (store: any NodeStore) throws(StoreError) -> T in try store.readState(of: id, job) },
-            failed: failed
-        ) { partition, value in
-            if partition.abandonsDistrusted() { failed(partition) } else { body(partition, value) }
-        }
-    }
-
-    /// Without their revocations, so that a thousand fit a frame.
-    func accounts(_ read: AccountsRead, _ finish: @escaping Finish) {
-        let (id, limit) = (id, min(Int(read.limit), Self.maxAccounts))
-        fromStore(
-            for: nil, of: [],
-            { (store: any NodeStore) throws(StoreError) -> [AccountRecord] in
-                var accounts = try store.readState(of: id) { try $0.accounts(after: read.after, limit: limit) }
-                for place in accounts.indices { accounts[place].revocations = TokenRevocations() }
-                return accounts
-            }, failed: { finish($0, .failure(.unavailable)) }, { finish($0, read.answer($1)) })
-    }
-
-    func contacts(_ read: ContactsRead, _ finish: @escaping Finish) {
-        let known = state.contacts(of: read.user, among: read.among)
-        let cold = known.count < read.among.count ? state.uncachedConversations(of: read.user) : []
-        guard !cold.isEmpty else { return finish(self, read.answer(known)) }
-        readState(
-            for: read.user, { try $0.writers(in: cold, among: Set(read.among).subtracting(known)).union(known) },
-            failed: { finish($0, .failure(.unavailable)) }
-        ) { partition, found in finish(partition, read.answer(read.among.filter { found.contains($0) })) }
-    }
-
     // MARK: On the core executor
 
     /// Loads the conversation at the user's expense. False if it is not cached and they have loaded too much lately.

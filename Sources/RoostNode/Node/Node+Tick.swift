@@ -1,0 +1,66 @@
+import RoostCluster
+import RoostModel
+import RoostProtocol
+
+/// Periodic housekeeping.
+extension Node {
+    /// Every 100 ms.
+    func scheduleTick() {
+        tickDue = context.clock.now() + 100_000_000
+        tickTimer = schedule(afterMilliseconds: 100) {
+            $0.tick()
+            $0.scheduleTick()
+        }
+    }
+
+    /// Spreads work over the ticks, so that each partition has its turn once in `period` of them.
+    func partitionsDue(at tick: UInt64, period: UInt64) -> [Partition] {
+        stride(from: Int(tick % period), to: sortedPartitions.count, by: Int(period)).map { sortedPartitions[$0] }
+    }
+
+    private func tick() {
+        ticks += 1
+        feelLag(since: tickDue)
+        retryCalls()
+        sendHeartbeats()
+        if !hooks.isEmpty { for partition in sortedPartitions { partition.onCore { $0.tendFeeds() } } }
+        if ticks % 5 == 0 { reopenStreams() }
+        if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
+        if ticks % 20 == 0 { balanceLeaders() }
+        if ticks % 5 == 0, phase == .draining { handOverLeaderships() }
+        if ticks % 10 == 0 {
+            watchClocks()
+            tendSigningKeys()
+            askForRemovals()
+        }
+        if phase == .starting { checkServing() }
+        if ticks % 50 == 0 { tellWaiting() }
+        if ticks % 5 == 0 {
+            ensureSigningKey()
+            ensureRing()
+            announceOwn()
+            mendReplicas()
+            leaveOn()
+        }
+        sweepDevices(tick: ticks)
+        tickPush(ticks)
+        trimCaches(tick: ticks)
+        if ticks % 5 == 0 { tickRepairs() }
+        if ticks % 10 == 0 {
+            scrubOn()
+            indexOn(second: ticks / 10)
+        }
+        // Each once a second.
+        for partition in partitionsDue(at: ticks, period: 10) {
+            partition.onCore {
+                $0.sweepExpired()
+                $0.sweepDeletedAccounts()
+                $0.sweepFiles()
+                $0.flushState(urgent: false)
+            }
+        }
+        // One partition after the other.
+        let led = sortedPartitions
+        if !led.isEmpty { led[Int(ticks % UInt64(led.count))].onCore { $0.sweepRetention() } }
+    }
+}

@@ -1,0 +1,83 @@
+import OrderedCollections
+import RoostCluster
+import RoostConsensus
+import RoostModel
+import RoostProtocol
+
+/// The leader gathers acknowledgements and read marks, and commits them together.
+extension Partition {
+    /// Acknowledgements from a node. Committed at most once a second, as one entry.
+    func acknowledge(_ advances: [CursorAdvance]) {
+        guard isLeader else {
+            if let leader = raft.leader?.node, leader != context.id {
+                node.onCore { $0.send(acks: AckBatch(partition: self.id, cursors: advances), to: leader) }
+            }
+            return
+        }
+        note(advances)
+    }
+
+    func note(_ advances: [CursorAdvance]) {
+        for advance in advances {
+            let key = CursorKey(user: advance.user, device: advance.device, conversation: advance.conversation)
+            guard cursors[key] ?? 0 < advance.seq, load(advance.conversation, for: advance.user),
+                state.cursor(advance.user, advance.device, advance.conversation) ?? 0 < advance.seq
+            else { continue }
+            // At the limit, drop it. The device gets those messages again in its next session.
+            guard cursors.count < 100_000 || cursors[key] != nil else { continue }
+            cursors[key] = advance.seq
+        }
+        scheduleCursorCommit()
+    }
+
+    private func scheduleCursorCommit() {
+        guard !cursors.isEmpty, !cursorCommitScheduled, cursorEntries == 0 else { return }
+        cursorCommitScheduled = true
+        schedule(afterMilliseconds: context.configuration.timing.cursorCommitMilliseconds) { $0.commitCursors() }
+    }
+
+    private func commitCursors() {
+        cursorCommitScheduled = false
+        guard isLeader, !cursors.isEmpty else { return }
+        // Proposed cursors stay here until applied, for sessions that open in the meantime. Drop those that can never
+        // be applied, such as cursors beyond the head.
+        cursors = cursors.filter { key, seq in
+            state.cursor(key.user, key.device, key.conversation) ?? 0 < seq
+                && state.lastSeq(of: key.conversation) ?? 0 >= seq
+                && !state.readableRanges(key.user, key.conversation).isEmpty
+        }
+        let advances = cursors.map { $0.key.advanced(to: $0.value) }
+        let partition = id
+        for part in advances.chunks(of: 2_000) {
+            cursorEntries += 1
+            node.onCore {
+                _ = $0.call(.propose(.advanceCursors(.init(part))), partition: partition) { [weak self] _ in
+                    self?.onCore { $0.cursorsAnswered() }
+                }
+            }
+        }
+        // People wait for read receipts, so force a sync with an empty entry.
+        if advances.contains(where: { $0.device == .reader }) {
+            node.onCore { $0.proposeQuietly(.advanceCursors(.init([])), partition: partition) }
+        }
+    }
+
+    private func cursorsAnswered() {
+        cursorEntries -= 1
+        scheduleCursorCommit()
+    }
+
+    /// Whether no entry is waiting for a lazy sync, which would delay a leadership transfer. If one is, forces the
+    /// sync.
+    func hasNothingWaiting() -> Bool {
+        guard waitingEntry > raft.commitIndex, waitingEntry == raft.lastIndex else { return true }
+        node.onCore { $0.proposeQuietly(.advanceCursors(.init([])), partition: self.id) }
+        return false
+    }
+
+    func forwardCursors(to leader: NodeID) {
+        let advances = cursors.map { $0.key.advanced(to: $0.value) }
+        cursors.removeAll()
+        node.onCore { $0.send(acks: AckBatch(partition: self.id, cursors: advances), to: leader) }
+    }
+}

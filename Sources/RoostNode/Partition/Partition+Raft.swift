@@ -1,0 +1,146 @@
+import DequeModule
+import Logging
+import NIOCore
+import OrderedCollections
+import RoostCluster
+import RoostConsensus
+import RoostModel
+import RoostProtocol
+import RoostStorage
+
+/// Feeds events to the Raft group and performs its actions.
+extension Partition {
+    func receive(_ event: RaftGroup.Event) {
+        guard !isRetired else { return }
+        raft.receive(event, now: context.clock.now(), into: &actions)
+        perform()
+    }
+
+    /// Performs what the machine asked for, in order (see `RaftGroup`'s obligations).
+    func perform() {
+        while !actions.isEmpty {
+            var batch = exchange(&actions, with: [])
+            for action in batch where !isRetired { perform(action) }
+            batch.removeAll(keepingCapacity: true)
+            if actions.isEmpty { actions = batch }
+        }
+        if !isRetired { reschedule() }
+    }
+
+    func withRaft<T: Sendable>(_ body: (inout RaftGroup, UInt64, inout [RaftGroup.Action]) -> T) -> T {
+        let result = body(&raft, context.clock.now(), &actions)
+        perform()
+        return result
+    }
+
+    private func perform(_ action: RaftGroup.Action) {
+        switch action {
+        case .persist(let ticket, let hardState, let truncateFrom, let entries):
+            let write = PartitionWrite(
+                partition: id, hardState: hardState, truncateFrom: truncateFrom, entries: entries)
+            // Acknowledgements alone do not justify a sync. They wait, unconfirmed, for the next one.
+            let mayWait =
+                hardState == nil && truncateFrom == nil && !entries.isEmpty
+                && entries.allSatisfy { $0.kind == .command && StampedCommand.mayWait($0.payload) }
+            if mayWait { waitingEntry = entries.last?.index ?? 0 }
+            node.onCore {
+                $0.write(write, mayWait ? .whenever : .now) { [weak self] in
+                    self?.onCore { $0.receive(.persisted(ticket: ticket)) }
+                }
+            }
+        case .send(let message, let peer):
+            let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
+            node.onCore { $0.send(raft: envelope, to: peer) }
+        case .committed(let entries):
+            apply(entries)
+        case .load(let request, let from, let through, let maxBytes, .replicate):
+            load(request: request, from: from, through: through, maxBytes: maxBytes, paced: true)
+        case .load(let request, let from, let through, let maxBytes, .apply):
+            // Replay a long log no faster than its rows are written, so that other partitions' writes get through.
+            whenWritten {
+                $0.load(request: request, from: from, through: through, maxBytes: maxBytes, paced: false)
+            }
+        case .readReady(let read, let index):
+            provenReads.append((index, read))
+            serveReads()
+            hurryEntry()
+        case .readFailed(let read):
+            failRead(read)
+        case .roleChanged(let role, let term, let leader):
+            roleChanged(role, term: term, leader: leader)
+        case .membershipChanged:
+            node.onCore { $0.mark(self) }
+        case .peerRegressed(let peer, let confirmed, let has):
+            context.logger.error(
+                "partition \(id): \(peer.node) has only \(has) of \(confirmed) entries it had confirmed; it is left out"
+            )
+            let message = RepairMessage.regressed(
+                partition: id, term: raft.term, store: peer.store, confirmed: confirmed)
+            node.onCore { $0.send(control: .repair(message), to: peer.node) }
+        }
+    }
+
+    /// Forces a lazy sync if a read waits for an entry that the other replicas have already committed.
+    private func hurryEntry() {
+        guard let first = provenReads.first, first.index > state.appliedIndex, waitingEntry > state.appliedIndex
+        else { return }
+        waitingEntry = 0
+        hurryWriter()
+    }
+
+    /// Makes the writer sync its lazy writes now.
+    func hurryWriter() {
+        node.onCore { $0.write(PartitionWrite(partition: self.id), .now) {} }
+    }
+
+    /// - Parameter paced: for a replica that is behind, which must not slow the others.
+    private func load(request: UInt64, from: UInt64, through: UInt64, maxBytes: Int, paced: Bool) {
+        let partition = id
+        readStorage({ (store: any NodeStore) throws(StoreError) -> [RaftEntry] in
+            try store.entries(partition: partition, from: from, through: through, maxBytes: maxBytes)
+        }) { partition, result in
+            switch result {
+            case .success(let entries): partition.loaded(request, entries, paced: paced)
+            case .failure(let error):
+                // Raft will ask again. Until a damaged row is repaired, it gets only the entries before it.
+                partition.receive(.entriesLoaded(id: request, entries: []))
+                partition.node.onCore {
+                    $0.storageFailed(error, doing: "reading the log of partition \(partition.id)")
+                }
+            }
+        }
+    }
+
+    private func loaded(_ request: UInt64, _ entries: [RaftEntry], paced: Bool) {
+        let bytes = paced ? entries.reduce(0) { $0 + $1.payload.readableBytes + 64 } : 0
+        if paced { context.counters.catchUpBytes.increment(by: UInt64(bytes)) }
+        let delay = paced ? node.onCore { $0.catchUp.charge(bytes: bytes, now: $0.context.clock.now()) } : 0
+        guard delay > 0 else { return receive(.entriesLoaded(id: request, entries: entries)) }
+        schedule(after: delay) { $0.receive(.entriesLoaded(id: request, entries: entries)) }
+    }
+
+    func reschedule() {
+        guard let deadline = inPlace(&raft, { $0.nextDeadline }) else { return alarm.cancel() }
+        guard !alarm.rings(by: deadline) else { return }
+        alarm.set(deadline, context.clock) { [weak self] in
+            self?.onCore {
+                $0.alarm.hasRung()
+                $0.receive(.tick)
+            }
+        }
+    }
+
+    private func roleChanged(_ role: RaftGroup.Role, term: UInt64, leader: RaftPeer?) {
+        if role == .candidate { context.counters.elections.increment() }
+        endStreams()
+        if role == .leader { generations = 0 } else { failWaiting() }
+        if role == .leader { resumePushes() }
+        openings.removeAll()
+        coldOpenings.removeAll()
+        retentionSweep = nil
+        resetFeeds()
+        let partition = id
+        node.onCore { $0.leaderChanged(partition, term: term, leader: leader?.node) }
+        if let leader, leader.node != context.id, !cursors.isEmpty { forwardCursors(to: leader.node) }
+    }
+}

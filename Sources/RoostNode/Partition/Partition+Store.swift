@@ -1,0 +1,65 @@
+import RoostConsensus
+import RoostModel
+import RoostProtocol
+import RoostStorage
+
+/// Runs reads of the database on a reader thread.
+extension Partition {
+    /// Runs `job` once the tables have caught up with the state, then `body` with its result. While the disk is full,
+    /// fails if messages that it needs are still unwritten.
+    /// - Parameters:
+    ///   - user: whom the read is for; nil for an operator.
+    ///   - conversations: whose messages it reads; nil for any.
+    func fromStore<T: Sendable>(
+        for user: UserID?, of conversations: [ConversationID]?,
+        _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
+        failed: @escaping @Sendable (isolated Partition) -> Void,
+        _ body: @escaping @Sendable (isolated Partition, T) -> Void
+    ) {
+        if let conversations, !conversations.isEmpty, areWritten(conversations) {
+            return readStore(for: user, job, failed: failed, body)
+        }
+        guard !node.onCore({ $0.disk.isFull }) || writtenIndex >= state.appliedIndex else {
+            if state.hasPendingMessages(in: conversations) { return failed(self) }
+            return readStore(for: user, job, failed: failed, body)
+        }
+        whenWritten(failed: failed) { $0.readStore(for: user, job, failed: failed, body) }
+    }
+
+    func readStore<T: Sendable>(
+        for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
+        failed: @escaping @Sendable (isolated Partition) -> Void,
+        _ body: @escaping @Sendable (isolated Partition, T) -> Void
+    ) {
+        // Captures `self` strongly, so that the caller is answered even if the replica is retired.
+        context.storage.read(for: user, job) { [self] (result: Result<T, StoreError>) in
+            onCore { partition in
+                switch result {
+                case .success(let value): body(partition, value)
+                // The read queue is full, which is not a storage fault.
+                case .failure(.full): failed(partition)
+                case .failure(let error):
+                    failed(partition)
+                    partition.node.onCore {
+                        $0.storageFailed(error, doing: "reading messages of partition \(partition.id)")
+                    }
+                }
+            }
+        }
+    }
+
+    /// Reads the tables as they are, which may be a little behind the state.
+    func readState<T: Sendable>(
+        for user: UserID? = nil, _ job: @escaping @Sendable (StateReader) throws -> T,
+        failed: @escaping @Sendable (isolated Partition) -> Void = { _ in },
+        _ body: @escaping @Sendable (isolated Partition, T) -> Void
+    ) {
+        let id = id
+        readStore(
+            for: user, { (store: any NodeStore) throws(StoreError) -> T in try store.readState(of: id, job) },
+            failed: failed
+        ) { partition, value in
+            if partition.abandonsDistrusted() { failed(partition) } else { body(partition, value) }
+        }
+    }
+}
