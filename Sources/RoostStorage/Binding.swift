@@ -59,7 +59,11 @@ struct BoundStatement {
     mutating func bind(_ text: String?) throws {
         guard let text else { return bindNull() }
         checksum?.add(text: text)
-        try bindValue(text)
+        index += 1
+        // GRDB passes no length, so SQLite would end the text at a NUL, and the row would not match its checksum.
+        let transient = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
+        let code = sqlite3_bind_text(statement.sqliteStatement, index, text, CInt(clamping: text.utf8.count), transient)
+        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
     }
 
     /// An empty buffer is stored as NULL.

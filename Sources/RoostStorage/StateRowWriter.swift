@@ -251,16 +251,18 @@ extension StateRowWriter {
         }
     }
 
-    /// A hash of the columns of `conversations`. Never 0.
+    /// A hash of the columns of `conversations`. Never 0. It has a secret key, because users choose the texts, and a
+    /// collision would leave the table behind the state.
     private static func fingerprint(_ row: ConversationRow) -> UInt64 {
-        var hash = StableHash.mix(row.parametersHash ^ UInt64(row.type.rawValue) ^ UInt64(row.ttl) << 8)
-        hash = StableHash.mix(hash ^ UInt64(bitPattern: row.createdAt))
+        var hasher = Hasher()
         let retention = row.retention
-        for number in [retention.floor, retention.idFloor, retention.markSeq, UInt64(bitPattern: retention.markAt)] {
-            hash = StableHash.mix(hash ^ number)
+        hasher.combine(row.type.rawValue)
+        for number in [row.parametersHash, UInt64(row.ttl), retention.floor, retention.idFloor, retention.markSeq] {
+            hasher.combine(number)
         }
-        for text in [row.name, row.avatar] { hash = StableHash.mix(hash ^ (text.map(StableHash.of) ?? 0)) }
-        return max(1, hash)
+        for time in [row.createdAt, retention.markAt] { hasher.combine(time) }
+        for text in [row.name, row.avatar] { hasher.combine(text) }
+        return max(1, UInt64(truncatingIfNeeded: hasher.finalize()))
     }
 }
 

@@ -60,7 +60,7 @@ import Testing
         let (actor, other, id, phone) = (
             user(pick(4)), user(pick(8)), conversation(pick(1 + step / 40)), device("d\(pick(2))")
         )
-        switch pick(16) {
+        switch pick(22) {
         case 0: return account(other)
         case 1: return .registerDevice(.init(user: other, device: phone, startAt: 0))
         case 2: return .changeAccount(.init(other, pick(6) == 0 ? .deleted(.removeMessages) : .block(actor)))
@@ -76,6 +76,12 @@ import Testing
         case 12:
             return .advancePushMarks(
                 .init([PushMark(PushTarget(conversation: id, user: actor, device: phone), shown: pick(9))]))
+        case 13: return .changeConversation(.init(id, by: actor, name: "n\(pick(2))", ttl: UInt32(pick(2) * 3_600)))
+        case 14: return .setMemberSettings(.init(id, of: actor, isPinned: pick(2) == 0, clearedTo: pick(2)))
+        case 15: return .setBlocked(.init(user(4 + pick(2)), by: actor, pick(2) == 0, opens: true))
+        case 16: return .raiseFloors(.init([FloorRaise(conversation: id, seq: pick(4))]))
+        case 17: return .raiseIDFloors(.init([FloorRaise(conversation: id, seq: pick(4))]))
+        case 18: return .send(SendCommand(.hide, of: 1 + pick(3), in: id, by: actor, id: message(step)))
         default:
             return .send(
                 SendCommand(
@@ -121,6 +127,32 @@ import Testing
         try cached.write()
         cached.evict()
         #expect(cached.state.cachedBytes == 0)
+    }
+
+    /// The first pair has the same FNV-1a hash, and a C string would cut the second short.
+    @Test(arguments: [["8yn0iYCKYHlIj4-BwPqk", "GReLUrM4wMqfg9yzV3KQ"], ["a", "a\0b"], ["a", ""]])
+    func aRepeatedChangeTakesNoSeqAfterAnEviction(avatars: [String]) throws {
+        var replica = try Replica()
+        let id = conversation(1)
+        replica.apply(.createConversation(.init(id: id, type: .group, name: nil, creator: user(1), members: [])))
+        for avatar in avatars + avatars.suffix(1) {
+            replica.apply(.changeConversation(.init(id, by: user(1), avatar: avatar)))
+            try replica.write()
+            replica.evict()
+        }
+        #expect(replica.state.lastSeq(of: id) == 2)
+    }
+
+    @Test func aCursorIsDroppedInTheBatchThatMadeItsMember() throws {
+        var replica = try Replica()
+        let (id, ada, phone) = (conversation(1), user(1), device("phone"))
+        replica.apply(.createConversation(.init(id: id, type: .group, name: nil, creator: ada, members: [])))
+        replica.apply(.changeConversation(.init(id, by: ada, name: "Team")))
+        replica.apply(.advanceCursors(.init([CursorAdvance(user: ada, device: phone, conversation: id, seq: 1)])))
+        replica.apply(.dropCursors(.init([DeviceSighting(user: ada, device: phone, seenAt: 0)])))
+        replica.apply(.setMemberSettings(.init(id, of: ada, isPinned: true)))
+        try replica.restart()
+        #expect(replica.state.cursor(ada, phone, id) == nil)
     }
 
     @Test func pagesCoverEverythingOnce() throws {

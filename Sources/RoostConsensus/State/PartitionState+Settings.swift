@@ -59,6 +59,8 @@ extension PartitionState {
     mutating func hide(_ seq: UInt64, from user: UserID, at position: Int, into output: inout ApplyOutput)
         -> CommandResult?
     {
+        // A stranger has no row that could keep the setting.
+        guard conversations[position].members.isCurrentOrFormer(user) else { return .rejected(.notMember) }
         if conversations[position].members.hasHidden(user, seq) { return .done }
         var settings = conversations[position].members.settings(of: user)
         let floor = conversations[position].retention.floor

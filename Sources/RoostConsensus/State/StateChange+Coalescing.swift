@@ -28,6 +28,8 @@ extension StateChange {
         var seen: Set<Key> = []
         seen.reserveCapacity(changes.count)
         for change in changes.reversed() {
+            // The writer finds the cursors through the members' rows, so those must not move past it.
+            if case .cursorsDropped = change { seen = [] }
             if let key = change.replaceableKey, !seen.insert(key).inserted { continue }
             kept.append(change)
         }
