@@ -1,10 +1,12 @@
 import RoostModel
-import RoostNode
 import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting
+import Synchronization
 import Testing
+
+@testable import RoostNode
 
 /// Nodes that keep no account or conversation in memory once it is written.
 @Suite(.simulated) struct ColdStateTests {
@@ -43,6 +45,42 @@ import Testing
         world.run(100)
         #expect((1..<12).contains(ada.accepted.count) && bob.accepted.count == 1)
         #expect(world.run(30_000) { ada.accepted.count == 12 })
+    }
+
+    @Test func marksAboveTheRateAreCommittedLater() throws {
+        let world = try make(rowsPerSecond: 100)
+        let groups = try (0..<12).map { try world.conversation(.group, "u\($0)", "ada") }
+        for (number, group) in groups.enumerated() { try world.write(in: group, by: "u\(number)", "u\(number)") }
+        let ada = try world.device("ada", "phone")
+        world.run(15_000)
+        // The lower mark must not replace the higher one.
+        for group in groups { for seq: UInt64 in [2, 1] { ada.session?.markRead(group, seq) } }
+        world.run(15_000)
+        let found = try world.read(ConversationsRead(groups, for: ada.user)).get()
+        let own = found.flatMap(\.members).filter { $0.user == ada.user }
+        #expect(own.map(\.read) == Array(repeating: 2, count: 12))
+        ada.disconnect()
+        #expect(try world.device("ada", "phone").received.isEmpty)
+    }
+
+    @Test func readsOfOneConversationShareALoad() throws {
+        let world = try make()
+        let (group, ada) = (try world.conversation(.group, "ada", "bob"), try world.user("ada"))
+        try world.addCrowd(1_000, to: group, by: "ada")
+        world.run(8_000)
+        let node = try #require(world.cluster.leader(of: 0).flatMap { world.cluster.running[$0] }).node
+        let before = node.context.counters.stateRowsRead.value
+        let answers = Mutex(0)
+        _ = world.cluster.onNode(node.context.id) { node in
+            for _ in 0..<20 {
+                node.ask(ConversationsRead([group], for: ada)) { answer in
+                    answers.withLock { $0 += (try? answer.get().count) ?? 0 }
+                }
+            }
+        }
+        #expect(world.run(1_000) { answers.withLock { $0 == 20 } })
+        let rows = node.context.counters.stateRowsRead.value - before
+        #expect((1_000..<3_000).contains(rows))
     }
 
     @Test(arguments: ["read", "leader", "follower"]) func nothingIsDecidedFromADamagedRow(finder: String) throws {

@@ -11,7 +11,7 @@ struct CursorKey: Hashable, Sendable {
     }
 }
 
-/// Acknowledgements not yet sent to a leader: the latest per device and conversation.
+/// Acknowledgements not yet sent to a leader: the highest per device and conversation.
 struct AckBuffer: Sendable {
 
     /// Per partition.
@@ -27,7 +27,9 @@ struct AckBuffer: Sendable {
     mutating func note(_ advance: CursorAdvance, in partition: PartitionID) {
         let key = CursorKey(user: advance.user, device: advance.device, conversation: advance.conversation)
         guard cursors[partition]?.count ?? 0 < Self.limit || cursors[partition]?[key] != nil else { return }
-        cursors[partition, default: [:]][key] = advance.seq
+        // A user's devices share one read mark, and the one that is behind may report last.
+        let seq = max(advance.seq, cursors[partition]?[key] ?? 0)
+        cursors[partition, default: [:]][key] = seq
     }
 
     /// Sorted, so that the result is deterministic.

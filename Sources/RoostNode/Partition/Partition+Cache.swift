@@ -11,19 +11,39 @@ extension Partition {
 
     /// Runs `body` with the rows in the cache, at once if they are there.
     func withCached(
-        _ request: StateRequest, for user: UserID?, attempts: Int = 3,
+        _ request: StateRequest, for user: UserID?, attempts: Int = 3, waits: Int = 3,
         failed: @escaping @Sendable (isolated Partition) -> Void,
         _ body: @escaping @Sendable (isolated Partition) -> Void
     ) {
         let missing = state.missing(of: request)
         guard missing.count > 0 else { return body(self) }
         guard attempts > 0 else { return failed(self) }
-        readState(for: user, { (try $0.rows(for: missing), try $0.applied().index) }, failed: failed) {
-            partition, found in
-            partition.context.counters.stateRowsRead.increment(by: UInt64(found.0.cost))
-            if partition.state.adopt(found.0, asOf: found.1) { return body(partition) }
-            partition.withCached(request, for: user, attempts: attempts - 1, failed: failed, body)
+        // The members of a channel tend to come all at once. One load serves them all.
+        if waits > 0, let shared = missing.conversations.first(where: { loading[$0] != nil }) {
+            loading[shared]?.append {
+                $0.withCached(request, for: user, attempts: attempts, waits: waits - 1, failed: failed, body)
+            }
+            return
         }
+        let own = missing.conversations.filter { loading[$0] == nil }
+        for conversation in own { loading[conversation] = [] }
+        readState(
+            for: user, { (try $0.rows(for: missing), try $0.applied().index) },
+            failed: { $0.endLoading(own, failed) }
+        ) { partition, found in
+            partition.context.counters.stateRowsRead.increment(by: UInt64(found.0.cost))
+            if partition.state.adopt(found.0, asOf: found.1) { return partition.endLoading(own, body) }
+            partition.endLoading(own) {
+                $0.withCached(request, for: user, attempts: attempts - 1, waits: waits, failed: failed, body)
+            }
+        }
+    }
+
+    /// Continues the read that loaded the conversations, then those that waited for it.
+    private func endLoading(_ conversations: [ConversationID], _ first: @Sendable (isolated Partition) -> Void) {
+        let waiters = conversations.flatMap { loading.removeValue(forKey: $0) ?? [] }
+        first(self)
+        for waiter in waiters { waiter(self) }
     }
 
     // MARK: On the core executor

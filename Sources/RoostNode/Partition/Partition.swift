@@ -55,6 +55,9 @@ actor Partition: CoreActor {
     var provenReads: Deque<(index: UInt64, id: UInt64)> = []
     var generations: UInt64 = 0
 
+    /// Conversations that a reader thread is loading, and the other reads that wait for them.
+    var loading: [ConversationID: [@Sendable (isolated Partition) -> Void]] = [:]
+
     /// Spares most lookups of message ids.
     let filter: MessageFilter
 
@@ -87,6 +90,8 @@ actor Partition: CoreActor {
     var retentionSweeps: UInt64 = 0
     var retentionSweep: RetentionSweep?
     var cursors: OrderedDictionary<CursorKey, UInt64> = [:]
+    /// How many of each user's `cursors` wait until the user may load their conversations.
+    var deferredCursors: [UserID: Int] = [:]
     var cursorCommitScheduled = false
     /// Cursor entries in progress. No more are proposed until they are answered.
     var cursorEntries = 0
