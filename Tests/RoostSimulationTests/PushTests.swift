@@ -104,7 +104,7 @@ private final class PushWorld: @unchecked Sendable {
         try push.world.addCrowd(1_100, to: push.group, by: "ada")
         try push.write()
         push.world.run(3_000)
-        #expect(push.taken == ["phone 1"])
+        #expect(push.taken == ["phone 2"])
     }
 
     @Test func whatWasMutedIsNeitherCountedNorPushedLater() throws {

@@ -30,7 +30,7 @@ import Testing
         return (world, id, try world.device("ada", "phone", at: away), try world.device("bob", "phone", at: away))
     }
 
-    @Test func otherMessagesPassALargeFanOutAndJoinsAreNotAnnounced() throws {
+    @Test func otherMessagesPassALargeFanOut() throws {
         let (world, channel, ada, bob) = try channel()
         let group = try world.conversation(.group, "ada", "bob")
         for number in 1...40 { ada.send(to: channel, "m\(number)") }
@@ -41,8 +41,44 @@ import Testing
         #expect(try world.change(channel, by: "bob", .remove, "bob") == .done)
         let later = ada.send(to: channel, "later")
         world.run(500)
-        #expect(bob.received[channel]?.map(\.seq) == Array(1...40))
-        #expect(ada.accepted[later]?.seq == 41)
+        #expect(bob.received[channel]?.map(\.seq) == Array(2...41))
+        // The crowd's joining and his leaving took a seq each.
+        #expect(ada.accepted[later]?.seq == 43)
+    }
+
+    @Test func aLargeChannelHasTypingAndReceipts() throws {
+        let (world, channel, ada, bob) = try channel()
+        let desk = try world.device("bob", "desk") { $0.wantsSignals = true }
+        let tablet = try world.device("ada", "tablet") { $0.wantsSignals = true }
+        func typing(_ device: SimulationDevice) -> [TypingFrame] {
+            (device.session?.frames ?? []).compactMap { if case .signal(.typing(let frame)) = $0 { frame } else { nil } }
+        }
+        func receipts(_ device: SimulationDevice) -> [ReceiptsFrame] {
+            (device.session?.frames ?? []).compactMap { if case .signal(.receipts(let frame)) = $0 { frame } else { nil } }
+        }
+        desk.session?.say(ClientFocus(channel))
+        world.run(10_000)
+        // Bob may not post, so his typing is not shown.
+        for device in [bob, ada, ada, ada, ada] { device.session?.type(in: channel) }
+        world.run(500)
+        #expect(typing(desk).last == TypingFrame(conversation: channel, users: [ada.user]))
+        #expect(typing(desk).count <= 2 && typing(tablet).isEmpty)
+        ada.send(to: channel, "hello")
+        #expect(world.run(10_000) { receipts(desk).last?.receipts == .count(.init(seq: 2, delivered: 2, read: 1)) })
+        bob.session?.markRead(channel, 2)
+        #expect(world.run(10_000) { receipts(desk).last?.receipts == .count(.init(seq: 2, delivered: 2, read: 2)) })
+        #expect(receipts(tablet).isEmpty)
+    }
+
+    @Test func changesOfMembersWaitForAFanOutThatIsBehind() throws {
+        let (world, channel, ada, bob) = try channel()
+        let cyd = try world.user("cyd")
+        for _ in 1...200 { ada.send(to: channel, "more") }
+        #expect(world.run(1_000) { ada.outbox.isEmpty })
+        #expect(try world.change(channel, by: "ada", .add, "cyd") == .done)
+        #expect(bob.message(120, in: channel) != nil)
+        let desk = try world.device("cyd", "desk")
+        #expect(desk.session?.messages.last?.change?.kind == .members(MembersChange(added: [cyd])))
     }
 
     @Test func aFanOutSurvivesDeletionsAndItsLeader() throws {
@@ -51,15 +87,15 @@ import Testing
         for _ in 1...5 { ada.send(to: channel, String(repeating: "x", count: 33_000)) }
         for _ in 1...200 { ada.send(to: channel, "secret") }
         #expect(world.run(1_000) { ada.outbox.isEmpty })
-        ada.change(channel, 205, .delete)
-        #expect(world.run(1_000) { bob.message(205, in: channel) != nil })
-        #expect(bob.session?.messages.first { $0.seq == 205 }?.state?.isDeleted == true)
+        ada.change(channel, 206, .delete)
+        #expect(world.run(1_000) { bob.message(206, in: channel) != nil })
+        #expect(bob.session?.messages.first { $0.seq == 206 }?.state?.isDeleted == true)
 
         for _ in 1...40 { ada.send(to: channel, "more") }
         #expect(world.run(1_000) { ada.outbox.isEmpty })
         world.cluster.kill(try #require(world.cluster.leader(of: 0)))
-        #expect(bob.message(246, in: channel) == nil)
-        #expect(world.run(10_000) { bob.message(246, in: channel) != nil })
+        #expect(bob.message(247, in: channel) == nil)
+        #expect(world.run(10_000) { bob.message(247, in: channel) != nil })
         #expect(bob.breaches.isEmpty)
     }
 }

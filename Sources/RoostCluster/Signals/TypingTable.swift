@@ -25,6 +25,11 @@ package struct TypingTable: Sendable {
         return users.keys.sorted()
     }
 
+    /// Sorted.
+    package func users(in conversation: ConversationID, now: UInt64) -> [UserID] {
+        until[conversation]?.filter { $0.value > now }.keys.sorted() ?? []
+    }
+
     /// A message ends its sender's typing. Clients infer that, but the next list must not name the sender again.
     package mutating func remove(_ user: UserID, in conversation: ConversationID) {
         guard !until.isEmpty, until[conversation]?.removeValue(forKey: user) != nil else { return }

@@ -14,12 +14,9 @@ extension PartitionState {
         guard change != MembersChange() else { return .done }
         // Users join before the event and leave after it, so that both get it.
         for user in change.added { join(user, role: .member, at: position, into: &output) }
-        if conversations[position].members.isLarge {
-            output.news.append((command.conversation, change.users))
-        } else {
-            announce(.members(change), by: command.actor, at: position, stamp: stamp, into: &output)
-            output.news.append((command.conversation, conversations[position].members.receivers))
-        }
+        announce(.members(change), by: command.actor, at: position, stamp: stamp, into: &output)
+        let isLarge = conversations[position].members.isLarge
+        output.news.append((command.conversation, isLarge ? change.users : conversations[position].members.receivers))
         for user in change.removed {
             conversations[position].members.leave(user, at: conversations[position].lastSeq)
             memberChanged(user, at: position, into: &output)

@@ -130,6 +130,13 @@ extension PartitionState {
         position(of: conversation).map { conversations[$0].members.isCurrent(user) } ?? false
     }
 
+    /// In a channel, only the owner and admins post.
+    package func mayPost(_ user: UserID, in conversation: ConversationID) -> Bool {
+        viewing(conversation, as: user) { found in
+            found.members.role(of: user).map { found.type != .channel || $0 != .member }
+        } ?? false
+    }
+
     /// Whether there is such a message and the user was a member when it was sent.
     package func canRead(_ user: UserID, _ conversation: ConversationID, _ seq: UInt64) -> Bool {
         guard let position = position(of: conversation), seq <= conversations[position].lastSeq else { return false }

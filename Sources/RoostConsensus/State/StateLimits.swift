@@ -7,7 +7,7 @@ package struct StateLimits: Sendable, Equatable {
     private let partitions: Int
     /// Current members of a group or channel.
     package var members: Int
-    /// With more members than this, they are not told about each other: who joins, leaves, types or reads.
+    /// With more members than this, signals go out in steps, and news goes only to those whom it concerns.
     package static let largeConversation = 1_024
     /// How many separate memberships one user may have in a conversation.
     package var memberships: Int

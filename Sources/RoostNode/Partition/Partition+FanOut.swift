@@ -16,12 +16,14 @@ struct FanOut: Sendable {
 /// Delivers events in steps, with pauses in which other conversations' messages pass. The leader sets the pace for the
 /// receiving nodes too, where writing to sockets is most of the work. Most events need only one step.
 extension Partition {
-    private static let membersAStep = 512
-    private static let sessionsAStep = 64
+    static let membersAStep = 512
+    static let sessionsAStep = 64
     private static let stepPauseNanoseconds: UInt64 = 500_000
     private static let eventsAPass = 16
     private static let bytesAPass = 32_768
-    /// With so many waiting, sends to the conversation are refused.
+    /// With so many waiting, changes of members, name or avatar wait, which leaves room for messages.
+    private static let busyAnnouncements = 64
+    /// With so many, sends to the conversation are refused.
     private static let busyEvents = 256
     /// With so many, there are no more pauses.
     private static let maxEvents = 1_024
@@ -48,6 +50,16 @@ extension Partition {
 
     func isFanOutBehind(_ conversation: ConversationID) -> Bool {
         fanOuts[conversation]?.waiting.count ?? 0 >= Self.busyEvents
+    }
+
+    func mustWaitForFanOut(_ command: Command) -> Bool {
+        let conversation: ConversationID
+        switch command {
+        case .changeMembers(let command): conversation = command.conversation
+        case .changeConversation(let command): conversation = command.conversation
+        default: return false
+        }
+        return fanOuts[conversation]?.waiting.count ?? 0 >= Self.busyAnnouncements
     }
 
     func deliver(_ committed: [CommittedMessage]) {

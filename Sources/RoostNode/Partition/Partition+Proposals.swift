@@ -26,7 +26,7 @@ extension Partition {
         // Stripped sends exist only in the log and cannot be proposed.
         guard command.sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
         if command.sending?.importedTime != nil { return append(proposal.command, command, origin: key) }
-        guard load(for: command) else {
+        guard load(for: command), !mustWaitForFanOut(command) else {
             // Only the log may refuse a call, because a copy of it may be there. Its node will send it again.
             if command.sending != nil { reply(.rejected(.rateLimited), to: key) }
             return

@@ -9,7 +9,8 @@ import RoostProtocol
 /// never acknowledged or retried.
 extension Partition {
     /// The users' sessions that want signals, by node.
-    private func listeners(_ users: [UserID]) -> [NodeID: [UInt32]] {
+    func listeners(_ users: [UserID]) -> [NodeID: [UInt32]] {
+        let subscriptions = subscriptions
         var slots: [NodeID: [UInt32]] = [:]
         for user in users {
             for subscriber in subscriptions.subscribers(of: user) where subscriber.signals {
@@ -19,7 +20,7 @@ extension Partition {
         return slots
     }
 
-    private func tell(_ listeners: [NodeID: [UInt32]], _ news: SessionNews.Kind, in conversation: ConversationID) {
+    func tell(_ listeners: [NodeID: [UInt32]], _ news: SessionNews.Kind, in conversation: ConversationID) {
         for (target, slots) in listeners.sorted(by: { $0.key < $1.key }) {
             let frame = PeerFrame.news([SessionNews(news, in: conversation, for: slots)])
             node.onCore { $0.send(signal: frame, to: target) }
@@ -28,10 +29,10 @@ extension Partition {
 
     func signal(_ signal: ClientSignal, from user: UserID) {
         // A user who has blocked the other does not reveal what they are doing.
-        guard isLeader, load(signal.conversation, for: user), !state.isLarge(signal.conversation),
-            state.isMember(user, of: signal.conversation),
+        guard isLeader, load(signal.conversation, for: user), state.isMember(user, of: signal.conversation),
             state.changesEnd(for: user, in: signal.conversation) == .max
         else { return }
+        if state.isLarge(signal.conversation) { return broadcast(signal, from: user) }
         let listeners = listeners(state.receivers(of: signal.conversation))
         guard mayDeliver(of: user, to: listeners.values.reduce(0) { $0 + $1.count }) else { return }
         switch signal.kind {
@@ -53,7 +54,11 @@ extension Partition {
             moved[cursor.conversation, default: []].insert(cursor.user)
             if cursor.device == .reader { tellOwnDevices(of: cursor) }
         }
-        for (conversation, users) in moved where !state.isLarge(conversation) {
+        for (conversation, users) in moved {
+            if state.isLarge(conversation) {
+                broadcast(.receipts, in: conversation)
+                continue
+            }
             let members = state.members(of: conversation)
             let isLarge = members.count > Self.receiptMembers
             func tell(_ viewers: [UserID], as viewer: UserID?) {

@@ -37,6 +37,7 @@ extension Partition {
     /// The nodes will open their streams again, and learn then what is unread.
     func endStreams() {
         fanOuts.removeAll()
+        broadcasts.removeAll()
         node.onCore { $0.subscriptions.end(self.id) }
     }
 

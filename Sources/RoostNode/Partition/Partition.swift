@@ -81,6 +81,8 @@ actor Partition: CoreActor {
     // Streams; empty unless this leads.
     var fanOuts: OrderedDictionary<ConversationID, FanOut> = [:]
     var isFanOutScheduled = false
+    var broadcasts: OrderedDictionary<Broadcast.Subject, Broadcast> = [:]
+    var isBroadcastScheduled = false
     var openings: Deque<Opening> = []
     /// Sessions that wait for their user's conversations to be loaded.
     var coldOpenings: [UserID: [Opening]] = [:]
