@@ -51,10 +51,14 @@ import Testing
         let desk = try world.device("bob", "desk") { $0.wantsSignals = true }
         let tablet = try world.device("ada", "tablet") { $0.wantsSignals = true }
         func typing(_ device: SimulationDevice) -> [TypingFrame] {
-            (device.session?.frames ?? []).compactMap { if case .signal(.typing(let frame)) = $0 { frame } else { nil } }
+            (device.session?.frames ?? []).compactMap {
+                if case .signal(.typing(let frame)) = $0 { frame } else { nil }
+            }
         }
         func receipts(_ device: SimulationDevice) -> [ReceiptsFrame] {
-            (device.session?.frames ?? []).compactMap { if case .signal(.receipts(let frame)) = $0 { frame } else { nil } }
+            (device.session?.frames ?? []).compactMap {
+                if case .signal(.receipts(let frame)) = $0 { frame } else { nil }
+            }
         }
         desk.session?.say(ClientFocus(channel))
         world.run(10_000)

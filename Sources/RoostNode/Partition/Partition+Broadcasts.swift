@@ -71,7 +71,11 @@ extension Partition {
 
     func broadcast(_ kind: Broadcast.Kind, in conversation: ConversationID) {
         let subject = Broadcast.Subject(kind: kind, conversation: conversation)
-        if broadcasts[subject] == nil { broadcasts[subject] = Broadcast(kind) } else { broadcasts[subject]?.isStale = true }
+        if broadcasts[subject] == nil {
+            broadcasts[subject] = Broadcast(kind)
+        } else {
+            broadcasts[subject]?.isStale = true
+        }
         scheduleBroadcast()
     }
 
