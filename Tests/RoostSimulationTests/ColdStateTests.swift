@@ -63,24 +63,36 @@ import Testing
         #expect(try world.device("ada", "phone").received.isEmpty)
     }
 
-    @Test func readsOfOneConversationShareALoad() throws {
-        let world = try make()
-        let (group, ada) = (try world.conversation(.group, "ada", "bob"), try world.user("ada"))
-        try world.addCrowd(1_000, to: group, by: "ada")
+    /// Makes the read twenty times at once, when nothing is cached.
+    private func rowsRead(by read: some PartitionRead, in world: World) throws -> UInt64 {
         world.run(8_000)
         let node = try #require(world.cluster.leader(of: 0).flatMap { world.cluster.running[$0] }).node
         let before = node.context.counters.stateRowsRead.value
         let answers = Mutex(0)
         _ = world.cluster.onNode(node.context.id) { node in
             for _ in 0..<20 {
-                node.ask(ConversationsRead([group], for: ada)) { answer in
-                    answers.withLock { $0 += (try? answer.get().count) ?? 0 }
+                node.ask(read, of: 0) { answer in
+                    if case .success = answer { answers.withLock { $0 += 1 } }
                 }
             }
         }
         #expect(world.run(1_000) { answers.withLock { $0 == 20 } })
-        let rows = node.context.counters.stateRowsRead.value - before
-        #expect((1_000..<3_000).contains(rows))
+        return node.context.counters.stateRowsRead.value - before
+    }
+
+    @Test func readsOfOneConversationShareALoad() throws {
+        let world = try make()
+        let (group, ada) = (try world.conversation(.group, "ada", "bob"), try world.user("ada"))
+        try world.addCrowd(1_000, to: group, by: "ada")
+        #expect((1_000..<3_000).contains(try rowsRead(by: ConversationsRead([group], for: ada), in: world)))
+    }
+
+    @Test func readsOfOneUsersListShareALoad() throws {
+        let world = try make()
+        for _ in 0..<40 { _ = try world.conversation(.group, "ada") }
+        let ada = try world.user("ada")
+        // One load counts about 700 rows.
+        #expect((700..<3_000).contains(try rowsRead(by: ContactsRead(of: ada, among: []), in: world)))
     }
 
     @Test(arguments: ["read", "leader", "follower"]) func nothingIsDecidedFromADamagedRow(finder: String) throws {

@@ -18,15 +18,16 @@ extension Partition {
         let missing = state.missing(of: request)
         guard missing.count > 0 else { return body(self) }
         guard attempts > 0 else { return failed(self) }
-        // The members of a channel tend to come all at once. One load serves them all.
-        if waits > 0, let shared = missing.conversations.first(where: { loading[$0] != nil }) {
+        // The members of a channel, or the devices of a user, tend to come all at once. One load serves them all.
+        let keys = missing.conversations.map(\.uuid) + missing.memberships.map(\.uuid)
+        if waits > 0, let shared = keys.first(where: { loading[$0] != nil }) {
             loading[shared]?.append {
                 $0.withCached(request, for: user, attempts: attempts, waits: waits - 1, failed: failed, body)
             }
             return
         }
-        let own = missing.conversations.filter { loading[$0] == nil }
-        for conversation in own { loading[conversation] = [] }
+        let own = keys.filter { loading[$0] == nil }
+        for key in own { loading[key] = [] }
         readState(
             for: user, { (try $0.rows(for: missing), try $0.applied().index) },
             failed: { $0.endLoading(own, failed) }
@@ -39,9 +40,9 @@ extension Partition {
         }
     }
 
-    /// Continues the read that loaded the conversations, then those that waited for it.
-    private func endLoading(_ conversations: [ConversationID], _ first: @Sendable (isolated Partition) -> Void) {
-        let waiters = conversations.flatMap { loading.removeValue(forKey: $0) ?? [] }
+    /// Continues the read that loaded the rows, then those that waited for it.
+    private func endLoading(_ keys: [UUID128], _ first: @Sendable (isolated Partition) -> Void) {
+        let waiters = keys.flatMap { loading.removeValue(forKey: $0) ?? [] }
         first(self)
         for waiter in waiters { waiter(self) }
     }

@@ -55,8 +55,8 @@ actor Partition: CoreActor {
     var provenReads: Deque<(index: UInt64, id: UInt64)> = []
     var generations: UInt64 = 0
 
-    /// Conversations that a reader thread is loading, and the other reads that wait for them.
-    var loading: [ConversationID: [@Sendable (isolated Partition) -> Void]] = [:]
+    /// Conversations, and users' lists of them, that a reader thread is loading; with the reads that wait for each.
+    var loading: [UUID128: [@Sendable (isolated Partition) -> Void]] = [:]
 
     /// Spares most lookups of message ids.
     let filter: MessageFilter
