@@ -22,6 +22,15 @@ public enum MemberRole: UInt8, Sendable, NamedCase {
     case member = 0
     case admin = 1
     case owner = 2
+
+    /// Without reflection, which would take half the time of writing a member list.
+    public var name: String {
+        switch self {
+        case .member: "member"
+        case .admin: "admin"
+        case .owner: "owner"
+        }
+    }
 }
 
 /// What an account may do: `admin` accounts may see every presence and make admins.

@@ -137,7 +137,7 @@ import Testing
         let pace = CallPace(calls: 100)
         let (alice, bob) = (UserID(foldedUsername: "alice"), UserID(foldedUsername: "bob"))
         let now = NIODeadline.uptimeNanoseconds(1)
-        for _ in 0..<32 { #expect(pace.take(alice, now: now) == nil) }
+        for _ in 0..<16 { #expect(pace.take(alice, now: now) == nil) }
         #expect(pace.take(alice, now: now) == 5_000_000)
         pace.charge(alice, calls: 1_000, now: now)
         #expect(pace.take(alice, now: now) == 325_000_000)

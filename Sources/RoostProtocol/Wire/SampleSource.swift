@@ -36,7 +36,7 @@ struct SampleSource: WireSource {
         Value(truncatingIfNeeded: generator.next()) >> Value(below(Value.bitWidth))
     }
 
-    mutating func readTag<Tag: RawRepresentable>(_ field: String, as type: Tag.Type) -> Tag
+    mutating func readTag<Tag: RawRepresentable>(_ field: @autoclosure () -> String, as type: Tag.Type) -> Tag
     where Tag.RawValue == UInt8 {
         while true {
             guard let tag = Tag(rawValue: UInt8(below(256))) else { continue }

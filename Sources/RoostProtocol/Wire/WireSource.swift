@@ -26,7 +26,7 @@ protocol WireSource {
     ) throws(PeerCodecError) -> Value
     /// A value of an enumeration; unknown ones are refused.
     mutating func readTag<Tag: RawRepresentable>(
-        _ field: String, as type: Tag.Type
+        _ field: @autoclosure () -> String, as type: Tag.Type
     ) throws(PeerCodecError) -> Tag where Tag.RawValue == UInt8
     /// A byte of flags.
     mutating func readBits(_ field: String, below bound: UInt8) throws(PeerCodecError) -> UInt8
@@ -103,10 +103,10 @@ extension ByteBuffer: WireSource {
     }
 
     mutating func readTag<Tag: RawRepresentable>(
-        _ field: String, as type: Tag.Type
+        _ field: @autoclosure () -> String, as type: Tag.Type
     ) throws(PeerCodecError) -> Tag where Tag.RawValue == UInt8 {
         let byte: UInt8 = try readFixed()
-        guard let tag = Tag(rawValue: byte) else { throw .invalid(field) }
+        guard let tag = Tag(rawValue: byte) else { throw .invalid(field()) }
         return tag
     }
 

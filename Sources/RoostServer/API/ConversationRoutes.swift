@@ -85,10 +85,10 @@ struct ConversationRoutes {
         }
     }
 
-    /// One page, most recently active first. Partitions return only positions; details are read just for this page.
     /// This many members in a list count as one more call.
     private static let membersPerCall = 32
 
+    /// One page, most recently active first. Partitions return only positions; details are read just for this page.
     private func list(_ request: Request, _ context: APIContext) async throws -> Response {
         let caller = try context.caller(calls: node.callsOfAll)
         let page = try await node.conversationPage(request, of: caller.user)

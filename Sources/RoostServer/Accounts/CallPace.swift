@@ -6,7 +6,7 @@ internal import RoostModel
 /// back would delay everybody's messages. Nothing is refused here.
 struct CallPace: Sendable {
     /// Enough for an app's first screen.
-    private static let atOnce = 32
+    private static let atOnce = 16
     /// The most that one charge counts, so that the next call is not held for long.
     private static let maxCharge = 64
 
