@@ -45,6 +45,20 @@ import Testing
         #expect(storageReads(world) == before + 1)
     }
 
+    @Test func aUsersDevicesShareThePaceOfTheirBacklogs() throws {
+        let world = try World(seed: 1) { $0.limits.deliveriesPerSecondUser = 200 }
+        let group = try world.conversation(.group, "ada", "bob", "eve")
+        let ada = try world.device("ada", "phone", at: world.node(1))
+        for number in 1...200 { ada.send(to: group, "m\(number)") }
+        #expect(world.run(5_000) { ada.outbox.isEmpty })
+
+        let greedy = try (1...8).map { try world.device("eve", "device-\($0)", at: world.node(2), waits: false) }
+        let bob = try world.device("bob", "phone", at: world.node(2), waits: false)
+        #expect(world.run(1_500) { bob.received[group]?.count == 200 })
+        #expect(greedy.reduce(0) { $0 + ($1.received[group]?.count ?? 0) } < 800)
+        #expect(world.run(10_000) { greedy.allSatisfy { $0.received[group]?.count == 200 } })
+    }
+
     /// A message to many is as much work as it has receivers, and counts so; it loses nothing by it, nor its place.
     @Test(arguments: World.seeds(2)) func whoWritesToManyWritesLess(seed: UInt64) throws {
         let world = try World(seed: seed) { $0.limits.deliveriesPerSecondUser = 40 }

@@ -39,7 +39,7 @@ extension Node {
             cache.bytes = replicas.reduce(0) { sum, partition in
                 let bytes = partition.onCore {
                     if step > 0 { $0.state.evict() }
-                    return $0.state.cachedBytes
+                    return inPlace(&$0.state) { $0.cachedBytes }
                 }
                 return sum + bytes
             }

@@ -89,6 +89,8 @@ package actor Node: CoreActor {
     var entrance: Entrance
     /// Limits each user's fan-out in the partitions that this node leads.
     var deliveries: BucketTable<UserID>
+    /// Limits what is read from the log for each user's sessions here.
+    var backlogPace: BucketTable<UserID>
     var openings: StreamOpenings
     var acks = AckBuffer()
     var ackAlarm = Alarm()
@@ -141,7 +143,10 @@ package actor Node: CoreActor {
                 perSecond: configuration.limits.maxSessionOpensPerSecond,
                 devices: configuration.limits.maxDevicesPerUser,
                 maxHold: UInt64(configuration.timing.httpTimeoutMilliseconds) * 500_000))
-        deliveries = BucketTable(RateLimit(configuration.limits.deliveriesPerSecondUser, atOnce: 1))
+        let rate = configuration.limits.deliveriesPerSecondUser
+        deliveries = BucketTable(RateLimit(rate))
+        backlogPace = BucketTable(
+            rate > 0 ? RateLimit(perSecond: UInt64(rate), atOnce: UInt64(DeliveryWindow.readLimit)) : nil)
         watch = Self.presenceWatch(configuration, now: context.clock.now())
         for node in Self.members(facts, configuration).map(\.node) + [me] {
             peers[node] = PeerQueue(id: node, context: context)

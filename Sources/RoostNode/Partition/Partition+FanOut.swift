@@ -18,7 +18,6 @@ struct FanOut: Sendable {
 extension Partition {
     static let membersAStep = 512
     static let sessionsAStep = 64
-    private static let stepPauseNanoseconds: UInt64 = 500_000
     private static let eventsAPass = 16
     private static let bytesAPass = 32_768
     /// With so many waiting, changes of members, name or avatar wait, which leaves room for messages.
@@ -34,6 +33,15 @@ extension Partition {
     private struct Outgoing {
         var items: [(node: NodeID, list: [DeliverItem])] = []
         var bytes = 0
+
+        /// In nanoseconds: a few times what the busiest node needs for its sockets, and for the frames in them.
+        var pause: UInt64 {
+            let work = items.map { _, list in
+                let targets = list.map(\.targets.count)
+                return (targets.max() ?? 0) * 150_000 + targets.reduce(0, +) * 20_000
+            }
+            return UInt64(min(500_000 + (work.max() ?? 0), 10_000_000))
+        }
 
         mutating func add(_ target: DeliverTarget, of event: CommittedMessage, to node: NodeID) {
             let place = items.firstIndex { $0.node == node } ?? items.count
@@ -73,8 +81,7 @@ extension Partition {
                 fanOuts[conversation] = FanOut(current: [committed[place]], last: last)
             }
         }
-        send(&outgoing)
-        scheduleFanOut()
+        endStep(&outgoing)
     }
 
     private func enqueue(_ event: CommittedMessage, _ outgoing: inout Outgoing) {
@@ -92,15 +99,15 @@ extension Partition {
         while fanOuts[conversation]?.waiting.count ?? 0 > Self.maxEvents { continueFanOut(conversation, &outgoing) }
     }
 
-    private func scheduleFanOut() {
+    private func endStep(_ outgoing: inout Outgoing) {
+        defer { send(&outgoing) }
         guard !fanOuts.isEmpty, !isFanOutScheduled else { return }
         isFanOutScheduled = true
-        schedule(after: Self.stepPauseNanoseconds) { partition in
+        schedule(after: outgoing.pause) { partition in
             partition.isFanOutScheduled = false
             var outgoing = Outgoing()
             if let conversation = partition.fanOuts.keys.first { partition.continueFanOut(conversation, &outgoing) }
-            partition.send(&outgoing)
-            partition.scheduleFanOut()
+            partition.endStep(&outgoing)
         }
     }
 

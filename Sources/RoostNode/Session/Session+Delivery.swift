@@ -5,6 +5,9 @@ import RoostProtocol
 
 /// Writes what the delivery window lets through, and reads the rest from the log.
 extension Session {
+    /// So much content in a backlog counts as one more delivery.
+    private static let bytesOfADelivery = 256
+
     /// A message from a stream. `tail` is the frame after its delivery number, encoded once for all receivers.
     func deliver(_ message: Message, cursor: UInt64, tail: ByteBuffer) {
         guard socket != nil else { return }
@@ -71,17 +74,25 @@ extension Session {
                 case .caughtUp:
                     guard request.speaksRoostV1 else { continue }
                     write(CaughtUpFrame())
-                case .read(let conversation, let after, let limit):
-                    let head = window.head(of: conversation)
-                    node.onCore {
-                        $0.backlog(
-                            conversation, user: self.request.user, after: after, head: head, since: self.startAt,
-                            limit: limit
-                        ) { [weak self] backlog in
-                            self?.onCore { $0.backlogRead(conversation, after: after, backlog) }
-                        }
-                    }
+                case .read(let conversation, let after, let limit): readBacklog(conversation, after: after, limit: limit)
                 }
+            }
+        }
+    }
+
+    /// Waits for the user's turn: with new devices, anybody can have their whole history sent again and again.
+    private func readBacklog(_ conversation: ConversationID, after: UInt64, limit: Int) {
+        guard socket != nil else { return }
+        let (user, since, now) = (request.user, startAt, context.clock.now())
+        if let wait = node.onCore({ $0.backlogPace.wait(user, now: now) }) {
+            schedule(after: wait) { $0.readBacklog(conversation, after: after, limit: limit) }
+            return
+        }
+        let head = window.head(of: conversation)
+        node.onCore {
+            $0.backlogPace.charge(user, min(limit, Int(clamping: head - min(head, after))), now: now)
+            $0.backlog(conversation, user: user, after: after, head: head, since: since, limit: limit) {
+                [weak self] backlog in self?.onCore { $0.backlogRead(conversation, after: after, backlog) }
             }
         }
     }
@@ -93,6 +104,8 @@ extension Session {
             schedule(afterMilliseconds: 200) { $0.endRead(conversation, through: nil, last: after) }
             return
         }
+        let (user, bytes) = (request.user, backlog.messages.reduce(0) { $0 + $1.payloadBytes })
+        node.onCore { $0.backlogPace.charge(user, bytes / Self.bytesOfADelivery, now: $0.context.clock.now()) }
         if let lost = backlog.lost { skip(conversation, cursor: after, lost) }
         for message in backlog.messages {
             let decision = window.readMessage(
