@@ -83,9 +83,9 @@ struct BoundStatement {
     }
 
     @inline(__always)
-    private mutating func bindValue(_ value: some StatementBinding) throws {
+    private mutating func bindValue(_ value: Int64) throws {
         index += 1
-        let code = value.bind(to: statement.sqliteStatement, at: index)
+        let code = sqlite3_bind_int64(statement.sqliteStatement, index, value)
         guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
     }
 

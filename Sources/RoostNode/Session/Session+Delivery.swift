@@ -74,7 +74,8 @@ extension Session {
                 case .caughtUp:
                     guard request.speaksRoostV1 else { continue }
                     write(CaughtUpFrame())
-                case .read(let conversation, let after, let limit): readBacklog(conversation, after: after, limit: limit)
+                case .read(let conversation, let after, let limit):
+                    readBacklog(conversation, after: after, limit: limit)
                 }
             }
         }
