@@ -64,6 +64,14 @@ enum LogRow {
         return entry
     }
 
+    /// The partition's highest index in `log_index`, or 0.
+    static func lastIndexed(_ partition: PartitionID, _ db: Database) throws -> UInt64 {
+        try db.firstInteger(
+            "SELECT position FROM log_index WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1",
+            LogPosition(partition, 0), LogPosition(partition, .max)
+        ).map { LogPosition(rowID: $0).index } ?? 0
+    }
+
     /// The rows of all partitions that are not indexed yet: `columns`, then the slot.
     static func unindexed(_ db: Database) throws -> RowCursor {
         try db.rows(

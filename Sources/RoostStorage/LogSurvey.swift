@@ -32,10 +32,7 @@ struct LogSurvey {
     }
 
     private func readLastIndex() throws -> UInt64 {
-        let indexed = try db.firstInteger(
-            "SELECT position FROM log_index WHERE position BETWEEN ? AND ? ORDER BY position DESC LIMIT 1",
-            LogPosition(partition, 0), LogPosition(partition, .max))
-        var last = indexed.map { LogPosition(rowID: $0).index } ?? 0
+        var last = try LogRow.lastIndexed(partition, db)
         try LogRow.scan(last + 1...UInt64.max, of: partition, db) { position, _ in
             last = position.index
             return true

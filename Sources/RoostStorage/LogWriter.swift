@@ -24,6 +24,8 @@ final class LogWriter: @unchecked Sendable {
     /// Readers of unindexed entries scan the tail, so it is kept short.
     private static let maxTailRows: UInt64 = 4_096
     private static let maxTailBytes = 4 << 20
+    /// How far after its predecessor a row is looked for, before the whole log is searched.
+    private static let nearbySlots = 65_536
 
     /// Rises with every commit, and is what `CommitMark` records.
     private(set) var lastSlot: UInt64
@@ -33,6 +35,8 @@ final class LogWriter: @unchecked Sendable {
     /// Whether this transaction must leave the tail empty.
     private var endsTail = true
     private var unindexed: [PartitionID: Unindexed] = [:]
+    /// Positions removed in this transaction whose rows were not all found.
+    private var orphaned: [ClosedRange<Int64>] = []
 
     /// - Parameter marked: the slot in `roost.mark`, used if the row of `commits` is damaged.
     init(_ db: Database, marked: UInt64?) throws {
@@ -120,14 +124,22 @@ final class LogWriter: @unchecked Sendable {
 
     /// Writes an entry in the place of a row that may be damaged or missing.
     func replace(_ entry: RaftEntry, of partition: PartitionID, at time: Int64, _ db: Database) throws {
+        try indexAll(db)
         try remove(entry.index...entry.index, of: partition, db)
         try append([entry], to: partition, at: time, db)
         try index(partition, db)
         unindexed[partition] = nil
     }
 
-    func remove(_ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database) throws {
+    /// Removes the entries from `index` on.
+    func truncate(_ partition: PartitionID, from index: UInt64, _ db: Database) throws {
         try indexAll(db)
+        let (first, last) = (max(1, index), try LogRow.lastIndexed(partition, db))
+        if first <= last { try remove(first...last, of: partition, db) }
+    }
+
+    /// All rows must be indexed. A row that a damaged index has lost is deleted too, or its text could never be erased.
+    private func remove(_ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database) throws {
         endsTail = true
         unindexed[partition] = nil
         let (first, last) = (LogPosition(partition, indexes.lowerBound), LogPosition(partition, indexes.upperBound))
@@ -138,13 +150,39 @@ final class LogWriter: @unchecked Sendable {
             AND (position BETWEEN ?1 AND ?2
                 OR slot IS NOT (SELECT x.slot FROM log_index x WHERE x.position = log.position))
             """, first, last)
+        let lost = indexes.count - db.changesCount
         // Configurations are also found without `log_index`.
         try db.run("DELETE FROM log WHERE kind = 2 AND position BETWEEN ? AND ?", first, last)
         try db.run("DELETE FROM log_index WHERE position BETWEEN ? AND ?", first, last)
+        guard lost > 0 else { return }
+        let previous = try db.firstInteger("SELECT slot FROM log_index WHERE position = ?", first.rowID - 1) ?? 0
+        try db.run(
+            "DELETE FROM log WHERE slot BETWEEN ?1 AND ?1 + ?2 AND position BETWEEN ?3 AND ?4", previous,
+            Self.nearbySlots, first, last)
+        if db.changesCount < lost { orphaned.append(first.rowID...last.rowID) }
+    }
+
+    /// Reads the whole log, so it runs only after damage, and once for all repairs of a transaction.
+    private func deleteOrphans(_ db: Database) throws {
+        guard let first = orphaned.map(\.lowerBound).min(), let last = orphaned.map(\.upperBound).max() else { return }
+        try indexAll(db)
+        let rows = try db.rows(
+            """
+            SELECT l.position, l.slot FROM log l LEFT JOIN log_index x ON x.position = l.position
+            WHERE l.position BETWEEN ? AND ? AND x.slot IS NOT l.slot
+            """, first, last)
+        var slots: [Int64] = []
+        while let row = try rows.next() {
+            guard let position = try? row.integer(0), orphaned.contains(where: { $0 ~= position }) else { continue }
+            slots.append(try row.integer(1))
+        }
+        for slot in slots { try db.run("DELETE FROM log WHERE slot = ?", slot) }
+        orphaned = []
     }
 
     /// Call at the end of each transaction.
     func finish(_ db: Database) throws {
+        try deleteOrphans(db)
         // A commit without entries, such as a vote, uses up a slot so that its loss can be noticed too.
         if lastSlot == committedSlot {
             lastSlot += 1

@@ -147,7 +147,7 @@ extension SQLiteStore {
         let now = wall()
         for write in writes {
             let partition = write.partition
-            if let first = write.truncateFrom { try log.remove(first...UInt64.max, of: partition, db) }
+            if let first = write.truncateFrom { try log.truncate(partition, from: first, db) }
             for entry in write.repairs {
                 try LogRepair.write(try withoutRemoved(entry, partition, db), partition, to: log, at: now, db)
             }

@@ -79,12 +79,12 @@ enum LogRepair {
     static func write(
         _ entry: RaftEntry, _ partition: PartitionID, to log: LogWriter, at time: Int64, _ db: Database
     ) throws {
-        func remove(from index: UInt64) throws { try log.remove(index...UInt64.max, of: partition, db) }
+        func remove(from index: UInt64) throws { try log.truncate(partition, from: index, db) }
         if let before = try term(entry.index - 1, partition, db), before > entry.term {
             return try remove(from: try firstAbove(entry.term, entry.index - 1, partition, db))
         }
         // An intact row with another term is on an abandoned branch, and so is everything after it.
-        if let own = try term(entry.index, partition, db), own != entry.term { try remove(from: entry.index) }
+        if let own = try term(entry.index, partition, db), own != entry.term { try remove(from: entry.index + 1) }
         try log.replace(entry, of: partition, at: time, db)
         if let after = try term(entry.index + 1, partition, db), after < entry.term {
             try remove(from: entry.index + 1)

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import RoostConsensus
 import RoostModel
 import RoostProtocol
 import Testing
@@ -93,6 +94,38 @@ import Testing
         #expect((indexed.entries + tail.entries).map(\.index) == [index])
         try store.commit([PartitionWrite(partition: 1, repairs: [entry(index)])])
         #expect(try all(store) == (1...4).map { entry($0) })
+    }
+
+    private static let indexDamage = [
+        "UPDATE log_index SET slot = 1 WHERE slot = 2", "UPDATE log_index SET slot = 99 WHERE slot = 2",
+        "DELETE FROM log_index WHERE slot = 2",
+    ]
+
+    @Test(arguments: indexDamage, [false, true])
+    func aDamagedIndexDoesNotKeepTextFromBeingErased(sql: String, neighbourHasMoved: Bool) throws {
+        func erase(_ seq: UInt64) -> PartitionWrite {
+            let range = SeqRange(after: seq - 1, through: seq)
+            return PartitionWrite(partition: 1, changes: [.stripped(conversation: conversation(1), range)])
+        }
+        let store = try SQLiteStore(directory: directory.path)
+        var log = MessageLog()
+        let writes = (1...3).map { log.write(conversation(1), count: 1, firstID: $0, content: "\"secret \($0)\"") }
+        try store.commit(writes + (neighbourHasMoved ? [erase(1)] : []))
+        try store.writer.inDatabase { try $0.execute(sql: sql) }
+        try store.commit([PartitionWrite(partition: 1, repairs: writes[1].entries)])
+        try store.commit([erase(2)])
+        #expect(try all(store).count == 3)
+        try store.close()
+        let file = try Data(contentsOf: URL(fileURLWithPath: directory.path("roost.db")))
+        #expect([2, 3].filter { file.range(of: Data("secret \($0)".utf8)) != nil } == [3])
+    }
+
+    @Test(arguments: indexDamage) func truncationRemovesRowsThatTheIndexHasLost(sql: String) throws {
+        try prepare(damage: sql)
+        let store = try SQLiteStore(directory: directory.path)
+        try store.commit([PartitionWrite(partition: 1, truncateFrom: 2, entries: [entry(2, term: 2)])])
+        #expect(try all(store) == [entry(1), entry(2, term: 2)])
+        #expect(try count("log", store) == 2)
     }
 
     @Test func aDamagedStartOfTheTailLosesNothing() throws {
