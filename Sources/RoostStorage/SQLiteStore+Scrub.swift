@@ -47,15 +47,18 @@ extension SQLiteStore {
             step.rows += 1
             last = position.rowID
         }
-        guard step.rows > 0 else { return try scrubUnindexed(db) }
-        step.next = ScrubPlace(table: 0, key: [.integer(last)])
+        if step.rows < limit, bytes < maxBytes {
+            // Move on now: on a busy node, the next step would find new rows again.
+            try scrubUnindexed(into: &step, db)
+            step.next = ScrubPlace(table: 1)
+        } else {
+            step.next = ScrubPlace(table: 0, key: [.integer(last)])
+        }
         return step
     }
 
     /// They are few, so one step checks them all.
-    private static func scrubUnindexed(_ db: Database) throws -> ScrubStep {
-        var step = ScrubStep()
-        step.next = ScrubPlace(table: 1)
+    private static func scrubUnindexed(into step: inout ScrubStep, _ db: Database) throws {
         let rows = try LogRow.unindexed(db)
         while let row = try rows.next() {
             step.rows += 1
@@ -64,7 +67,6 @@ extension SQLiteStore {
                 step.entries.append(LogDamage(position.partition, position.index, .checksum))
             }
         }
-        return step
     }
 
     private static func scrub(

@@ -89,9 +89,7 @@ import Testing
         try prepare(damage: sql)
         let store = try SQLiteStore(directory: directory.path)
         #expect(try store.loadPartition(1).missing.map(\.index) == [index])
-        let indexed = try store.scrub(.start, limit: 100, maxBytes: .max)
-        let tail = try store.scrub(try #require(indexed.next), limit: 100, maxBytes: .max)
-        #expect((indexed.entries + tail.entries).map(\.index) == [index])
+        #expect(try store.scrub(.start, limit: 100, maxBytes: .max).entries.map(\.index) == [index])
         try store.commit([PartitionWrite(partition: 1, repairs: [entry(index)])])
         #expect(try all(store) == (1...4).map { entry($0) })
     }

@@ -55,6 +55,16 @@ import Testing
         return found
     }
 
+    @Test func aPassEndsWhileTheLogGrows() throws {
+        let store = try SQLiteStore()
+        var place: ScrubPlace? = .start
+        for index in 1...100 as ClosedRange<UInt64> {
+            try store.commit([PartitionWrite(partition: 1, entries: [entry(index)], appliedIndex: index)])
+            place = try place.flatMap { try store.scrub($0, limit: 200, maxBytes: .max).next }
+        }
+        #expect(place == nil)
+    }
+
     @Test(arguments: [1, 3, 7, 1000])
     func allRowsAreReadOnceWhateverTheStep(limit: Int) throws {
         let found = try scrub(try makeStore(), limit: limit)
