@@ -55,6 +55,18 @@ import Testing
         #expect(try store.stateDump(1) == other.stateDump(1))
     }
 
+    /// Each lookup would read all those messages, on the event loop of every replica.
+    @Test func idsChosenToCollideInStableHashAreToldApart() {
+        let ids = (1...100).map { MessageID(UUID128(high: $0, low: StableHash.mix($0))) }
+        #expect(Set(ids.map { StableHash.of($0.uuid) }).count == 1)
+        #expect(Set(ids.map(\.storedHash)).count == 100)
+    }
+
+    @Test func theHashMatchesTheReferenceVectorOfSipHash() {
+        let id = MessageID(UUID128(high: 0x0001_0203_0405_0607, low: 0x0809_0a0b_0c0d_0e0f))
+        #expect(id.storedHash == 0x3f2a_cc7f_57c2_0000)
+    }
+
     @Test func writesDoNotHideDamage() throws {
         var log = MessageLog()
         try store.commit([log.write(conversation(1), count: 10, firstID: 1)])

@@ -66,7 +66,8 @@ package final class MessageFilter: KnownMessages {
 
     package func mayContain(_ id: MessageID, in conversation: ConversationID) -> Bool {
         guard let entry = entry(of: conversation), let stored = entry.stored else { return true }
-        return stored.mayContain(id.storedHash) || entry.recent.mayContain(id.storedHash)
+        let hash = id.storedHash
+        return stored.mayContain(hash) || entry.recent.mayContain(hash)
     }
 
     package func knownMessage(
@@ -77,9 +78,4 @@ package final class MessageFilter: KnownMessages {
     }
 
     private func entry(of conversation: ConversationID) -> Entry? { young[conversation] ?? old[conversation] }
-}
-
-extension MessageID {
-    /// The 48 bits by which the tables know this id. The low 16 are zero.
-    package var storedHash: UInt64 { StableHash.of(uuid) & ~0xffff }
 }
