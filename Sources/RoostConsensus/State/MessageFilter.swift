@@ -18,6 +18,8 @@ package final class MessageFilter: KnownMessages {
         /// Nil until it is loaded.
         var stored: BloomFilter?
         var isRequested = false
+        /// The newest seq: the filters hold no more ids than that.
+        var size: UInt64 = 0
         init(since: UInt64) { self.since = since }
     }
 
@@ -26,17 +28,30 @@ package final class MessageFilter: KnownMessages {
     private var old: [ConversationID: Entry] = [:]
     private var requests: [Request] = []
     private let capacity: Int
+    private let maxIDs: UInt64
+    /// The sum of the entries' sizes.
+    private var size: UInt64 = 0
     private let known: any KnownMessages
 
-    /// - Parameter capacity: the most conversations that have a filter.
-    package init(capacity: Int, known: any KnownMessages) {
+    /// - Parameters:
+    ///   - capacity: the most conversations that have a filter.
+    ///   - maxIDs: the most ids in all filters together. A conversation that does not fit has no filter.
+    package init(capacity: Int, maxIDs: UInt64, known: any KnownMessages) {
         self.capacity = capacity
+        self.maxIDs = maxIDs
         self.known = known
     }
 
     /// Call for every message that is applied, with the index of its entry.
-    package func insert(_ id: MessageID, in conversation: ConversationID, at index: UInt64) {
+    package func insert(_ id: MessageID, seq: UInt64, in conversation: ConversationID, at index: UInt64) {
         let entry = young[conversation] ?? promote(conversation, at: index)
+        size -= entry.size
+        guard seq <= maxIDs - size else {
+            young[conversation] = nil
+            return
+        }
+        entry.size = seq
+        size += seq
         entry.recent.insert(id.storedHash)
         // For a single message, a lookup is cheaper than loading the ids.
         guard !entry.isRequested, index > entry.since, requests.count < capacity else { return }
@@ -46,7 +61,10 @@ package final class MessageFilter: KnownMessages {
 
     private func promote(_ conversation: ConversationID, at index: UInt64) -> Entry {
         let entry = old.removeValue(forKey: conversation) ?? Entry(since: index)
-        if young.count >= capacity / 2 { (old, young) = (young, [:]) }
+        if young.count >= capacity / 2 {
+            size -= old.values.reduce(0) { $0 + $1.size }
+            (old, young) = (young, [:])
+        }
         young[conversation] = entry
         return entry
     }

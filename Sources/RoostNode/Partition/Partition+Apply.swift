@@ -75,7 +75,7 @@ extension Partition {
         func length(_ range: SeqRange) -> UInt64 { (range.through ?? range.after) - range.after }
         switch change {
         case .message(let row):
-            filter.insert(row.id, in: row.conversation, at: row.index)
+            filter.insert(row.id, seq: row.seq, in: row.conversation, at: row.index)
             typing.remove(row.sender, in: row.conversation)
             if row.expiresAt > 0 { expiry.next = min(expiry.next, row.expiresAt) }
         case .stripped(_, let range):

@@ -130,8 +130,9 @@ actor Partition: CoreActor {
         self.tables = tables
         state = PartitionState(partition: id, limits: stateLimits, restoring: restored.state, source: tables)
         hlc = HybridLogicalClock(last: restored.state.lastStamp)
+        let shares = max(1, context.configuration.partitions)
         filter = MessageFilter(
-            capacity: max(64, 32_768 / max(1, context.configuration.partitions)), known: context.storage.store)
+            capacity: max(64, 32_768 / shares), maxIDs: 8_000_000 / UInt64(shares), known: context.storage.store)
         writtenIndex = restored.state.appliedIndex
         submittedIndex = restored.state.appliedIndex
         lastEventIndex = restored.state.appliedIndex

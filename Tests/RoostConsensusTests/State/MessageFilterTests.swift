@@ -10,12 +10,12 @@ import Testing
         { nil }
     }
 
-    private let filter = MessageFilter(capacity: 4, known: Nobody())
+    private let filter = MessageFilter(capacity: 4, maxIDs: 6_000, known: Nobody())
     private func id(_ number: UInt64) -> MessageID { MessageID(UUID128(high: 1, low: number)) }
     private func chat(_ number: UInt64) -> ConversationID { ConversationID(UUID128(high: 2, low: number)) }
 
     private func send(_ indexes: ClosedRange<UInt64>, in number: UInt64) {
-        for index in indexes { filter.insert(id(index), in: chat(number), at: index) }
+        for index in indexes { filter.insert(id(index), seq: index, in: chat(number), at: index) }
     }
 
     @Test func neverForgetsAnIdAndSparesMostLookups() throws {
@@ -35,6 +35,21 @@ import Testing
         #expect(filter.mayContain(id(0), in: chat(1)))
         send(13...15, in: 1)
         #expect(filter.takeRequests(writtenThrough: 15).count == 1)
+    }
+
+    @Test func aConversationThatDoesNotFitIsLookedUpUntilThereIsRoom() {
+        func hasFilter(_ number: UInt64) -> Bool {
+            for request in filter.takeRequests(writtenThrough: .max) { filter.answer(request, with: BloomFilter()) }
+            return !filter.mayContain(id(0), in: chat(number))
+        }
+        send(1_999...2_000, in: 1)
+        send(3_999...4_000, in: 2)
+        #expect(hasFilter(1) && hasFilter(2))
+        send(4_001...4_005, in: 2)
+        #expect(hasFilter(1) && !hasFilter(2))
+        for number in 3...7 as ClosedRange<UInt64> { send(1...1, in: number) }
+        send(4_006...4_007, in: 2)
+        #expect(!hasFilter(1) && hasFilter(2))
     }
 
     @Test func ignoresAnAnswerForAFilterThatWasDropped() throws {
