@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""What idle sessions, many partitions and a huge channel cost. Starts three nodes in a directory of its own.
+"""What idle sessions, many partitions, a huge channel and stored messages cost. Starts three nodes of its own.
 
     scale.py ROOST idle --partitions 256 --sessions 2000 8000
     scale.py ROOST channel --members 100000 --online 3000
+    scale.py ROOST age --messages 1000000
 
 All figures are sums over the three nodes. docs/performance.md has results.
 """
@@ -15,10 +16,11 @@ class Cluster:
         self.ports = [options.port + n for n in range(3)]
         nodes = [dict(id=f"node-{n}", host="127.0.0.1", client_port=port, peer_port=port + 10, admin_port=port + 20,
                       data_dir=f"node-{n}") for n, port in enumerate(self.ports)]
-        limits = dict(max_members=100_000, calls_per_second_user=0, deliveries_per_second_user=0)
+        limits = dict(max_members=100_000, calls_per_second_user=0, deliveries_per_second_user=0,
+                      messages_per_second_user=0, bytes_per_second_user=0)
         with open("cluster.json", "w") as file:
             json.dump(dict(cluster="scale", replication=3, partitions=options.partitions, nodes=nodes, limits=limits,
-                           security=dict(scrypt_log_n=10)), file)
+                           search=options.search, security=dict(scrypt_log_n=10)), file)
         self.processes = [subprocess.Popen([self.roost, "up"], stdout=open("log", "w"), stderr=subprocess.STDOUT)]
 
     def wait(self):
@@ -49,6 +51,36 @@ class Cluster:
 
     def kilobytes(self):
         return sum(int(line.split()[1]) for path in self.files("status") for line in open(path) if "RssAnon" in line)
+
+
+@contextlib.contextmanager
+def running(options, directory):
+    os.makedirs(directory, exist_ok=True)
+    os.chdir(directory)
+    with contextlib.closing(Cluster(options)) as cluster:
+        cluster.wait()
+        yield cluster
+
+
+def age(options, old):
+    """A new and an old cluster take turns, so that a machine whose speed varies affects both alike."""
+    def cost(directory, arguments):
+        with running(options, directory) as cluster:
+            load = cluster.load(f"--pairs 32 {arguments} --users-file users.json --json")
+            report = load.communicate()[0]
+            assert load.returncode == 0, report
+            return json.loads(report)["cpu_us_per_delivered"]
+
+    if not os.path.exists(f"{old}/aged"):
+        cost(old, f"--window 64 --messages {options.messages} --warmup 0")
+        open(f"{old}/aged", "w").close()
+    rounds = []
+    for _ in range(options.rounds):
+        with tempfile.TemporaryDirectory() as new:
+            rounds.append([cost(directory, options.load) for directory in (new, old)])
+        print("µs of CPU per message: {:.1f} new, {:.1f} old".format(*rounds[-1]), flush=True)
+    new_total, old_total = map(sum, zip(*rounds))
+    print(f"old / new: {old_total / new_total:.2f}")
 
 
 def idle(cluster, options):
@@ -164,20 +196,24 @@ async def channel(cluster, options):
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
 parser.add_argument("roost", type=os.path.abspath)
-parser.add_argument("what", choices=["idle", "channel"])
+parser.add_argument("what", choices=["idle", "channel", "age"])
 parser.add_argument("--bench", type=os.path.abspath, help="another build to make the load")
-parser.add_argument("--directory", help="keeps accounts, devices and the channel for the next run")
+parser.add_argument("--directory", type=os.path.abspath, help="keeps the cluster's data for the next run")
 parser.add_argument("--port", type=int, default=18001)
 parser.add_argument("--partitions", type=int, default=32)
 parser.add_argument("--sessions", type=int, nargs="*", default=[2000], help="opened one batch after the other")
 parser.add_argument("--settle", type=int, default=35, help="seconds to wait before measuring idle nodes")
 parser.add_argument("--members", type=int, default=100_000)
 parser.add_argument("--online", type=int, default=3000)
+parser.add_argument("--messages", type=int, default=1_000_000, help="stored in the old cluster")
+parser.add_argument("--load", default="--window 16 --warmup 3 --duration 8", help="what `age` measures, with 32 pairs")
+parser.add_argument("--rounds", type=int, default=5)
+parser.add_argument("--search", choices=["on", "off"], default="on")
 options = parser.parse_args()
 resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 with tempfile.TemporaryDirectory() as temporary:
-    os.makedirs(options.directory or temporary, exist_ok=True)
-    os.chdir(options.directory or temporary)
-    with contextlib.closing(Cluster(options)) as cluster:
-        cluster.wait()
-        idle(cluster, options) if options.what == "idle" else asyncio.run(channel(cluster, options))
+    if options.what == "age":
+        age(options, options.directory or temporary)
+    else:
+        with running(options, options.directory or temporary) as cluster:
+            idle(cluster, options) if options.what == "idle" else asyncio.run(channel(cluster, options))
