@@ -47,6 +47,22 @@ extension ProcessSuite {
             oneLine(try await node(cluster), 73, naming: data + "/node-1")
         }
 
+        @Test("The data of another node or cluster, or another number of partitions: 78", .timeLimit(.minutes(6)))
+        func foreignData() async throws {
+            try await ProcessCluster.run(nodes: 1, settings: #","partitions":2"#) { cluster in
+                try #require(try await cluster.terminate(0) == .code(0))
+                let good = try String(contentsOfFile: cluster.configPath, encoding: .utf8)
+                try cluster.write(good.replacing(#""node-1""#, with: #""other""#))
+                oneLine(try await node(cluster, ["--id", "other"]), 78, naming: "belongs to node-1, not to other")
+                try cluster.write(good.replacing("process-test", with: "other"))
+                oneLine(try await node(cluster), 78, naming: "belongs to cluster process-test, not to other")
+                try cluster.write(good.replacing(#""partitions":2"#, with: #""partitions":4"#))
+                oneLine(try await node(cluster), 78, naming: "says 4", "founded with 2")
+                try cluster.write(good)
+                try await cluster.startAll()
+            }
+        }
+
         @Test("A wrong cluster.json: 78", .timeLimit(.minutes(6)))
         func configuration() async throws {
             let cluster = try ProcessCluster()

@@ -66,7 +66,7 @@ struct NodeProcess: Sendable {
             left: left, failed: failed)
     }
 
-    /// Refuses another node's data directory, or a changed partition count. Either would hang the cluster.
+    /// Refuses the data of another node or cluster, or a changed partition count. Each would hang the cluster.
     private static func check(
         _ opened: OpenedStore, of own: ClusterConfig.Node, _ record: FoundingRecord, _ config: ClusterConfig
     ) throws(NodeRunError) {
@@ -78,6 +78,9 @@ struct NodeProcess: Sendable {
             try refuse("data_dir \(own.dataDirectory) belongs to \(owner), not to \(own.id)")
         }
         let isFounder = record.members.contains { $0.node == own.id }
+        if isFounder, !config.cluster.isEmpty, record.cluster != config.cluster {
+            try refuse("data_dir \(own.dataDirectory) belongs to cluster \(record.cluster), not to \(config.cluster)")
+        }
         if isFounder, Int(record.partitions) != config.partitions {
             try refuse(
                 "partitions: cluster.json says \(config.partitions), the cluster was founded with "
