@@ -9,6 +9,7 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
         public static let invalidField = Code(rawValue: "invalid_field")
         public static let unknownConversation = Code(rawValue: "unknown_conversation")
         public static let unknownUser = Code(rawValue: "unknown_user")
+        public static let unknownMessage = Code(rawValue: "unknown_message")
         public static let unknownFile = Code(rawValue: "unknown_file")
         public static let notMember = Code(rawValue: "not_member")
         public static let idReused = Code(rawValue: "id_reused")

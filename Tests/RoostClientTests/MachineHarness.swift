@@ -68,14 +68,16 @@ struct MachineHarness {
             maxFrame: 65_536, window: 4, nodes: []))
 
     /// Dialled, upgraded and welcomed.
-    mutating func open() {
+    mutating func open(cluster: String? = nil) {
         if machine.phase == .idle { feed(.start) }
         if case .waiting(let until) = machine.phase {
             now = until
             feed(.wake)
         }
         feed(.connected)
-        feed(.received(Self.welcome))
+        guard case .welcome(var welcome) = Self.welcome else { return }
+        welcome.clusterID = cluster
+        feed(.received(.welcome(welcome)))
     }
 
     mutating func message(_ n: UInt64, seq: UInt64, in conversation: ConversationID = conversation) {

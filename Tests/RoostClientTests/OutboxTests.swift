@@ -1,3 +1,4 @@
+import NIOCore
 import RoostModel
 import Testing
 
@@ -17,6 +18,23 @@ import Testing
         #expect(harness.decisions == [.answer(MachineHarness.id(1), .success(MachineHarness.accepted(1)))])
         harness.accept(1)
         #expect(harness.decisions == [])
+    }
+
+    @Test func aRestoredClusterGetsMessagesButNoChangesOrMarks() {
+        var harness = MachineHarness()
+        let change = OutgoingSend(id: MachineHarness.id(1), target: "", frame: ByteBuffer(), isChange: true)
+        harness.feed(.send(change))
+        harness.send(2)
+        for _ in 0..<2 {
+            harness.open(cluster: "old")
+            #expect(harness.decisions.contains(.write(change.frame)))
+            harness.feed(.closed(code: 1012, reason: ""))
+        }
+        harness.feed(.read(other, 9))
+        harness.open(cluster: "new")
+        let error = RoostError(.unknownMessage, "the cluster was restored")
+        #expect(harness.decisions.first == .answer(change.id, .failure(error)))
+        #expect(harness.written == ids(2) && harness.decisions.count == 2)
     }
 
     @Test func whatWasNotAnsweredIsWrittenAgainInOrderWithItsId() {

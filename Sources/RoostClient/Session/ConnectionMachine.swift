@@ -275,6 +275,10 @@ package struct ConnectionMachine: Sendable {
         case .welcome(let welcome):
             phase = .open(since: since, welcomed: true)
             heartbeatMilliseconds = UInt64(max(1, min(welcome.heartbeat, 3_600))) * 1_000
+            if let known = inbox.clusterID, known != welcome.clusterID {
+                outbox.failChanges(into: &actions)
+                marks = ReadMarks(options)
+            }
             inbox.connected(welcome)
             actions.append(.notify(.connected(node: welcome.node, user: welcome.user)))
             outbox.pump(now: now, into: &actions)

@@ -29,7 +29,7 @@ struct Inbox: Sendable {
     private let ackBatch: UInt64
     private let maxConversations: Int
     private var window = 256
-    private var clusterID: String?
+    private(set) var clusterID: String?
     private var messages = CircularBuffer<Message>()
     /// Taken by the consumer, who may not be done with it.
     private var handed: (conversation: ConversationID, seq: UInt64)?

@@ -8,6 +8,8 @@ package struct OutgoingSend: Sendable, Equatable {
     /// The conversation or the user: sends to one target keep their order.
     package var target: String
     package var frame: ByteBuffer
+    /// It names its message by seq.
+    package var isChange = false
 }
 
 /// Sends not answered yet, in order. What a lost connection or a retryable refusal left open is written again with its
@@ -117,6 +119,14 @@ struct Outbox: Sendable {
             let error = RoostError(
                 .timeout, "not answered in \(timeout) ms; sending again with the same id is safe", retryable: true)
             actions.append(.answer(first.send.id, .failure(error)))
+        }
+    }
+
+    /// After a restore, their seqs may belong to other messages.
+    mutating func failChanges(into actions: inout [ConnectionMachine.Action]) {
+        for send in entries.map(\.send) where send.isChange {
+            _ = remove(send.id)
+            actions.append(.answer(send.id, .failure(RoostError(.unknownMessage, "the cluster was restored"))))
         }
     }
 

@@ -106,7 +106,7 @@ public actor RoostSession {
             return SendTicket(id: id, future: promise.futureResult)
         }
         promises[id] = promise
-        feed(.send(OutgoingSend(id: id, target: target, frame: frame.text)))
+        feed(.send(OutgoingSend(id: id, target: target, frame: frame.text, isChange: frame is ClientChange)))
         return SendTicket(id: id, future: promise.futureResult)
     }
 
