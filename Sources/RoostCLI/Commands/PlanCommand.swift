@@ -41,7 +41,7 @@ struct PlanCommand: ParsableCommand {
         }
         let users = Int(try checked("--users", Double(users)))
         return try Sizing.Load(
-            messagesADay: checked("--messages-a-day", Double(messagesADay)),
+            users: Double(users), messagesADay: checked("--messages-a-day", Double(messagesADay)),
             sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
             receivers: checked("--receivers", receivers), contentBytes: checked("--size", Double(size)),
             days: checked("--days", Double(days)), peak: checked("--peak", peak), hasTLS: !behindProxy)

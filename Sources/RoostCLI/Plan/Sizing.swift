@@ -3,6 +3,7 @@ internal import RoostProtocol
 /// The smallest cluster that carries a load at its peak with one node down.
 struct Sizing {
     struct Load {
+        var users = 0.0
         var messagesADay: Double
         /// At the peak.
         var sessions: Double
@@ -46,8 +47,8 @@ struct Sizing {
         busyCores = (load.messagesASecond * message / survivors + sessions * cost(.sessionMicroseconds)) / 1e6
 
         let share = Self.replicas / Double(nodes)
-        let stored = load.messagesADay * load.days * share
-        diskBytes = Self.headroom * stored * (load.contentBytes + cost(.storedBytes))
+        let stored = load.messagesADay * load.days * (load.contentBytes + cost(.storedBytes))
+        diskBytes = Self.headroom * share * (stored + load.users * 1e3 * cost(.accountKilobytes))
 
         let session = 1e3 * (cost(.sessionKilobytes) + (load.hasTLS ? cost(.tlsKilobytes) : 0))
         memoryBytes = Self.headroom * (1e6 * cost(.nodeMegabytes) + sessions * session)

@@ -7,16 +7,18 @@ enum UnitCost: String, CaseIterable {
     case sessionKilobytes = "kB of memory for a session"
     case tlsKilobytes = "kB of memory for a session's TLS"
     case storedBytes = "bytes of disk for a message beyond its content, on each replica"
+    case accountKilobytes = "kB of disk for an account with ten conversations, on each replica"
 
     var value: Double {
         switch self {
-        case .messageMicroseconds: 458
-        case .deliveryMicroseconds: 9.1
-        case .sessionMicroseconds: 18
-        case .nodeMegabytes: 198
-        case .sessionKilobytes: 42
+        case .messageMicroseconds: 400
+        case .deliveryMicroseconds: 11
+        case .sessionMicroseconds: 2.2
+        case .nodeMegabytes: 90
+        case .sessionKilobytes: 15
         case .tlsKilobytes: 44
         case .storedBytes: 315
+        case .accountKilobytes: 2.2
         }
     }
 }
