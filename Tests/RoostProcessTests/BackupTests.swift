@@ -25,8 +25,17 @@ extension ProcessSuite {
                 #expect(try await old.roost("backup", "--to", place).contains("incremental: 0.00 MB"))
                 let metrics = String(decoding: try await old.admin(0, "/metrics").body, as: UTF8.self)
                 #expect(metrics.contains("roost_last_backup") && !metrics.contains("backup_timestamp_seconds 0"))
+                #expect(try await old.admin(0, "/admin/data/read").status == 405)
+                try await eventually("reads are audited") {
+                    try (old.child(0).errors + old.child(0).output).contains("/admin/data/read")
+                }
                 return (ada, talk, file, try await old.history(of: talk, for: ada))
             }
+            try await new.roost("restore", "--from", place)
+            // As if it had been killed.
+            try Data("roost restore did not finish".utf8).write(
+                to: URL(fileURLWithPath: new.data(of: 0) + "/set-aside"))
+            #expect(try await new.roost("node", "--id", new.nodes[0].id, exit: 78).contains("run it again"))
             try await new.roost("restore", "--from", place)
             #expect(try await new.roost("restore", "--from", place, exit: 73).contains("is not empty"))
             let database = try #require(FileManager.default.contents(atPath: new.data(of: 0) + "/roost.db"))

@@ -14,6 +14,16 @@ import Testing
     private let clock = NIOLockedValueBox<Int64>(0)
     private var store: BackupStore { get throws { try BackupStore(directory + "/backup") } }
 
+    private var node: ClusterConfig.Node {
+        .init(id: "a", host: "127.0.0.1", clientPort: 1, peerPort: 2, adminPort: 3, dataDirectory: directory + "/data")
+    }
+
+    private var config: ClusterConfig {
+        var config = ClusterConfig(cluster: "test", replication: 1, nodes: [node])
+        config.partitions = 1
+        return config
+    }
+
     deinit { try? FileManager.default.removeItem(atPath: directory) }
 
     private func account(_ name: String) -> Command {
@@ -32,16 +42,17 @@ import Testing
 
     /// - Parameter afterCut: runs when the files are listed for the second time.
     @discardableResult
-    private func backUp(afterCut: @escaping @Sendable () throws -> Void = {}) async throws -> BackupManifest {
+    private func backUp(afterCut: @escaping @Sendable () async throws -> Void = {}) async throws -> BackupManifest {
         let listings = NIOLockedValueBox(0)
-        let node: DataClient.Endpoint = { [log] _, target, _ in
-            switch ReadRequest(base64URL: QueryItems(target)["request"] ?? "") {
+        let node: DataClient.Endpoint = { [log] _, _, body in
+            let fields = try? JSONDecoder().decode([String: String].self, from: Data(body ?? []))
+            switch ReadRequest(base64URL: fields?["request"] ?? "") {
             case .log(let read):
                 let entries = log.withLockedValue { Array($0.dropFirst(Int(read.after))) }
                 return (200, Array(LogPage(entries: entries, isLast: true).encoded.readableBytesView))
             case .files:
                 listings.withLockedValue { $0 += 1 }
-                if listings.withLockedValue({ $0 }) == 2 { try afterCut() }
+                if listings.withLockedValue({ $0 }) == 2 { try await afterCut() }
                 return (200, Array(FilesRead.encode([]).readableBytesView))
             default: return (200, Array(#"{"name":"test","id":"1","partitions":1}"#.utf8))
             }
@@ -91,6 +102,52 @@ import Testing
         #expect(try await store.manifests().all.chain.map(\.number) == [2])
     }
 
+    @Test("A file that is removed after the cut stays in the backup")
+    func lateRemoval() async throws {
+        let file = FileID(.zero)
+        try await commitAltered { $0.files[file.description] = [] }
+        let next = try await backUp { self.append(.file(.init(file, .release([])))) }
+        #expect(next.logs[0].prerequisites.isEmpty)
+    }
+
+    @Test("Of two backups at once, the one that does not count says so")
+    func twoAtOnce() async throws {
+        let error = await #expect(throws: NodeRunError.self) { try await self.backUp { try await self.backUp() } }
+        #expect(error?.message.contains("another backup") == true)
+    }
+
+    /// Takes a backup, and adds a changed copy with correct checksums.
+    private func commitAltered(_ change: (inout BackupManifest) async throws -> Void) async throws {
+        append(account("ada"))
+        var manifest = try await backUp()
+        (manifest.number, manifest.previous) = (2, try await store.manifests().latest)
+        try await change(&manifest)
+        try await store.commit(manifest)
+    }
+
+    @Test("A forged backup is refused", arguments: ["no log", "short", "twice", "term", "path", "pipe"])
+    func forgery(_ kind: String) async throws {
+        try await commitAltered { manifest in
+            switch kind {
+            case "no log": manifest.logs = []
+            case "short": manifest.logs[0].segments = []
+            case "twice": manifest.isFull = false
+            case "path": manifest.logs[0].segments = ["../../latest"]
+            case "term":
+                let page = LogPage(entries: [RaftEntry(index: 1, term: .max, kind: .noop, payload: ByteBuffer())])
+                manifest.logs[0].segments = [try await store.add(Data(page.encoded.readableBytesView))]
+            default:
+                let name = manifest.logs[0].segments.joined()
+                let path = "\(directory)/backup/objects/\(name.prefix(2))/\(name)"
+                try #require(unlink(path) == 0 && mkfifo(path, 0o600) == 0)
+            }
+        }
+        let error = await #expect(throws: NodeRunError.self) {
+            try await Restore(from: self.store).write(to: self.node, of: self.config)
+        }
+        #expect(error?.message.hasPrefix("the backup is damaged") == true)
+    }
+
     @Test("Damage is named, and nothing of the restore is left")
     func damage() async throws {
         append(account("ada"))
@@ -98,13 +155,9 @@ import Testing
         append(account("bob"))
         let name = try await backUp().logs[0].segments.joined()
         try Data("other".utf8).write(to: URL(fileURLWithPath: "\(directory)/backup/objects/\(name.prefix(2))/\(name)"))
-        let node = ClusterConfig.Node(
-            id: "a", host: "127.0.0.1", clientPort: 1, peerPort: 2, adminPort: 3, dataDirectory: directory + "/data")
-        var config = ClusterConfig(cluster: "test", replication: 1, nodes: [node])
-        config.partitions = 1
         let restore = try await Restore(from: store)
         await #expect(throws: NodeRunError.self) { try await restore.check() }
-        let error = await #expect(throws: NodeRunError.self) { try await restore.write(to: node, of: config) }
+        let error = await #expect(throws: NodeRunError.self) { try await restore.write(to: self.node, of: self.config) }
         #expect(error?.message.hasSuffix("\(name) does not match its checksum") == true)
         try await Restore(from: store, number: 1).write(to: node, of: config)
     }
@@ -113,6 +166,7 @@ import Testing
 @Suite("Files to import") struct ImportFileTests {
     private static let id = "00000000-0000-4000-8000-000000000001"
     private static let message = #"{"record":"message","id":"\#(id)","conversation_id":"\#(id)","seq":1,"content":"""#
+    private static let sent = message + #","sender_id":"ada","sent_at":1"#
     private let start = """
         {"record":"conversation","id":"\(id)","type":"direct"}
         {"record":"member","conversation_id":"\(id)","user_id":"ada"}
@@ -126,13 +180,20 @@ import Testing
         #expect(try ImportFile(Data(start.utf8)).conversations.values.map(\.head.id) == [id])
     }
 
-    @Test(arguments: [
-        (message, "line 4: not a JSON object"), (message + #","sent_at":1}"#, "sender_id"),
-        (message + #","sender_id":"ada","sent_at":1700000000000}"#, "sent_at must be in the past"),
-        (#"{"record":"user","username":"ada","user_id":"\#(id)"}"#, "user_id is not that of the username"),
-        (#"{"record":"user","username":"ada","meta":"1,\"role\":2"}"#, "meta is not valid"),
-        (#"{"record":"member","conversation_id":"\#(id)","user_id":"eve"}"#, "needs 2 members"),
-    ])
+    @Test(
+        arguments: [
+            (message, "line 4: not a JSON object"), (message + #","sent_at":1}"#, "sender_id"),
+            (message + #","sender_id":"ada","sent_at":1700000000000}"#, "sent_at must be in the past"),
+            (#"{"record":"user","username":"ada","user_id":"\#(id)"}"#, "user_id is not that of the username"),
+            (#"{"record":"user","username":"ada","meta":"1,\"role\":2"}"#, "meta is not valid"),
+            (#"{"record":"member","conversation_id":"\#(id)","user_id":"eve"}"#, "needs 2 members"),
+            (#"{"record":"member","conversation_id":"\#(id)","user_id":"bob"}"#, "a member twice"),
+            (#"{"record":"member","conversation_id":"\#(id)","user_id":"eve","memberships":[]}"#, "must not be empty"),
+            (#"{"record":"user","username":"ada","password_hash":"$2b$12$abc"}"#, "password_hash"),
+            (#"{"record":"user","username":"ada","name":"\#(String(repeating: "a", count: 1_025))"}"#, "too long"),
+            (#"\#(sent),"reactions_by_user":[{"user_id":"bob","emoji":["a b"]}]}"#, "reactions_by_user"),
+            ("\(sent)}\n\(sent.replacing(#""seq":1"#, with: #""seq":2"#))}", "a message id twice"),
+        ] as [(String, String)])
     func refusals(_ line: String, _ complaint: String) {
         let error = #expect(throws: NodeRunError.self) { try ImportFile(Data((start + line).utf8)) }
         #expect(error?.message.contains(complaint) == true, "\(error?.message ?? "")")

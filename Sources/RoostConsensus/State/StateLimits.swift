@@ -55,7 +55,7 @@ package struct StateLimits: Sendable, Equatable {
         count / partitions + (count % partitions > 0 ? 1 : 0)
     }
 
-    func allow(_ profile: UserProfile) -> Bool {
+    package func allow(_ profile: UserProfile) -> Bool {
         (profile.name?.utf8.count ?? 0) <= nameBytes && (profile.avatar?.utf8.count ?? 0) <= Self.avatarBytes
             && (profile.meta?.utf8.count ?? 0) <= Self.metaBytes
     }

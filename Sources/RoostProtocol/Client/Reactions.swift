@@ -16,9 +16,12 @@ extension UserReactions: JSONRecord, NestedRecord {
     /// The reactions that a client asks for.
     static func emoji(in json: JSONObject) throws(FrameError) -> [String] {
         try json.required("emoji", "an array of up to \(limit) different emoji") {
-            guard let emoji = [String](json: $0), emoji.count <= limit else { return nil }
-            return Set(emoji).count == emoji.count && emoji.allSatisfy(isEmoji) ? emoji : nil
+            [String](json: $0).flatMap { allows($0) ? $0 : nil }
         }
+    }
+
+    package static func allows(_ emoji: [String]) -> Bool {
+        emoji.count <= limit && Set(emoji).count == emoji.count && emoji.allSatisfy(isEmoji)
     }
 
     /// Exactly one emoji. Whole blocks of pictographs count, so that next year's emoji work with this year's server.

@@ -53,7 +53,13 @@ package struct Backup {
     private mutating func copy() async throws {
         // The bulk first, then what came meanwhile, so that the logs can be cut almost at once.
         try await copyFiles()
-        for atOnce in [2, 8] { try await eachLog(atOnce: atOnce) { try await $0.catchUp() } }
+        for atOnce in [2, 8] {
+            try await eachLog(atOnce: atOnce) {
+                try await $0.catchUp()
+                // Or a thousand partitions would each hold most of an object in memory.
+                $0.log.segments += try await $0.flush(above: BackupStore.objectBytes / 16)
+            }
+        }
         manifest.moment = Timestamps.rfc3339(Date().microseconds)
         try await eachLog(atOnce: 32) { try await $0.catchUp() }
         try await copyFiles()
@@ -143,7 +149,13 @@ private struct LogCopy: Sendable {
             unwritten.entries += page.entries.filter { entry in
                 switch entry.stamped?.command {
                 case .createAccount: true
-                case .file(let command): command.step != .store || files.contains(command.file.description)
+                case .file(let command):
+                    switch command.step {
+                    case .store: files.contains(command.file.description)
+                    // A message that was deleted after the cut comes back, and needs its file.
+                    case .release, .forget: !files.contains(command.file.description)
+                    default: true
+                    }
                 default: false
                 }
             }
@@ -152,7 +164,7 @@ private struct LogCopy: Sendable {
     }
 
     /// Returns the name of the new object, if there was enough to write.
-    private mutating func flush(above threshold: Int) async throws -> [String] {
+    mutating func flush(above threshold: Int) async throws -> [String] {
         guard unwritten.entries.reduce(0, { $0 + $1.payload.readableBytes + 8 }) > threshold else { return [] }
         let data = Data(unwritten.encoded.readableBytesView)
         unwritten = LogPage()

@@ -34,6 +34,13 @@ package struct BackupManifest: Codable, Sendable {
     package var bytes = 0
 
     package var fileCount: Int { files.count }
+
+    fileprivate func isValid(before next: BackupManifest?) -> Bool {
+        guard logs.count == cluster.partitions, number > 0, previous != nil || isFull && number == 1 else {
+            return false
+        }
+        return next.map { number == $0.number - 1 && ($0.isFull || $0.cluster == cluster) } ?? true
+    }
 }
 
 /// A directory or a bucket with backups. Objects never change. A backup exists once `latest` names its manifest, which is
@@ -41,6 +48,7 @@ package struct BackupManifest: Codable, Sendable {
 package struct BackupStore: Sendable {
     /// The size at which an object is ended.
     static let objectBytes = 1 << 20
+    private static let maxObjectBytes = 1 << 30
 
     let location: String
     private let bucket: S3Bucket?
@@ -78,22 +86,37 @@ package struct BackupStore: Sendable {
     /// All backups, the oldest first, and the name of the newest one's manifest.
     package func manifests() async throws -> (all: [BackupManifest], latest: String?) {
         struct Header: Decodable { var format: Int }
-        let latest = try await read("latest").map { String(decoding: $0.prefix(64), as: UTF8.self) }
+        let latest = try await latest()
         var (all, next) = ([BackupManifest](), latest)
         while let name = next {
             let data = try await object(name)
-            let format = try JSONDecoder().decode(Header.self, from: data).format
-            guard format == BackupManifest.format else {
+            if let format = try? JSONDecoder().decode(Header.self, from: data).format, format != BackupManifest.format {
                 throw NodeRunError(.configuration, "\(location) has backups in format \(format): use a newer roost")
             }
-            all.append(try JSONDecoder().decode(BackupManifest.self, from: data))
-            next = all.last?.previous
+            guard let manifest = try? JSONDecoder().decode(BackupManifest.self, from: data),
+                manifest.isValid(before: all.last)
+            else { throw damage(Self.key(of: name), "is not a valid manifest") }
+            all.append(manifest)
+            next = manifest.previous
         }
         return (all.reversed(), latest)
     }
 
+    private func latest() async throws -> String? {
+        try await read("latest").map { String(decoding: $0.prefix(64), as: UTF8.self) }
+    }
+
+    /// Of two backups at once, the first to finish counts. A bucket has no lock, so there a tie can go unnoticed.
     func commit(_ manifest: BackupManifest) async throws {
-        try await write(Data("\(try await add(JSONEncoder().encode(manifest)))\n".utf8), to: "latest")
+        let name = try await add(JSONEncoder().encode(manifest))
+        let folder = bucket == nil ? open(location, O_RDONLY | O_CLOEXEC) : -1
+        defer { if folder >= 0 { flock(folder, LOCK_UN); close(folder) } }
+        let isLocked = folder >= 0 && flock(folder, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
+        guard !isLocked, try await latest() == manifest.previous else {
+            throw NodeRunError(
+                .cannotCreate, "another backup to \(location) finished first, so this one does not count")
+        }
+        try await write(Data("\(name)\n".utf8), to: "latest")
     }
 
     // MARK: Objects
@@ -121,9 +144,17 @@ package struct BackupStore: Sendable {
 
     private func read(_ key: String) async throws -> Data? {
         try await access(key) {
-            if let bucket { return try await bucket.get(key, maxBytes: 1 << 30).map { Data($0.readableBytesView) } }
+            if let bucket {
+                return try await bucket.get(key, maxBytes: Self.maxObjectBytes).map { Data($0.readableBytesView) }
+            }
             let path = "\(location)/\(key)"
-            return try FileDirectory.exists(path) ? Data(contentsOf: URL(fileURLWithPath: path)) : nil
+            guard try FileDirectory.exists(path) else { return nil }
+            // A pipe or a device might never end.
+            let file = URL(fileURLWithPath: path).resolvingSymlinksInPath()
+            let found = try file.resourceValues(forKeys: [.isRegularFileKey, .fileSizeKey])
+            guard found.isRegularFile == true, found.fileSize ?? 0 <= Self.maxObjectBytes
+            else { throw damage(key, "is not a regular file, or is too large") }
+            return try Data(contentsOf: file)
         }
     }
 

@@ -50,8 +50,9 @@ package final class DataClient: Sendable {
     func noteBackup() async throws { _ = try await call("POST", "backed-up") }
 
     func ask<Read: PartitionRead>(_ read: Read, of partition: PartitionID? = nil) async throws -> Read.Answer {
-        let target = "read?request=\(read.request.base64URL)" + (partition.map { "&partition=\($0)" } ?? "")
-        return try Read.decode(ByteBuffer(bytes: try await call("GET", target)))
+        let target = "read" + (partition.map { "?partition=\($0)" } ?? "")
+        let body = Array(try JSONEncoder().encode(["request": read.request.base64URL]))
+        return try Read.decode(ByteBuffer(bytes: try await call("POST", target, body)))
     }
 
     /// Applies the commands in order, and returns a result for each.

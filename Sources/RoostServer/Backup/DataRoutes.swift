@@ -26,7 +26,8 @@ struct DataRoutes {
                 $0.field("partitions", node.configuration.partitions)
             }
         }
-        table.get("/admin/data/read") { request, _ in try await read(request) }
+        // Not a GET, which a link or a URL fetcher on this machine could be made to send.
+        table.post("/admin/data/read") { request, _ in try await read(request) }
         table.get("/admin/data/files/:id") { request, context in
             try await read(context.id("id"), from: request.query("offset", in: 0...Int.max) ?? 0)
         }
@@ -58,7 +59,7 @@ struct DataRoutes {
 
     private func read(_ request: Request) async throws -> Response {
         let number = try request.query("partition", in: 0...UInt16(node.configuration.partitions - 1))
-        guard let read = ReadRequest(base64URL: request.query("request") ?? "") else {
+        guard let read = ReadRequest(base64URL: try request.json().optional("request") ?? "") else {
             throw Problem.invalid("request cannot be decoded: use the same version of roost as the node")
         }
         switch read {

@@ -1,6 +1,5 @@
 internal import Foundation
 internal import NIOCore
-internal import RoostConsensus
 internal import RoostModel
 package import RoostNode
 internal import RoostProtocol
@@ -25,16 +24,33 @@ package struct Restore {
         chain = all.filter { $0.number <= manifest.number }.chain
     }
 
-    private func segments(of partition: PartitionID) -> [String] {
+    /// Passes on a partition's entries, an object at a time. Checksums do not show that they form a log.
+    private func readLog(of partition: PartitionID, _ body: ([RaftEntry]) throws -> Void) async throws {
         let number = Int(partition.value)
-        return chain.flatMap { $0.logs[number].segments } + manifest.logs[number].prerequisites
+        let (segments, log) = (chain.flatMap { $0.logs[number].segments }, manifest.logs[number])
+        let broken = NodeRunError(.damaged, "the backup is damaged: the log of partition \(partition) is inconsistent")
+        var (index, term) = (UInt64(0), UInt64(0))
+        for name in segments + log.prerequisites {
+            let bytes = ByteBuffer(bytes: try await store.object(name))
+            guard let entries = try? LogPage.decoded(bytes).entries else { throw broken }
+            for entry in entries {
+                guard index < log.lastIndex ? entry.index == index + 1 : entry.index > index,
+                    (term..<1 << 62).contains(entry.term), entry.kind != .configuration
+                else { throw broken }
+                guard entry.kind != .command || entry.stamped != nil else {
+                    throw NodeRunError(.configuration, "the backup was made by a newer version of roost: use that one")
+                }
+                (index, term) = (entry.index, entry.term)
+            }
+            try body(entries)
+        }
+        guard index >= log.lastIndex else { throw broken }
     }
 
     /// Reads every object of the backup.
     package func check() async throws {
-        for name in manifest.cluster.partitionIDs.flatMap(segments) + chain.flatMap({ $0.files.values.joined() }) {
-            _ = try await store.object(name)
-        }
+        for partition in manifest.cluster.partitionIDs { try await readLog(of: partition) { _ in } }
+        for name in chain.flatMap({ $0.files.values.joined() }) { _ = try await store.object(name) }
     }
 
     package func write(to own: ClusterConfig.Node, of config: ClusterConfig) async throws {
@@ -46,17 +62,22 @@ package struct Restore {
         let directory = own.dataDirectory
         do {
             try Self.requireOwner(of: directory)
+            if Self.isUnfinished(in: directory) {
+                // Fails if the other restore is still running.
+                try SQLiteStore(directory: directory).close()
+                Self.clear(directory)
+            }
             for node in config.nodes where node.host == own.host { try Self.requireEmpty(node.dataDirectory) }
             let database = try SQLiteStore(directory: directory)
             do {
                 // If this process is killed, no node will serve what it has left behind.
-                DataDirectory.condemn(directory, reason: "roost restore did not finish")
+                DataDirectory.condemn(directory, reason: Self.unfinished)
                 try await fill(database, own, config)
                 try database.close()
                 try DataDirectory.pardon(directory)
             } catch {
                 try? database.close()
-                for path in Self.contents(of: directory) { try? FileManager.default.removeItem(atPath: path) }
+                Self.clear(directory)
                 throw error
             }
         } catch {
@@ -80,10 +101,9 @@ package struct Restore {
         let files = FileDirectory(own.dataDirectory + "/files", partitions: config.partitions, minFreeBytes: 0)
         let parts = Dictionary(chain.flatMap { $0.files.map { ($0, $1) } }) { $1 }
         for partition in manifest.cluster.partitionIDs {
-            var replay = LogReplay(partition, of: config.partitions, into: database)
-            for name in segments(of: partition) {
-                try replay.append(LogPage.decoded(ByteBuffer(bytes: try await store.object(name))).entries)
-            }
+            var replay = LogReplay(
+                partition, of: config.partitions, into: database, cacheBytes: config.durability.cacheBytes)
+            try await readLog(of: partition) { try replay.append($0) }
             try replay.end(voter: me)
             for file in replay.storedFiles {
                 if let parts = parts[file.description] { try await restore(file, from: parts, in: files) }
@@ -107,6 +127,14 @@ package struct Restore {
 
     // MARK: The data directory
 
+    private static let unfinished = "roost restore did not finish"
+
+    static func isUnfinished(in directory: String) -> Bool { DataDirectory.condemned(directory) == unfinished }
+
+    private static func clear(_ directory: String) {
+        for path in contents(of: directory) { try? FileManager.default.removeItem(atPath: path) }
+    }
+
     /// Everything but what an operator prepares: certificates, mounted disks, and a link to the disk for attachments.
     private static func contents(of directory: String) -> [String] {
         [directory, directory + "/files"].flatMap { folder in
@@ -128,49 +156,5 @@ package struct Restore {
         let found = [directory, parent].compactMap { try? FileManager.default.attributesOfItem(atPath: $0) }.first
         guard let owner = found?[.ownerAccountName] as? String, owner != "root" else { return }
         throw NodeRunError(.cannotCreate, "data_dir \(directory) belongs to \(owner): run this with sudo -u \(owner)")
-    }
-}
-
-/// Writes and applies a log as a replica would. That strips the text of messages which were deleted after an earlier
-/// backup had copied them.
-private struct LogReplay {
-    private let database: SQLiteStore
-    private var state: PartitionState
-    private(set) var storedFiles: Set<FileID> = []
-
-    init(_ partition: PartitionID, of partitions: Int, into database: SQLiteStore) {
-        self.database = database
-        state = PartitionState(partition: partition, limits: StateLimits(partitions: partitions))
-    }
-
-    mutating func append(_ entries: [RaftEntry]) throws {
-        // Prerequisites were picked out of the log, and move up.
-        let entries = zip((state.appliedIndex + 1)..., entries).map {
-            RaftEntry(index: $0, term: $1.term, kind: $1.kind, payload: $1.payload)
-        }
-        var output = ApplyOutput()
-        for entry in entries {
-            if let stamped = entry.stamped {
-                state.apply(index: entry.index, term: entry.term, stamped, known: database, into: &output)
-            } else if entry.kind == .command {
-                throw NodeRunError(.configuration, "the backup was made by a newer version of roost: use that one")
-            } else {
-                state.pass(index: entry.index, term: entry.term)
-            }
-        }
-        for case .file(let record) in output.changes {
-            if record.stage == .stored { storedFiles.insert(record.id) } else { storedFiles.remove(record.id) }
-        }
-        try database.commit([
-            PartitionWrite(
-                partition: state.partition, hardState: RaftHardState(term: state.appliedTerm), entries: entries,
-                changes: output.changes, appliedIndex: state.appliedIndex, lastStamp: state.lastStamp)
-        ])
-        state.stateDurable(through: state.appliedIndex)
-    }
-
-    mutating func end(voter: RaftPeer) throws {
-        let payload = RaftConfiguration(voters: [voter]).encoded
-        try append([RaftEntry(index: 0, term: state.appliedTerm + 1, kind: .configuration, payload: payload)])
     }
 }

@@ -110,6 +110,8 @@ package struct Export {
     private mutating func write(_ id: ConversationID, for reader: UserID?) async throws {
         guard var conversation = try await client.ask(ArchivedConversationRead(id, after: nil)) else { return }
         var members = conversation.members
+        // An unfinished import left it. Nobody can read it, and it would make the file invalid.
+        if members.isEmpty { return }
         while members.count == ArchivedConversationRead.limit {
             members = try await client.ask(ArchivedConversationRead(id, after: members.last?.user))?.members ?? []
             conversation.members += members

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostConsensus
 internal import RoostModel
 internal import RoostProtocol
 
@@ -49,11 +50,17 @@ struct UserLine: ExportLine {
             let value = JSONBody.raw("meta", in: ByteBuffer(string: #"{"meta":\#(meta)}"#))
             try require(value == ByteBuffer(string: meta), "meta is not valid")
         }
+        let (profile, limits) = (UserProfile(name: name, avatar: avatar, meta: meta), StateLimits())
+        try require(limits.allow(profile), "name, avatar or meta is too long")
+        try require((blocked ?? []).count <= limits.blockedUsers, "blocked is too long")
+        if let passwordHash, !passwordHash.isEmpty {
+            try require(PasswordHash(passwordHash) != nil, "password_hash is not one of Roost's: leave it out")
+        }
         return AccountRecord(
             user: user, username: username, passwordHash: passwordHash ?? "", role: try choice(role ?? "user", "role"),
             disabled: disabled == true || deleted == true, hidesLastSeen: hidesLastSeen == true,
             hidesReceipts: hidesReceipts == true, reachability: try choice(reachableBy ?? "everyone", "reachable_by"),
-            profile: UserProfile(name: name, avatar: avatar, meta: meta),
+            profile: profile,
             blocked: Set(try (blocked ?? []).map { try userID($0, "blocked") }).sorted(),
             createdAt: try pastTime(createdAt ?? 0, "created_at"), isDeleted: deleted == true)
     }
@@ -77,6 +84,8 @@ struct ConversationLine: ExportLine {
     /// Without creator and members.
     func conversation() throws -> ArchivedConversation {
         try require(ttl.map(MessageDetails.allowedTTL.contains) ?? true, "ttl is not valid")
+        try require(
+            StateLimits().allow(UserProfile(name: name, avatar: avatar, meta: nil)), "name or avatar is too long")
         let conversation = ArchivedConversation(
             id: try valid(ConversationID(id), "id"), type: try choice(type, "type"), name: name, avatar: avatar,
             ttl: ttl ?? 0, createdAt: try pastTime(createdAt ?? 0, "created_at"), creator: .everybody, members: [])
@@ -120,7 +129,9 @@ struct MemberLine: ExportLine {
     }
 
     func member() throws -> ArchivedMember {
-        ArchivedMember(
+        try require(memberships?.isEmpty != true, "memberships must not be empty")
+        try require((hidden ?? []).count <= StateLimits.hiddenMessages, "hidden is too long")
+        return ArchivedMember(
             user: try userID(userId, "user_id"), role: try choice(role ?? "member", "role"),
             memberships: memberships ?? [.init(after: 0, through: nil)], hasWritten: hasWritten == true,
             readSeq: readSeq ?? .max,
@@ -194,6 +205,10 @@ struct MessageLine: ExportLine {
         let reactions = try (reactionsByUser ?? []).map {
             UserReactions(user: try userID($0.userId, "reactions_by_user"), emoji: $0.emoji)
         }
+        try require(
+            reactions.allSatisfy { UserReactions.allows($0.emoji) }
+                && Set(reactions.map(\.user)).count == reactions.count,
+            "reactions_by_user is not valid")
         return ArchivedMessage(message, reactions: reactions)
     }
 }

@@ -7,6 +7,8 @@ internal import RoostProtocol
 struct ImportFile: Sendable {
     struct Place: Sendable {
         var seq: UInt64
+        var id: MessageID
+        var sender: UserID
         var sentAt: Int64
         var editedAt: Int64?
         var hasMarkings: Bool
@@ -90,7 +92,8 @@ struct ImportFile: Sendable {
         for attachment in message.attachments { files[attachment.file] = attachment.size }
         conversations[id]?.messages.append(
             Place(
-                seq: message.seq, sentAt: message.sentAt, editedAt: message.state?.editedAt,
+                seq: message.seq, id: message.id, sender: message.sender, sentAt: message.sentAt,
+                editedAt: message.state?.editedAt,
                 hasMarkings: message.state?.isPinned == true || !item.reactions.isEmpty, bytes: bytes))
     }
 
@@ -114,14 +117,21 @@ struct ImportFile: Sendable {
         var (conversation, members) = (given, given.members)
         conversation.messages.sort { $0.seq < $1.seq }
         guard Set(given.messages.map(\.seq)).count == given.messages.count else { throw flaw("has a seq twice") }
-        if let owner = members.firstIndex(where: { $0.role == .owner }) ?? members.firstIndex(where: \.isCurrent) {
+        // The cluster would take the second message for a retry of the first.
+        guard Set(given.messages.map { [$0.sender.uuid, $0.id.uuid] }).count == given.messages.count else {
+            throw flaw("has a message id twice")
+        }
+        guard Set(members.map(\.user)).count == members.count else { throw flaw("has a member twice") }
+        if let owner = members.firstIndex(where: { $0.role == .owner && $0.isCurrent })
+            ?? members.firstIndex(where: \.isCurrent)
+        {
             members[owner].role = .owner
             members.swapAt(0, owner)
         }
         guard let first = members.first?.user, let last = members.last?.user else { throw flaw("has no members") }
         if given.head.isDirect {
             let count = given.head.type == .direct ? 2 : 1
-            guard members.count == count, Set([first, last]).count == count else {
+            guard members.count == count, members.allSatisfy(\.isCurrent) else {
                 throw flaw("needs \(count) members")
             }
             conversation.head.id = ConversationID(direct: first, last)

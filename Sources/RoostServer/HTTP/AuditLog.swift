@@ -19,6 +19,8 @@ struct AuditLog: Sendable {
     private let node: any NodeService
     /// Whoever guesses tokens must not fill the log.
     private let refusals = NIOLockedValueBox(TokenBucket())
+    /// By the name of the admin token.
+    private let dataReads = NIOLockedValueBox<[String: TokenBucket]>([:])
 
     /// Back ends make many calls, which must not drown the few notices of what operators did.
     static let apiKeyLevel = Logger.Level.info
@@ -38,9 +40,19 @@ struct AuditLog: Sendable {
         }
     }
 
-    /// Runs a call, and records it unless it only reads.
+    /// Reads are left out, except those of messages and password hashes. A backup makes thousands of these, so each
+    /// caller gets one line a minute.
+    private func isRecorded(_ request: Request, by name: String) -> Bool {
+        let path = request.path.split(separator: "/", maxSplits: 3)
+        guard path.starts(with: ["admin", "data"]), request.isRead || path.last == "read",
+            let limit = RateLimit(1, perSeconds: 60)
+        else { return !request.isRead }
+        return dataReads.withLockedValue { $0[name, default: TokenBucket()].take(limit, now: node.now()) } == nil
+    }
+
+    /// Runs a call, and records it.
     func run(_ request: Request, _ context: APIContext, by name: String, _ next: Handler) async throws -> Response {
-        if request.isRead { return try await next(request, context) }
+        guard isRecorded(request, by: name) else { return try await next(request, context) }
         let level = context.key == nil ? .notice : Self.apiKeyLevel
         do {
             let response = try await next(request, context)

@@ -15,6 +15,12 @@ struct OpenedStore {
         failed: @escaping @Sendable (String) -> Void, isStopping: @Sendable () -> Bool
     ) async throws(NodeRunError) -> OpenedStore? {
         let directory = own.dataDirectory
+        // Starting blank would found an empty cluster.
+        guard !Restore.isUnfinished(in: directory) else {
+            throw NodeRunError(
+                .configuration,
+                "data_dir \(directory): roost restore has not finished; if it was interrupted, run it again")
+        }
         var wasUsed = false
         var isToldFull = false
         var isToldGone = false
