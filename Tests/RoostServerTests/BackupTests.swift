@@ -148,6 +148,14 @@ import Testing
         #expect(error?.message.hasPrefix("the backup is damaged") == true)
     }
 
+    @Test("A backup can be found by its number when latest is lost")
+    func withoutLatest() async throws {
+        for _ in 1...2 { try await backUp() }
+        try FileManager.default.removeItem(atPath: directory + "/backup/latest")
+        await #expect(throws: NodeRunError.self) { try await self.backUp() }
+        for number in 1...2 { #expect(try await Restore(from: store, number: number).manifest.number == number) }
+    }
+
     @Test("Damage is named, and nothing of the restore is left")
     func damage() async throws {
         append(account("ada"))

@@ -44,7 +44,7 @@ package struct BackupManifest: Codable, Sendable {
 }
 
 /// A directory or a bucket with backups. Objects never change. A backup exists once `latest` names its manifest, which is
-/// its last write, so an interrupted one harms nothing.
+/// written after all objects, so an interrupted one harms nothing.
 package struct BackupStore: Sendable {
     /// The size at which an object is ended.
     static let objectBytes = 1 << 20
@@ -84,9 +84,13 @@ package struct BackupStore: Sendable {
     // MARK: Manifests
 
     /// All backups, the oldest first, and the name of the newest one's manifest.
-    package func manifests() async throws -> (all: [BackupManifest], latest: String?) {
+    /// - Parameter number: later backups may be left out, so that their damage does not matter.
+    package func manifests(through number: Int? = nil) async throws -> (all: [BackupManifest], latest: String?) {
         struct Header: Decodable { var format: Int }
-        let latest = try await latest()
+        var latest: String?
+        if let number { latest = try await name(in: "backups/\(number)") }
+        if latest == nil { latest = try await name(in: "latest") }
+        if latest == nil, try await name(in: "backups/1") != nil { throw damage("latest", "is missing") }
         var (all, next) = ([BackupManifest](), latest)
         while let name = next {
             let data = try await object(name)
@@ -102,8 +106,11 @@ package struct BackupStore: Sendable {
         return (all.reversed(), latest)
     }
 
-    private func latest() async throws -> String? {
-        try await read("latest").map { String(decoding: $0.prefix(64), as: UTF8.self) }
+    private func name(in key: String) async throws -> String? {
+        guard let data = try await read(key) else { return nil }
+        let name = String(decoding: data.prefix(64), as: UTF8.self)
+        guard Self.isName(name) else { throw damage(key, "names no manifest") }
+        return name
     }
 
     /// Of two backups at once, the first to finish counts. A bucket has no lock, so there a tie can go unnoticed.
@@ -112,11 +119,11 @@ package struct BackupStore: Sendable {
         let folder = bucket == nil ? open(location, O_RDONLY | O_CLOEXEC) : -1
         defer { if folder >= 0 { flock(folder, LOCK_UN); close(folder) } }
         let isLocked = folder >= 0 && flock(folder, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
-        guard !isLocked, try await latest() == manifest.previous else {
+        guard !isLocked, try await self.name(in: "latest") == manifest.previous else {
             throw NodeRunError(
                 .cannotCreate, "another backup to \(location) finished first, so this one does not count")
         }
-        try await write(Data("\(name)\n".utf8), to: "latest")
+        for key in ["latest", "backups/\(manifest.number)"] { try await write(Data("\(name)\n".utf8), to: key) }
     }
 
     // MARK: Objects
@@ -129,13 +136,14 @@ package struct BackupStore: Sendable {
     }
 
     func object(_ name: String) async throws -> Data {
-        guard name.count == 64, name.allSatisfy(\.isHexDigit) else { throw damage("latest", "names no manifest") }
+        guard Self.isName(name) else { throw damage("objects", "has a manifest with an invalid name in it") }
         let key = Self.key(of: name)
         guard let data = try await read(key) else { throw damage(key, "is missing") }
         guard hex(SHA256.hash(data: data)) == name else { throw damage(key, "does not match its checksum") }
         return data
     }
 
+    private static func isName(_ text: String) -> Bool { text.count == 64 && text.allSatisfy(\.isHexDigit) }
     private static func key(of name: String) -> String { "objects/\(name.prefix(2))/\(name)" }
 
     private func damage(_ key: String, _ finding: String) -> NodeRunError {

@@ -14,7 +14,7 @@ package struct Restore {
 
     /// - Parameter number: nil for the newest backup.
     package init(from store: BackupStore, number: Int? = nil) async throws {
-        let all = try await store.manifests().all
+        let all = try await store.manifests(through: number).all
         guard let manifest = all.last(where: { $0.number == number ?? all.count }) else {
             let found = all.isEmpty ? "no finished backup" : "only the backups 1 to \(all.count)"
             throw NodeRunError(.noInput, "\(store.location) has \(found)")
@@ -64,14 +64,16 @@ package struct Restore {
             try Self.requireOwner(of: directory)
             if Self.isUnfinished(in: directory) {
                 // Fails if the other restore is still running.
-                try SQLiteStore(directory: directory).close()
+                try SQLiteStore.openOrSetAside(directory: directory).store.close()
                 Self.clear(directory)
             }
             for node in config.nodes where node.host == own.host { try Self.requireEmpty(node.dataDirectory) }
+            // First of all, so that no node starts with what is left if this process is killed.
+            try FileManager.default.createDirectory(
+                atPath: directory, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+            DataDirectory.condemn(directory, reason: Self.unfinished)
             let database = try SQLiteStore(directory: directory)
             do {
-                // If this process is killed, no node will serve what it has left behind.
-                DataDirectory.condemn(directory, reason: Self.unfinished)
                 try await fill(database, own, config)
                 try database.close()
                 try DataDirectory.pardon(directory)
@@ -80,6 +82,8 @@ package struct Restore {
                 Self.clear(directory)
                 throw error
             }
+        } catch let error as StoreError {
+            throw NodeRunError.opening(error, directory: directory)
         } catch {
             throw NodeRunError(accessing: "data_dir \(directory)", error)
         }
@@ -155,6 +159,6 @@ package struct Restore {
         let parent = URL(fileURLWithPath: directory).deletingLastPathComponent().path
         let found = [directory, parent].compactMap { try? FileManager.default.attributesOfItem(atPath: $0) }.first
         guard let owner = found?[.ownerAccountName] as? String, owner != "root" else { return }
-        throw NodeRunError(.cannotCreate, "data_dir \(directory) belongs to \(owner): run this with sudo -u \(owner)")
+        throw NodeRunError(.cannotCreate, "data_dir \(directory) belongs to \(owner): run this with runuser -u \(owner) --")
     }
 }
