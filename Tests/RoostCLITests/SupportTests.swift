@@ -89,7 +89,7 @@ import Testing
         #expect(
             lines[7]
                 == "node-1's database: NO SPACE, it leads nothing; 3 damaged rows found, 2 repaired; "
-                + "1 WAIT for another replica; 40 % of this check")
+                + "1 WAIT for another replica; 40 % checked for damage")
         #expect(lines[10] == "node-1 - node-2  no         1.23 ms     5 B")
     }
 

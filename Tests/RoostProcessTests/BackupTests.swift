@@ -22,7 +22,7 @@ extension ProcessSuite {
                 let file = try await old.share(bytes, in: talk, by: ada)
                 #expect(try await old.roost("backup", "--to", place).contains("full: 1.1"))
                 try await old.say(#""op":"delete","seq":1"#, in: talk, by: ada)
-                #expect(try await old.roost("backup", "--to", place).contains("incremental: 0.00 MB"))
+                #expect(try await old.roost("backup", "--to", place).contains(#/incremental: \d{1,4} bytes/#))
                 let metrics = String(decoding: try await old.admin(0, "/metrics").body, as: UTF8.self)
                 #expect(metrics.contains("roost_last_backup") && !metrics.contains("backup_timestamp_seconds 0"))
                 #expect(try await old.admin(0, "/admin/data/read").status == 405)

@@ -95,6 +95,9 @@ class PackageTest(DeployTest):
         self.send_a_message()
 
         self.shell("""
+            roost status
+            systemctl enable --now roost-backup.timer; systemctl start roost-backup
+
             echo '# mine' >>/etc/roost/roost.env
             dpkg-deb -R /packages/roost_*.deb next; sed -i '/^Version/s/$/+1/' next/DEBIAN/control; dpkg-deb -Znone -b next
             apt-get install -y --no-install-recommends ./next.deb
@@ -102,6 +105,13 @@ class PackageTest(DeployTest):
         self.wait_for("curl -f localhost:9001/readyz")
         self.assertNotEqual(self.shell("systemctl show -P MainPID roost").strip(), process)
         self.assertRegex(self.shell(f"journalctl --sync; journalctl _PID={process}"), "(?s)draining.*stopped")
+        self.expect_the_message()
+
+        self.shell("""
+            systemctl stop roost; mv /var/lib/roost/data /var/lib/roost/data.old
+            cd /root; runuser -u roost -- roost restore --from /var/backups/roost/*
+            systemctl start roost""")
+        self.wait_for("curl -f localhost:9001/readyz")
         self.expect_the_message()
 
         self.shell("dpkg --purge roost; test -d /var/lib/roost/data; ! curl localhost:9001")

@@ -50,7 +50,7 @@ struct RestoreCommand: AsyncParsableCommand {
     @Option(help: "The number of the backup (default: the newest).")
     var backup: Int?
 
-    @Option(help: "The node on this machine that gets the data (default: the first, if all have the same host).")
+    @Option(help: "The node that gets the data (default: the first whose host is this machine).")
     var id: String?
 
     @Flag(help: "Only list the backups.")
@@ -71,28 +71,20 @@ struct RestoreCommand: AsyncParsableCommand {
             try await restore.check()
             Console.out("\(name) is intact")
         } else {
-            let config = try config.load()
-            let own = try node(of: config)
+            let config = try config.loadOrInstalled()
+            let own = try config.localNodes(id: id)[0]
             try await restore.write(to: own, of: config)
             Console.out("restored \(name) to \(own.dataDirectory): start \(own.id) now")
             let others = config.nodes.filter { $0.id != own.id }.map(\.id.name).joined(separator: ", ")
             if !others.isEmpty { Console.out("start \(others) with empty data directories; do not restore there") }
         }
     }
-
-    private func node(of config: ClusterConfig) throws -> ClusterConfig.Node {
-        let first = Set(config.nodes.map(\.host)).count == 1 ? config.nodes.first : nil
-        guard let node = id.map({ config.node(NodeID($0)) }) ?? first else {
-            let names = config.nodes.map(\.id.name).joined(separator: ", ")
-            throw Failure("--id must name the node on this machine, one of \(names)", .usage)
-        }
-        return node
-    }
 }
 
 extension BackupManifest {
     fileprivate var summary: String {
-        "backup \(number) of \(moment), \(isFull ? "full" : "incremental"): "
-            + "\(BenchReport.number(Double(bytes) / 1e6, 2)) MB written, new attachments: \(fileCount)"
+        let size = bytes < 1_000_000 ? "\(bytes) bytes" : "\(BenchReport.number(Double(bytes) / 1e6, 2)) MB"
+        return "backup \(number) of \(moment), \(isFull ? "full" : "incremental"): "
+            + "\(size) written, new attachments: \(fileCount)"
     }
 }

@@ -21,8 +21,8 @@ struct DoctorCommand: AsyncParsableCommand {
     @OptionGroup var config: ConfigOptions
 
     func run() async throws {
-        let file = try config.load()
-        let nodes = try chosenNodes(of: file)
+        let file = try config.loadOrInstalled()
+        let nodes = try file.localNodes(id: id)
         var overview: [JSONValue] = []
         var cluster: [Finding]
         do {
@@ -48,14 +48,17 @@ struct DoctorCommand: AsyncParsableCommand {
         Console.out(texts.joined(separator: "\n\n"))
         if sections.flatMap(\.1).contains(where: { $0.severity == .failure }) { throw ExitCode.failure }
     }
+}
 
-    private func chosenNodes(of file: ClusterConfig) throws -> [ClusterConfig.Node] {
+extension ClusterConfig {
+    /// The node that `--id` names, or else those on this machine. Never empty.
+    func localNodes(id: String?) throws -> [Node] {
         if let id {
-            guard let node = file.node(NodeID(id)) else { throw Failure("--id: the file has no node \(id)", .usage) }
+            guard let node = node(NodeID(id)) else { throw Failure("--id: the file has no node \(id)", .usage) }
             return [node]
         }
         let own = Set(try System.enumerateDevices().compactMap { $0.address?.ipAddress } + ["0.0.0.0", "::"])
-        let nodes = file.nodes.filter {
+        let nodes = nodes.filter {
             own.contains((try? SocketAddress.makeAddressResolvingHost($0.host, port: 0))?.ipAddress ?? "")
         }
         guard !nodes.isEmpty else {

@@ -81,7 +81,8 @@ enum StatusTable {
     private static func summary(_ partitions: [JSONValue], _ cluster: JSONValue) -> String {
         let all = cluster["ring"]?["partitions"]?.intValue ?? partitions.count
         let conversations = partitions.compactMap { $0["conversations"]?.intValue }.reduce(0, +)
-        var line = "\(partitions.count) of \(all) partitions here, \(conversations) conversations"
+        var line = "\(partitions.count) of \(all) partitions here, \(conversations) conversation"
+        if conversations != 1 { line += "s" }
         if let unsettled = cluster["unsettled_partitions"]?.intValue, unsettled > 0 {
             line += ", \(unsettled) partitions moving"
         }
@@ -109,8 +110,8 @@ enum StatusTable {
         }
         let last = storage["scrub"]?["last_pass_at"]?.stringValue
         parts.append(
-            "\(text(storage["scrub"]?["percent"])) % of this check"
-                + (last.map { ", the last one ended at \($0)" } ?? ""))
+            "\(text(storage["scrub"]?["percent"])) % checked for damage"
+                + (last.map { ", the last check ended at \($0)" } ?? ""))
         return parts.joined(separator: "; ")
     }
 

@@ -25,11 +25,11 @@ struct AdminOptions: ParsableArguments {
 
     /// The URLs given on the command line, or else those in the cluster file.
     func urls() throws -> [String] {
-        admin.isEmpty ? try config.load().adminURLs : admin
+        admin.isEmpty ? try config.loadOrInstalled().adminURLs : admin
     }
 
     func with<Value>(urls given: [String]? = nil, _ body: (AdminClient) async throws -> Value) async throws -> Value {
-        let file = admin.isEmpty ? try config.load() : try config.loadIfPresent()
+        let file = admin.isEmpty ? try config.loadOrInstalled() : try config.loadIfPresent()
         let urls = try given ?? self.urls()
         return try await AdminClient.with(
             urls: urls, token: adminToken ?? file?.security.adminToken, tls: config.tls(), body)

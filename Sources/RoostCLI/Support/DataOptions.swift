@@ -18,7 +18,7 @@ struct DataOptions: ParsableArguments {
 
     func with<Value>(_ body: (DataClient) async throws -> Value) async throws -> Value {
         guard rate >= 0.01 else { throw Failure("--rate must be at least 0.01", .usage) }
-        let file = admin.isEmpty ? try config.load() : try config.loadIfPresent()
+        let file = admin.isEmpty ? try config.loadOrInstalled() : try config.loadIfPresent()
         return try await DataClient.with(
             urls: admin.isEmpty ? file?.adminURLs ?? [] : admin, token: adminToken ?? file?.security.adminToken,
             tls: config.tls(), bytesPerSecond: rate * 1e6, body)

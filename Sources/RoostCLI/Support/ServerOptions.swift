@@ -32,6 +32,12 @@ struct ConfigOptions: ParsableArguments {
     }
 
     func load() throws -> ClusterConfig { try ConfigFile.load(path: config ?? Self.defaultPath) }
+
+    /// Falls back to the Debian package's file. Not for commands that start nodes: they would run as the wrong user.
+    func loadOrInstalled() throws -> ClusterConfig {
+        guard FileManager.default.fileExists(atPath: "/etc/roost") else { return try load() }
+        return try loadIfPresent() ?? ConfigFile.load(path: "/etc/roost/cluster.json")
+    }
 }
 
 extension ClusterConfig.Node {

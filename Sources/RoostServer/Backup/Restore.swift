@@ -159,6 +159,7 @@ package struct Restore {
         let parent = URL(fileURLWithPath: directory).deletingLastPathComponent().path
         let found = [directory, parent].compactMap { try? FileManager.default.attributesOfItem(atPath: $0) }.first
         guard let owner = found?[.ownerAccountName] as? String, owner != "root" else { return }
-        throw NodeRunError(.cannotCreate, "data_dir \(directory) belongs to \(owner): run this with runuser -u \(owner) --")
+        throw NodeRunError(
+            .cannotCreate, "data_dir \(directory) belongs to \(owner): run this with runuser -u \(owner) --")
     }
 }

@@ -71,7 +71,8 @@ const vitalSigns = [
  * @param {string} [node] of one node alone
  */
 export function vitals({ history, changes, look }, node) {
-  const marks = changes.filter((change) => !change.isGood).map((change) => change.at)
+  // The warning about few replicas describes a setting, not something that happened at that time.
+  const marks = changes.filter(({ isGood, text }) => !isGood && !text.startsWith('replication is')).map(({ at }) => at)
   const charts = dl(
     { class: 'vitals' },
     vitalSigns
