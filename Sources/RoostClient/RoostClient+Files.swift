@@ -31,7 +31,7 @@ extension RoostClient {
         let ticket: Upload = try await submit("POST", "/api/files", fields, token).decoded()
         let answer = try await transport.forFile(of: bytes.count, type: type)
             .call("PUT", ticket.upload.target, body: bytes, repeatable: true)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        guard answer.isSuccess else { throw APICoding.error(of: answer) }
         return Attachment(
             file: ticket.file, name: name, type: type, size: UInt64(bytes.count), width: width, height: height,
             preview: preview)
@@ -47,7 +47,7 @@ extension RoostClient {
         let target = try await address(of: attachment.file, token).target
         let answer = try await transport.forFile(of: Int(clamping: attachment.size), type: attachment.type)
             .call("GET", target, repeatable: true)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        guard answer.isSuccess else { throw APICoding.error(of: answer) }
         return answer.body
     }
 

@@ -11,7 +11,7 @@ public enum PushAddress: Sendable, Equatable {
 extension RoostClient {
     /// The cluster's VAPID key in base64url, which a Web Push subscription is made for.
     public func pushKey(token: String) async throws(RoostError) -> String {
-        try HTTPAnswers.decode(PushKey.self, from: await call("GET", "/push", token: token)).key
+        try APICoding.decode(PushKey.self, from: await call("GET", "/push", token: token)).key
     }
 
     /// Replaces the device's subscription. With `clear`, the device is also told when a pushed message has been read.

@@ -157,7 +157,7 @@ public final class RoostClient: Sendable {
     /// other servers.
     public func call(
         _ method: String, _ target: String, token: String?, body: [UInt8]? = nil
-    ) async throws(RoostError) -> HTTPAnswer {
+    ) async throws(RoostError) -> APIResponse {
         try await transport.call(method, "/api" + target, token: token, body: body, repeatable: method == "GET")
     }
 
@@ -189,10 +189,10 @@ public final class RoostClient: Sendable {
     @discardableResult
     func submit(
         _ method: String, _ target: String, _ fields: [String: JSONValue?], _ token: String?, repeatable: Bool = true
-    ) async throws(RoostError) -> HTTPAnswer {
-        let body = try HTTPAnswers.encode(fields.compactMapValues { $0 })
+    ) async throws(RoostError) -> APIResponse {
+        let body = try APICoding.encode(fields.compactMapValues { $0 })
         let answer = try await transport.call(method, target, token: token, body: body, repeatable: repeatable)
-        guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+        guard answer.isSuccess else { throw APICoding.error(of: answer) }
         return answer
     }
 
@@ -209,6 +209,6 @@ public struct Credentials: Sendable, Equatable {
     }
 }
 
-extension HTTPAnswer {
-    func decoded<Value: Decodable>() throws(RoostError) -> Value { try HTTPAnswers.decode(Value.self, from: self) }
+extension APIResponse {
+    func decoded<Value: Decodable>() throws(RoostError) -> Value { try APICoding.decode(Value.self, from: self) }
 }

@@ -33,17 +33,20 @@ final class Connection: ChannelInboundHandler {
     /// Whether the last request and its response were both complete, and neither side has asked to close.
     private(set) var isReusable = false
     private let channel: any Channel
+    private let overhead: OverheadLimit
     private var call: Call?
     private var received: HTTPClient.Response?
     private var isRequestWritten = false
 
-    init(_ channel: any Channel, to origin: HTTPURL.Origin) {
+    init(_ channel: any Channel, to origin: HTTPURL.Origin) throws {
+        overhead = try channel.pipeline.syncOperations.handler(type: OverheadLimit.self)
         self.channel = channel
         self.origin = origin
     }
 
     func send(_ call: Call) {
         idleTimer?.cancel()
+        overhead.beginMessage()
         self.call = call
         call.connection = self
         isReusable = false
@@ -68,6 +71,7 @@ final class Connection: ChannelInboundHandler {
         case .head(let head):
             received = HTTPClient.Response(head: head)
         case .body(let bytes):
+            overhead.received(body: bytes)
             received?.body.writeImmutableBuffer(bytes)
             if let received, received.body.readableBytes > call.maxResponseBytes {
                 close(because: HTTPClient.Failure.responseTooLarge(status: received.status))

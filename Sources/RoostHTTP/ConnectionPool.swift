@@ -65,10 +65,10 @@ final class ConnectionPool {
             return idle.remove(at: index).send(call)
         }
         do {
-            try connect(to: call.origin).assumeIsolated().whenComplete { result in
+            try connect(for: call).assumeIsolated().whenComplete { result in
                 switch result {
                 case .success(let channel): self.send(call, onNew: channel)
-                case .failure(let error): call.response.fail(error)
+                case .failure(let error): call.response.fail((error as? NIOConnectionError)?.dnsAError ?? error)
                 }
             }
         } catch {
@@ -79,8 +79,7 @@ final class ConnectionPool {
     private func send(_ call: Call, onNew channel: any Channel) {
         do {
             guard !call.hasEnded, channel.isActive else { throw HTTPClient.Failure.closed }
-            try options.checkAddress(channel.remoteAddress)
-            let connection = Connection(channel, to: call.origin)
+            let connection = try Connection(channel, to: call.origin)
             try channel.pipeline.syncOperations.addHandler(connection)
             connection.send(call)
         } catch {
@@ -89,24 +88,31 @@ final class ConnectionPool {
         }
     }
 
-    private func connect(to origin: HTTPURL.Origin) throws -> EventLoopFuture<any Channel> {
-        let address = try? SocketAddress(ipAddress: origin.host, port: origin.port)
+    private func connect(for call: Call) throws -> EventLoopFuture<any Channel> {
+        let origin = call.origin
         let tls = origin.isSecure ? try tlsContext() : nil
         var bootstrap = ClientBootstrap(group: eventLoop).connectTimeout(options.connectTimeout)
+            .channelOption(.maxMessagesPerRead, value: 1)
         bootstrap = bootstrap.channelInitializer { channel in
             channel.eventLoop.makeCompletedFuture {
                 let pipeline = channel.pipeline.syncOperations
-                if let tls {
-                    // Without a name, the certificate must contain the IP address.
-                    let name = address == nil ? origin.host : nil
-                    try pipeline.addHandler(NIOSSLClientHandler(context: tls, serverHostname: name))
-                }
+                try pipeline.addHandler(OverheadLimit())
+                if let tls { try pipeline.addHandler(tls.clientHandler(for: origin.host)) }
                 try pipeline.addHTTPClientHandlers()
             }
         }
         if let local = options.localAddress { bootstrap = bootstrap.bind(to: local) }
-        if let address { return bootstrap.connect(to: address) }
-        return bootstrap.connect(host: origin.host, port: origin.port)
+        if let address = try? SocketAddress(ipAddress: origin.host, port: origin.port) {
+            try options.checkAddress(address)
+            return bootstrap.connect(to: address)
+        }
+        let lookup = NameLookup(of: origin.host, on: eventLoop) { [check = options.checkAddress] in
+            let addresses = try NameLookup.resolve(origin.host, port: origin.port)
+            try addresses.forEach(check)
+            return addresses
+        }
+        call.response.futureResult.whenFailure { _ in lookup.cancelQueries() }
+        return bootstrap.resolver(lookup).connect(host: origin.host, port: origin.port)
     }
 
     /// Reads the system's CAs only when they are first needed.

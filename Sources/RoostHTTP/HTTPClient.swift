@@ -14,8 +14,8 @@ package struct HTTPClient: Sendable {
         /// Nil trusts the system's CAs.
         package var tls: NIOSSLContext?
         package var localAddress: SocketAddress?
-        /// Sees where a new connection really leads, and throws to refuse it before a request is sent.
-        package var checkAddress: @Sendable (SocketAddress?) throws -> Void = { _ in }
+        /// Sees each address of a host before any is connected to, and throws to refuse the call.
+        package var checkAddress: @Sendable (SocketAddress) throws -> Void = { _ in }
 
         package init() {}
     }
@@ -28,16 +28,20 @@ package struct HTTPClient: Sendable {
 
     package enum Failure: Error, Equatable, CustomStringConvertible {
         case invalidURL
+        case unknownHost(String)
         case timedOut
         case closed
         case responseTooLarge(status: Int)
+        case tooMuchOverhead
 
         package var description: String {
             switch self {
             case .invalidURL: "the URL must start with http:// or https:// and name a host"
+            case .unknownHost(let host): "unknown host \(host)"
             case .timedOut: "no answer in time"
             case .closed: "the connection was closed before the answer was complete"
             case .responseTooLarge(let status): "the answer (status \(status)) is too large"
+            case .tooMuchOverhead: "the other side sent too many headers or too much padding"
             }
         }
     }

@@ -16,7 +16,7 @@ import Testing
     }()
 
     private struct Nobodys: HTTPService {
-        func answer(_ call: HTTPCall) async -> RoostServer.HTTPAnswer {
+        func answer(_ call: HTTPCall) async -> HTTPAnswer {
             .reply(Problem.unauthorized("nobody").reply)
         }
     }
@@ -96,6 +96,12 @@ import Testing
                 "its certificate is not for 127.0.0.1, but for roost.example, 192.0.2.1", "https://127.0.0.1:\(port)",
                 caFile: ca)
             try await expect("its certificate is not for localhost, but for", "https://localhost:\(port)", caFile: ca)
+        }
+    }
+
+    @Test func aCertificateForTheAddressDoesNotProveTheName() async throws {
+        try await serving(["127.0.0.1"]) { port, ca in
+            try await expect("is not for localhost, but for 127.0.0.1", "https://localhost:\(port)", caFile: ca)
         }
     }
 

@@ -1,6 +1,8 @@
+import Dispatch
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import RoostClient
 import Synchronization
 import Testing
 
@@ -22,6 +24,7 @@ import Testing
             guard case .head(let head) = unwrapInboundIn(data) else { return }
             events.yield(head.uri)
             let plain = "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n\(number)"
+            let chunked = "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n"
             let answer =
                 switch head.uri {
                 case "/silent": ""
@@ -30,6 +33,12 @@ import Testing
                 case "/last": "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 1\r\n\r\n\(number)"
                 case "/eof/early": String(plain.dropLast())
                 case "/eof": "HTTP/1.0 200 OK\r\n\r\n\(number)"
+                case "/many/hints": String(repeating: "HTTP/1.1 103 Early Hints\r\n\r\n", count: 5_000) + plain
+                case "/many/lines": String(repeating: "\r\n", count: 70_000) + plain
+                case "/many/extensions": chunked + "1;" + String(repeating: "a", count: 140_000) + "\r\n1\r\n0\r\n\r\n"
+                case "/padded": String(repeating: "\r\n", count: 50_000) + plain
+                case "/large": chunked + "100000\r\n" + String(repeating: "a", count: 0x100000) + "\r\n0\r\n\r\n"
+                case "/nan": "HTTP/1.1 429 Wait\r\nretry-after: nan\r\ncontent-length: 0\r\n\r\n"
                 default: plain
                 }
             context.channel.writeAndFlush(ByteBuffer(string: answer), promise: nil)
@@ -98,6 +107,65 @@ import Testing
 
     @Test func halfAnAnswerIsAnError() async {
         await #expect(throws: HTTPParserError.invalidEOFState) { try await get("/eof/early") }
+    }
+
+    @Test(arguments: ["/many/hints", "/many/lines", "/many/extensions"])
+    func bytesThatTheParserSkipsAreBounded(_ path: String) async {
+        await #expect(throws: HTTPClient.Failure.tooMuchOverhead) { try await get(path) }
+    }
+
+    @Test func overheadIsCountedPerAnswerAndWithoutTheBody() async throws {
+        for _ in 0..<2 { #expect(try await get("/padded") == "1") }
+        let large = try await client.send(.GET, server.url + "/large", timeout: .minutes(5), maxResponseBytes: 1 << 20)
+        #expect(large.body.readableBytes == 1 << 20)
+    }
+
+    @Test func aRetryAfterThatIsNoNumberIsIgnored() async throws {
+        let address = try #require(ServerAddress(server.url))
+        let transport = HTTPTransport(client: client, servers: [address], timeoutSeconds: 300)
+        #expect(try await transport.call("GET", "/nan", repeatable: true).retryAfterMilliseconds == nil)
+    }
+
+    @Test(arguments: ["127.0.0.1", "localhost"])
+    func aRefusedAddressIsNotConnectedTo(_ host: String) async throws {
+        struct Refused: Error {}
+        var options = HTTPClient.Options()
+        options.connectTimeout = .minutes(5)
+        options.checkAddress = { _ in throw Refused() }
+        let strict = HTTPClient(on: client.eventLoop, options: options)
+        let url = server.url.replacing("127.0.0.1", with: host)
+        await #expect(throws: Refused.self) {
+            try await strict.send(.GET, url, timeout: .minutes(5), maxResponseBytes: 9)
+        }
+        let allowed = try await client.send(.GET, url, timeout: .minutes(5), maxResponseBytes: 9)
+        #expect(String(buffer: allowed.body) == "1")
+    }
+
+    @Test func aSlowDomainHoldsUpOnlyItself() async throws {
+        func lookUp(_ host: String) async throws -> Int {
+            let lookup = NameLookup(of: host, on: client.eventLoop) {
+                try (1...9).map { try SocketAddress(ipAddress: "192.0.2.\($0)", port: 1) }
+            }
+            return try await lookup.initiateAQuery(host: host, port: 1).get().count
+        }
+        let slow = NameLookup.queue(for: "a.slow.example")
+        let other = try #require((0..<99).map { "\($0).example" }.first { NameLookup.queue(for: $0) !== slow })
+        let wasAsked = Atomic(false)
+        slow.suspend()
+        let abandoned = NameLookup(of: "b.slow.example", on: client.eventLoop) {
+            wasAsked.store(true, ordering: .relaxed)
+            return []
+        }
+        #expect(try await lookUp(other) == 4)
+        abandoned.cancelQueries()
+        slow.resume()
+        #expect(try await lookUp("c.slow.example") == 4)
+        if wasAsked.load(ordering: .relaxed) { Issue.record("a lookup that nobody waits for was made") }
+    }
+
+    @Test func aWildcardCoversOneLabel() {
+        let hosts = ["A.shop.example.", "shop.example", "a.b.shop.example", "a.shop.example.evil"]
+        #expect(hosts.map { certificateName("*.shop.example", covers: $0) } == [true, false, false, false])
     }
 
     @Test func aHeaderCannotSmuggleAnother() async {

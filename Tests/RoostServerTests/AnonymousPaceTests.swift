@@ -73,10 +73,10 @@ import Testing
     }
 
     @Test func emptyLinesAreReadSlowly() async throws {
-        try await TestServer.run(node: node(perSecond: 20)) { server in
+        try await TestServer.run(node: node(perSecond: 10)) { server in
             let start = ContinuousClock.now
             let connection = try await server.connect()
-            try await connection.send(String(repeating: "\r\n", count: 8 * 16_384))
+            try await connection.send(String(repeating: "\r\n", count: 60_000))
             #expect(try await connection.call("GET", "/nothing").status == 404)
             #expect(ContinuousClock.now - start >= .milliseconds(600))
         }

@@ -287,6 +287,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("", "\r\n", "GET /livez HTTP/1.0\r\n\r\n"),
+        (
+            "POST /api/login HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n2;", "aa",
+            "\r\n{}\r\n0\r\n\r\n"
+        ),
+    ])
+    func bytesThatTheParserSkipsAreBounded(start: String, padding: String, end: String) async throws {
+        try await TestServer.run { server in
+            let connection = try await server.connect()
+            for _ in 0..<2 {
+                try await connection.send(String(repeating: "\r\n", count: 40_000))
+                #expect(try await connection.call("GET", "/api/nothing").status == 404)
+            }
+            try? await connection.send(start + String(repeating: padding, count: 70_000) + end)
+            await #expect(throws: (any Error).self) { try await connection.response() }
+        }
+    }
+
     @Test func expectationsAreMet() async throws {
         try await TestServer.run { server in
             let connection = try await server.connect()

@@ -23,7 +23,7 @@ import Testing
             ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode"],
             ["NIOCore", "DequeModule", "OrderedCollections", "Logging", "Synchronization"]
         ),
-        ("RoostHTTP", [], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation"]),
+        ("RoostHTTP", [], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
         (
             "RoostServer",
             [

@@ -81,7 +81,7 @@ enum ClientCalls {
         let answer = try await RoostClient.with(servers, tls: tls) {
             try await $0.call(method, target, token: token, body: body)
         }
-        guard answer.isSuccess else { throw Failure(HTTPAnswers.error(of: answer)) }
+        guard answer.isSuccess else { throw Failure(APICoding.error(of: answer)) }
         return answer.body
     }
 }

@@ -47,7 +47,7 @@ struct AdminClient {
 
     private func call(_ method: String, _ target: String, body: [UInt8]?, repeatable: Bool) async throws -> JSONValue {
         let answer = try await transport.call(method, target, token: token, body: body, repeatable: repeatable)
-        guard answer.isSuccess else { throw Failure(HTTPAnswers.error(of: answer)) }
+        guard answer.isSuccess else { throw Failure(APICoding.error(of: answer)) }
         return (try? JSONDecoder().decode(JSONValue.self, from: Data(answer.body))) ?? .null
     }
 }

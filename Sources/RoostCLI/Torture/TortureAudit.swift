@@ -43,7 +43,7 @@ struct TortureAudit {
         do {
             let answer = try await BenchUsers.again {
                 let answer = try await client.call("GET", target, token: token)
-                guard answer.isSuccess else { throw HTTPAnswers.error(of: answer) }
+                guard answer.isSuccess else { throw APICoding.error(of: answer) }
                 return answer
             }
             return try JSONDecoder().decode(JSONValue.self, from: Data(answer.body))

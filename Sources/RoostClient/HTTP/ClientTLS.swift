@@ -1,6 +1,7 @@
 internal import Foundation
 internal import NIOCore
 package import NIOSSL
+internal import RoostHTTP
 
 /// Which `https://` servers a client trusts: those with a certificate for the requested host from a system CA or a
 /// given CA. Uses TLS 1.2 or 1.3.
@@ -24,7 +25,7 @@ public final class ClientTLS: Sendable {
     }
 
     func handler(for server: ServerAddress) throws -> NIOSSLClientHandler {
-        try NIOSSLClientHandler(context: context, serverHostname: server.serverName)
+        try context.clientHandler(for: server.host)
     }
 }
 

@@ -4,8 +4,8 @@ internal import NIOHTTP1
 internal import NIOPosix
 package import RoostHTTP
 
-/// An HTTP answer, whatever its status.
-public struct HTTPAnswer: Sendable {
+/// An HTTP response, whatever its status.
+public struct APIResponse: Sendable {
     public let status: Int
     public let body: [UInt8]
     /// The `Retry-After` header.
@@ -13,7 +13,7 @@ public struct HTTPAnswer: Sendable {
     public var isSuccess: Bool { (200..<300).contains(status) }
 }
 
-/// Asks one of several servers: where one can't be reached, or says 503, the next is asked.
+/// Calls one of several servers. If one can't be reached or answers 503, it tries the next.
 package struct HTTPTransport: Sendable {
     private var maxBody = 16 * 1_048_576
     private var contentType = "application/json"
@@ -45,9 +45,9 @@ package struct HTTPTransport: Sendable {
     /// - Throws: `unreachable` where no server answered.
     package func call(
         _ method: String, _ target: String, token: String? = nil, body: [UInt8]? = nil, repeatable: Bool
-    ) async throws(RoostError) -> HTTPAnswer {
+    ) async throws(RoostError) -> APIResponse {
         var failure = RoostError(.unreachable, "there is no server to ask", retryable: true)
-        var refusal: HTTPAnswer?
+        var refusal: APIResponse?
         var headers = HTTPHeaders()
         if let token { headers.add(name: "Authorization", value: "Bearer \(token)") }
         if body != nil { headers.add(name: "Content-Type", value: contentType) }
@@ -69,20 +69,21 @@ package struct HTTPTransport: Sendable {
             .unreachable, "none of \(servers.count) servers was reached; the last: \(failure.detail)", retryable: true)
     }
 
-    private func send(_ method: String, _ url: String, headers: HTTPHeaders, body: [UInt8]?) async throws -> HTTPAnswer
+    private func send(_ method: String, _ url: String, headers: HTTPHeaders, body: [UInt8]?) async throws -> APIResponse
     {
         let response = try await client.send(
             HTTPMethod(rawValue: method), url, headers: headers, body: body.map { ByteBuffer(bytes: $0) },
             timeout: timeout, maxResponseBytes: maxBody)
-        let seconds = response.head.headers.first(name: "retry-after").flatMap { Double($0) }
-        return HTTPAnswer(
+        let seconds = response.head.headers.first(name: "retry-after").flatMap { Int($0) }
+        return APIResponse(
             status: response.status, body: Array(response.body.readableBytesView),
-            retryAfterMilliseconds: seconds.map { Int(min(max($0, 0), 3_600) * 1_000) })
+            retryAfterMilliseconds: seconds.map { min(max($0, 0), 3_600) * 1_000 })
     }
 
     private static func neverSent(_ error: any Error) -> Bool {
         if error is NIOConnectionError { return true }
         if let error = error as? IOError { return error.errnoCode == ECONNREFUSED }
+        if case HTTPClient.Failure.unknownHost = error { return true }
         if case ChannelError.connectTimeout = error { return true }
         return false
     }
@@ -99,15 +100,15 @@ package struct HTTPTransport: Sendable {
     }
 }
 
-/// Turns answers into values or errors, as RFC 9457 problems tell them.
-package enum HTTPAnswers {
+/// Encodes request bodies, and decodes responses into values or errors (RFC 9457).
+package enum APICoding {
     private struct Problem: Decodable {
         var title: String?
         var detail: String?
         var code: String?
     }
 
-    static func decode<Value: Decodable>(_ type: Value.Type, from answer: HTTPAnswer) throws(RoostError) -> Value {
+    static func decode<Value: Decodable>(_ type: Value.Type, from answer: APIResponse) throws(RoostError) -> Value {
         guard answer.isSuccess else { throw error(of: answer) }
         do {
             return try JSONDecoder().decode(type, from: Data(answer.body))
@@ -116,7 +117,7 @@ package enum HTTPAnswers {
         }
     }
 
-    package static func error(of answer: HTTPAnswer) -> RoostError {
+    package static func error(of answer: APIResponse) -> RoostError {
         let problem = try? JSONDecoder().decode(Problem.self, from: Data(answer.body))
         let code: RoostError.Code =
             switch (answer.status, problem?.code) {

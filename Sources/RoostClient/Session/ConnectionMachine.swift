@@ -198,8 +198,8 @@ package struct ConnectionMachine: Sendable {
             if status >= 500 {
                 wait("HTTP status \(status)", atLeast: after.map { $0 * 1_000 }, now: now, into: &actions)
             } else {
-                let answer = HTTPAnswer(status: status, body: Array(body.utf8), retryAfterMilliseconds: nil)
-                stop(HTTPAnswers.error(of: answer), into: &actions)
+                let answer = APIResponse(status: status, body: Array(body.utf8), retryAfterMilliseconds: nil)
+                stop(APICoding.error(of: answer), into: &actions)
             }
         }
     }
@@ -311,7 +311,7 @@ package struct ConnectionMachine: Sendable {
         case .tokenExpiring: if options.canLogIn { actions.append(.renew) }
         case .conversation(let id, nil): actions.append(.notify(.left(id)))
         case .conversation(_, let json?):
-            guard let conversation = try? HTTPAnswers.value(Conversation.self, of: json) else { break }
+            guard let conversation = try? APICoding.value(Conversation.self, of: json) else { break }
             actions.append(.notify(.conversation(conversation)))
         case .tokenAccepted, .unknown: break
         }

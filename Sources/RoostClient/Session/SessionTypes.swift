@@ -90,7 +90,7 @@ extension ClientChange.Kind {
 extension Message {
     /// The content where it is a JSON string.
     public var text: String? {
-        guard let value = try? HTTPAnswers.value(JSONValue.self, of: content) else { return nil }
+        guard let value = try? APICoding.value(JSONValue.self, of: content) else { return nil }
         return value.stringValue
     }
 }

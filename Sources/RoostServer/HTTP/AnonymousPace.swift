@@ -2,7 +2,7 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostCluster
 
-/// A port's budget for work that no account answers for: new connections, pages, logins, health checks and refusals.
+/// A port's budget for work without a login: new connections, pages, logins, health checks and refusals.
 /// Such work waits for its turn, because a quick refusal would only bring the next request sooner.
 ///
 /// Costs are in requests, of about 0.1 ms of processor time each.

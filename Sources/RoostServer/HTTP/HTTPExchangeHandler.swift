@@ -1,6 +1,7 @@
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostCluster
+internal import RoostHTTP
 
 /// The bounds of one HTTP connection.
 package struct HTTPLimits: Sendable {
@@ -53,6 +54,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     /// Reads of the socket that an anonymous request may take before each further one waits for a turn.
     private static let freeReads = 4
 
+    /// Belongs in front of the decoder.
+    let overhead = OverheadLimit()
     private let service: any HTTPService
     private let limits: HTTPLimits
     private let gate: ConnectionGate?
@@ -118,6 +121,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let part = unwrapInboundIn(data)
+        if case .body(let bytes) = part { overhead.received(body: bytes) }
         switch state {
         case .answering where !body.isWhole: take(part, context)
         case .answering, .writing:
@@ -396,6 +400,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         }
         state = .waitingForHead
         reads = 0
+        overhead.beginMessage()
         arm(limits.idleMilliseconds, context)
         while let part = waiting.popFirst() {
             take(part, context)
@@ -422,6 +427,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         // The encoder goes first, since the new handlers may write while they are added; the decoder last, since it
         // hands on what was received behind the request.
         pipeline.removeHandler(context: encoder, promise: nil)
+        pipeline.removeHandler(overhead, promise: nil)
         do {
             try upgrade.install(channel)
         } catch {

@@ -4,6 +4,7 @@ package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCluster
+internal import RoostHTTP
 
 /// Listens on one address and passes requests to a service.
 package final class HTTPListener: Sendable {
@@ -114,12 +115,11 @@ private struct ConnectionSetup: Sendable {
         let decoder = HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes, limitConfiguration: decoding)
         let pipeline = channel.pipeline.syncOperations
         if let tls { try pipeline.addHandler(tls.handler()) }
-        try pipeline.addHandler(HTTPResponseEncoder())
+        let exchange = HTTPExchangeHandler(
+            service: service, limits: limits, gate: gate, pace: pace, origins: origins, peer: address, proxies: proxies)
+        try pipeline.addHandlers(exchange.overhead, HTTPResponseEncoder())
         // It only buffers data sent after a WebSocket handshake that is pending or refused.
         try pipeline.addHandler(ByteToMessageHandler(decoder, maximumBufferSize: 65_536))
-        try pipeline.addHandler(
-            HTTPExchangeHandler(
-                service: service, limits: limits, gate: gate, pace: pace, origins: origins, peer: address,
-                proxies: proxies))
+        try pipeline.addHandler(exchange)
     }
 }

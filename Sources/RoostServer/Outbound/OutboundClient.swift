@@ -12,7 +12,7 @@ package struct OutboundClient: OutboundHTTP {
 
     package init() {}
 
-    /// Refuses what can be refused from the URL alone. Where a host name leads is checked once it is connected.
+    /// Refuses what can be refused from the URL alone. Where a host name leads is checked once it is resolved.
     package static func check(_ url: String, allowPrivate: Bool) throws(OutboundError) {
         guard let host = HTTPURL(url)?.origin.host else { throw .invalidURL }
         if allowPrivate { return }
@@ -42,8 +42,7 @@ package struct OutboundClient: OutboundHTTP {
         var options = HTTPClient.Options()
         options.maxCallsPerOrigin = 256
         options.maxIdleConnections = 1_024
-        // Judges the address that the socket really has, so a name that resolves differently the second time (DNS
-        // rebinding) gains nothing.
+        // The client connects to the very addresses that were checked, so DNS rebinding gains nothing.
         options.checkAddress = { remote in
             let address = ClientAddress(remote)
             guard allowPrivate || address.isPublic else { throw OutboundError.privateAddress(address.text) }
