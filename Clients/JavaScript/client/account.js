@@ -42,7 +42,20 @@ export class Account {
   }
 
   async #ask() {
-    return (await (this.#getToken ? this.#getToken() : this.buffer.get('account', 'token'))) ?? null
+    if (this.#getToken) return (await this.#getToken()) ?? null
+    const token = await this.buffer.get('account', 'token')
+    return token && token !== (await this.buffer.get('account', 'refused')) ? token : null
+  }
+
+  /**
+   * Keeps the user signed out after a reload. The token itself stays, because the next login shows it.
+   * @param {string} token
+   */
+  async noteRefusal(token) {
+    if (this.#getToken || token !== (await this.buffer.get('account', 'token'))) return
+    this.#token = null
+    this.buffer.put('account', 'refused', token)
+    await this.buffer.flush()
   }
 
   /** @param {string} token */

@@ -62,7 +62,9 @@ export class Connection {
   /** @param {boolean} fresh the last token was refused */
   async #authorize(fresh) {
     try {
-      this.#token = await this.core.account.token({ refused: fresh ? this.#token : null })
+      const refused = fresh ? this.#token : null
+      this.#token = await this.core.account.token({ refused })
+      if (refused && !this.#token) await this.core.account.noteRefusal(refused)
       if (this.#token) this.#path = await this.core.sessionPath(this.#token)
       this.#Socket ??= await this.environment.webSocket()
     } catch (error) {

@@ -1,3 +1,4 @@
+import RoostModel
 import Testing
 
 @testable import RoostCLI
@@ -53,6 +54,21 @@ extension ProcessSuite {
                 try await bob.see("chat-message", "even now?")
                 try cluster.start(1)
                 try await cluster.ready([1])
+            }
+        }
+
+        @Test("Somebody who is signed out from elsewhere is asked to sign in", .timeLimit(.minutes(8)))
+        func signedOut() async throws {
+            try await Browser.run { browser in
+                let page = try await join("dora", in: browser, at: 0)
+                let logout = "/admin/users/\(UserID(foldedUsername: "dora"))/logout"
+                #expect(try await ProcessCluster.shared.admin(0, logout, post: "{}").status == 200)
+                // The page reloads, which aborts a script that is running in it.
+                let isAsked = "return document.querySelector('sign-in').checkVisibility()"
+                try await eventually("the form is shown") { (try? await page.evaluate(isAsked))?.bool == true }
+                try await page.type("dora", into: "[name=username]")
+                try await page.type("a long enough password" + Page.enter, into: "[name=password]")
+                try await page.see("#sidebar", "Chats")
             }
         }
 
