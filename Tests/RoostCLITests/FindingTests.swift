@@ -38,4 +38,20 @@ import Testing
         #expect(findings[2].lines.contains("roost remove c"))
         #expect(Finding.cluster([nodes[0]]).map(\.severity) == [.ok, .ok])
     }
+
+    @Test func aNodeThatIsCutOffDoesNotBlameTheMajority() throws {
+        let overview = """
+            [{"node_id":"a","cluster":{"status":"starting"},"links":[{"node_id":"b","last_error":"bad certificate"}]},
+             {"node_id":"b","answered":false},{"node_id":"c","answered":false}]
+            """
+        let lines = Finding.cluster(try JSONDecoder().decode([JSONValue].self, from: Data(overview.utf8)))[1].lines
+        #expect(lines.contains("bad certificate") && lines.contains("cut off") && !lines.contains("roost remove"))
+    }
+
+    @Test func doctorAndStatusShowTheProblemsOfANode() {
+        let view = JSONValue.object(["status": .string("serving"), "problems": .array([.string("two histories")])])
+        let finding = Finding.cluster([.object(["cluster": view])])[0]
+        #expect(finding.severity == .failure && finding.remedy == "two histories")
+        #expect(StatusTable.lines(cluster: view, partitions: .null, links: .null).contains("PROBLEM: two histories"))
+    }
 }

@@ -120,6 +120,14 @@ groups:
           summary: "{{ $labels.instance }} logged an internal error"
           runbook: docs/operating.md#when-something-is-wrong
 
+      - alert: RoostNeedsOperator
+        expr: roost_problems > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a problem that it cannot solve: run roost doctor"
+          runbook: docs/operating.md#when-something-is-wrong
+
       - alert: RoostClockWrong
         expr: abs(roost_clock_skew_seconds) > 1
         for: 5m

@@ -34,6 +34,7 @@ TROUBLE = {
     "RoostDamageFound": {"roost_storage_damaged_rows_total": RISES},
     "RoostDamageUnrepaired": {"roost_storage_waiting_rows": RISES},
     "RoostInternalErrors": {"roost_internal_errors_total": RISES},
+    "RoostNeedsOperator": {"roost_problems": "0x10 1x40"},
     "RoostClockWrong": {"roost_clock_skew_seconds": "0.002x10 -9x40"},
     "RoostCertificateExpiring": {"roost_certificate_expiry_timestamp_seconds": f"{14 * 86400 + 900}x50"},
     "RoostWebhookPaused": {"roost_hook_paused": RISES},

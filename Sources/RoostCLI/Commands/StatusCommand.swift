@@ -65,6 +65,7 @@ enum StatusTable {
             })
         lines.append("")
         lines.append(summary(partitions, cluster))
+        lines += (cluster["problems"]?.arrayValue ?? []).map { "PROBLEM: \(text($0))" }
         let awaited = (cluster["awaited_nodes"]?.arrayValue ?? []).compactMap(\.stringValue)
         if !awaited.isEmpty { lines.append(RingProgress.waiting(for: awaited)) }
         if let storage = cluster["storage"] { lines.append("\(asked)'s database: \(summary(storage: storage))") }

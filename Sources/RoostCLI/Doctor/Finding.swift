@@ -76,7 +76,13 @@ extension Finding {
     static func cluster(_ nodes: [JSONValue]) -> [Finding] {
         let versions = Set(nodes.compactMap { $0["cluster"]?["version"]?.stringValue })
         let running = versions.sorted().joined(separator: " and ")
-        return nodes.map(node) + [
+        let answering = nodes.filter { $0["cluster"] != nil }
+        let isMinority = 2 * answering.count <= nodes.count
+        let links = answering.flatMap { $0["links"]?.arrayValue ?? [] }
+        let states = nodes.map { node in
+            node["cluster"].map { state(of: node, view: $0) } ?? silence(of: node, links: links, isMinority: isMinority)
+        }
+        return states + [
             Finding("versions: this program is \(Release.version), the nodes run \(running)")
                 .warn(
                     if: versions != [Release.version],
@@ -84,12 +90,20 @@ extension Finding {
         ]
     }
 
-    private static func node(_ node: JSONValue) -> Finding {
+    /// - Parameter isMinority: most nodes are silent, so the fault may well lie with the one that was asked.
+    private static func silence(of node: JSONValue, links: [JSONValue], isMinority: Bool) -> Finding {
         let name = node["node_id"]?.stringValue ?? "?"
-        guard let view = node["cluster"] else {
-            return Finding("\(name): does not answer")
-                .fail("Start it, or open its peer_port to the others. If it is gone for good: roost remove \(name)")
-        }
+        let reason = links.first { $0["node_id"]?.stringValue == name }?["last_error"]?.stringValue
+        return Finding("\(name): does not answer" + (reason.map { " (\($0))" } ?? ""))
+            .fail("Start it, or open its peer_port to the others. If it is gone for good: roost remove \(name)")
+            .fail(
+                if: isMinority,
+                "Start it. If it is running, this node is cut off: check the clock, certificate and network here.")
+    }
+
+    private static func state(of node: JSONValue, view: JSONValue) -> Finding {
+        let name = node["node_id"]?.stringValue ?? "?"
+        let problems = (view["problems"]?.arrayValue ?? []).compactMap(\.stringValue)
         let status = view["status"]?.stringValue ?? "?"
         let skew = abs(node["metrics"]?["roost_clock_skew_seconds"]?.doubleValue ?? 0)
         // The last one that applies is shown, so the gravest comes last.
@@ -105,5 +119,6 @@ extension Finding {
                 "It has partitions without a leader. Start the nodes that are down."
             )
             .fail(if: status != "serving", view["waiting_for"]?.stringValue ?? "It takes no clients. See its log.")
+            .fail(if: !problems.isEmpty, problems.joined(separator: "; "))
     }
 }

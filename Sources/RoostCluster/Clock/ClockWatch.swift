@@ -59,6 +59,12 @@ package struct ClockWatch: Sendable {
         return offsets.first.map { min(wall, $0.value.offset + Int64(clamping: now / 1_000)) }
     }
 
+    /// The only peer heard, if its clock differs by more than the bound. Nobody can tell which of the two is wrong.
+    package func disputingPeer(own wall: Int64, now: UInt64) -> NodeID? {
+        guard offsets.count == 1 else { return nil }
+        return differences(own: wall, now: now).first { $0.ahead.magnitude > bound }?.node
+    }
+
     /// How far each peer's clock is ahead of the own one.
     package func differences(own wall: Int64, now: UInt64) -> [(node: NodeID, ahead: Int64)] {
         let own = wall - Int64(clamping: now / 1_000)

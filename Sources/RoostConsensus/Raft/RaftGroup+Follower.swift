@@ -58,6 +58,7 @@ extension RaftGroup {
         if start <= log.lastIndex {
             guard start > commitIndex else {
                 fault = "append contradicts the committed entry \(start)"
+                hasDiverged = true
                 return false
             }
             outbox.stageTruncation(from: start)

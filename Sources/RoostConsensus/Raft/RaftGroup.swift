@@ -96,6 +96,8 @@ package struct RaftGroup: Sendable {
     var announced: Announcement
     /// Describes a message that violated Raft's rules and was ignored.
     package internal(set) var fault: String?
+    /// A leader's log contradicts what is committed here, so a majority has lost entries that it had confirmed.
+    package internal(set) var hasDiverged = false
 
     struct Transfer: Sendable {
         var target: RaftPeer

@@ -34,6 +34,7 @@ extension Node {
             askForRemovals()
         }
         if phase == .starting { checkServing() }
+        if ticks % 600 == 50 { logProblems() }
         if ticks % 50 == 0 { tellWaiting() }
         if ticks % 5 == 0 {
             ensureSigningKey()

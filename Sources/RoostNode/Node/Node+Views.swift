@@ -25,6 +25,7 @@ extension Node {
             onlineDevices: presence.onlineDevices, localSessions: sessions.count, unfilled: unfilledReplicas,
             filling: fillingView)
         view.storage = storageView
+        view.problems = problems
         view.ring = ring?.members ?? []
         // Combine what nodes report with what local leaders see.
         view.unfilledEverywhere = max(
@@ -150,6 +151,8 @@ extension Node {
             .gauge(
                 "roost_replicas_unfilled", "Replicas here that are being filled and have no vote.",
                 Double(unfilledReplicas)),
+            .gauge(
+                "roost_problems", "Problems that need an operator; roost doctor names them.", Double(problems.count)),
             .gauge("roost_calls_pending", "Proposals and reads not yet answered.", Double(calls.count)),
         ]
         let views = sortedPartitions.map { partition in partition.onCore { $0.view() } }

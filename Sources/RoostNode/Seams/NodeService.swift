@@ -254,6 +254,8 @@ package struct NodeView: Sendable {
     package var unsettled = 0
     /// Unreachable nodes that should hold some of these.
     package var awaited: [NodeID] = []
+    /// See `Node.problems`.
+    package var problems: [String] = []
 }
 
 /// One device of a user, as the presence table has it.

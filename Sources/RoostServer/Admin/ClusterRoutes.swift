@@ -56,6 +56,7 @@ struct ClusterRoutes {
             $0.field("version", Release.version)
             $0.field("status", view.phase.rawValue)
             $0.field("waiting_for", view.waitingFor)
+            $0.array("problems", view.problems) { $0.value($1) }
             $0.field("sessions", view.localSessions)
             $0.field("unfilled_replicas", view.unfilled)
             $0.field("unfilled_replicas_everywhere", view.unfilledEverywhere)
