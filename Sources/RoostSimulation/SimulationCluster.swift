@@ -138,7 +138,8 @@ package final class SimulationCluster: @unchecked Sendable {
         try machine.disk.saveFacts(facts)
         stores[id] = facts.store
         note("\(id) starts, store \(facts.store), epoch \(facts.epoch)")
-        onStart?(id, facts.store, isBlank.remove(id) != nil || stored == nil)
+        let wasBlank = isBlank.remove(id) != nil
+        onStart?(id, facts.store, wasBlank || stored == nil)
         let secrets = SecretBytes(seed: seed)
         let context = NodeContext(
             configuration: configuration(of: id), id: id, clock: clock, transport: network.transport(of: id),

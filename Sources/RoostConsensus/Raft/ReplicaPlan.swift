@@ -22,8 +22,9 @@ package enum ReplicaPlan {
             guard let store = stores[learner.node] else { continue }
             // It lost its disk again before it was filled.
             if store.replicaNumber(of: learner.store) == nil { return .remove(learner) }
+            // However short the log, it must have answered: an outdated link may name a store that is gone.
             let isFilled = status.contains {
-                $0.peer == learner && $0.isReachable && $0.matchIndex + promotionLag >= lastIndex
+                $0.peer == learner && $0.isReachable && $0.matchIndex > 0 && $0.matchIndex + promotionLag >= lastIndex
             }
             guard isFilled else { continue }
             let former = configuration.voters.sorted().first { $0.node == learner.node }
@@ -42,9 +43,7 @@ package enum ReplicaPlan {
 
     /// Uses the store's first identity that has never been removed from this group.
     private static func newPeer(_ node: NodeID, _ store: StoreID, _ configuration: RaftConfiguration) -> RaftPeer? {
-        // Ignore an old disk that is put back while its replacement's replica is a member.
-        let hasOther = configuration.voters.contains { $0.node == node }
-        for number in 0..<(hasOther ? 1 : StoreID.replicaNumbers) {
+        for number in 0..<StoreID.replicaNumbers {
             let peer = RaftPeer(node: node, store: store.replica(number))
             if !configuration.tombstones.contains(peer) { return peer }
         }

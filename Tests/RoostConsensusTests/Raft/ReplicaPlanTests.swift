@@ -66,6 +66,16 @@ import Testing
         #expect(plan(configuration, stores: [(2, 22), (3, 3)]) == .addLearner(peer(2, 22)))
     }
 
+    @Test func aFormerStoreReplacesItsSuccessorOnlyOnceItAnswers() {
+        let voters = [peer(1, 1), peer(2, 22), peer(3, 3)]
+        let again = RaftPeer(node: "node-2", store: StoreID(2).replica(1))
+        var configuration = RaftConfiguration(voters: voters, tombstones: [peer(2, 2)])
+        #expect(plan(configuration, stores: [(2, 2)]) == .addLearner(again))
+        configuration = RaftConfiguration(voters: voters, learners: [again], tombstones: [peer(2, 2)])
+        #expect(plan(configuration, stores: [(2, 2)], lastIndex: 5) == nil)
+        #expect(plan(configuration, match: [again: 5], stores: [(2, 2)], lastIndex: 5) == .remove(peer(2, 22)))
+    }
+
     /// From nodes 1, 2, 3 to 1, 2, 4: never fewer than three voters, and node 3 goes last.
     @Test func aReplicaMoves() {
         var configuration = RaftConfiguration(voters: [peer(1, 1), peer(2, 2), peer(3, 3)])
