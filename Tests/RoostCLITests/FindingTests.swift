@@ -6,6 +6,11 @@ import Testing
 @testable import RoostCLI
 
 @Suite struct FindingTests {
+    @Test(arguments: [(EACCES, "Run this"), (ENOSPC, "Free some"), (EDQUOT, "Raise"), (EROFS, "Mount"), (EIO, "Check")])
+    func theAdviceForAnUnwritableDiskFitsTheCause(code: CInt, advice: String) {
+        #expect(Finding.unwritable("/data", errno: code).remedy?.hasPrefix(advice) == true)
+    }
+
     @Test func disksAreJudgedBySpeedAndSpace() {
         let syncs = [2.0, 50, 400].map { Finding.sync(milliseconds: $0, electionMilliseconds: 600).severity }
         #expect(syncs == [.ok, .warning, .failure])

@@ -45,6 +45,18 @@ extension Finding {
                 "Elections wait for syncs and may time out. Use a faster disk, or raise timing.election_ms.")
     }
 
+    static func unwritable(_ directory: String, errno code: CInt) -> Finding {
+        let remedy =
+            switch code {
+            case EACCES, EPERM: "Run this command as the node's user, who must be able to write to data_dir."
+            case ENOSPC: "Free some space or enlarge the disk. The node then continues by itself."
+            case EDQUOT: "Raise the disk quota of the node's user. The node then continues by itself."
+            case EROFS: "Mount it read-write. If dmesg shows errors, stop the node and repair the file system first."
+            default: "Check that data_dir is a directory, and look for disk errors with dmesg."
+            }
+        return Finding("disk: \(directory) cannot be written: \(String(cString: strerror(code)))").fail(remedy)
+    }
+
     static func space(freeBytes: Double, totalBytes: Double) -> Finding {
         let remedy = "Enlarge the disk, or set durability.retention_seconds."
         return Finding(String(format: "disk: %.1f of %.1f GB are free", freeBytes / 1e9, totalBytes / 1e9))

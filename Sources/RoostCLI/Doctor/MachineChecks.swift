@@ -31,11 +31,7 @@ struct MachineChecks {
 
     /// The median of a few appends of one page.
     private func sync(in directory: String) -> Finding {
-        func failure() -> Finding {
-            let reason = String(cString: strerror(errno))
-            return Finding("disk: \(directory) cannot be written: \(reason)")
-                .fail("Run this command as the node's user, who must be able to write to data_dir.")
-        }
+        func failure() -> Finding { .unwritable(directory, errno: errno) }
         let path = "\(directory)/.doctor-\(getpid())"
         let file = open(path, O_CREAT | O_EXCL | O_WRONLY, 0o600)
         guard file >= 0 else { return failure() }
