@@ -11,8 +11,15 @@ enum Connections {
         return configuration
     }
 
+    private static func open(_ path: String, readonly: Bool, _ options: SQLiteStore.Options) throws -> DatabaseQueue {
+        var configuration = configuration(options)
+        configuration.readonly = readonly
+        configuration.prepareDatabase { try CheckedFile.install(in: $0, verifies: options.verifiesPages) }
+        return try DatabaseQueue(path: path, configuration: configuration)
+    }
+
     static func openWriter(path: String, log: WriteAheadLog, options: SQLiteStore.Options) throws -> DatabaseQueue {
-        let writer = try DatabaseQueue(path: path, configuration: configuration(options))
+        let writer = try open(path, readonly: false, options)
         try writer.inDatabase { db in
             // Only takes effect in an empty database.
             try db.execute(sql: "PRAGMA auto_vacuum = INCREMENTAL")
@@ -33,9 +40,7 @@ enum Connections {
     }
 
     static func openReader(path: String, options: SQLiteStore.Options) throws -> DatabaseQueue {
-        var configuration = configuration(options)
-        configuration.readonly = true
-        let reader = try DatabaseQueue(path: path, configuration: configuration)
+        let reader = try open(path, readonly: true, options)
         try reader.inDatabase { try $0.execute(sql: "PRAGMA cache_size = -\(options.readerCacheKiB)") }
         return reader
     }

@@ -24,6 +24,8 @@ package final class SQLiteStore: NodeStore {
         package var cachedKeys = 65_536
         /// Bound of the database file in pages of 4 KiB, above which commits throw `.full`; nil for none.
         package var maxPages: Int?
+        /// Whether a page with a wrong checksum makes the database `.corrupt`. Checksums are written either way.
+        package var verifiesPages = true
         /// Microseconds since 1970.
         package var wall: @Sendable () -> Int64 = { Int64(Date().timeIntervalSince1970 * 1e6) }
         package init() {}

@@ -1,13 +1,16 @@
 import Foundation
 import GRDB
-import RoostStorage
 import Testing
+
+@testable import RoostStorage
 
 @Suite struct SchemaTests {
     @Test func aNewerDatabaseIsRefusedAndLeftAlone() throws {
         let directory = try TemporaryDirectory()
         try SQLiteStore(directory: directory.path).close()
-        let newer = try DatabaseQueue(path: directory.path + "/roost.db")
+        var configuration = Configuration()
+        configuration.prepareDatabase { try CheckedFile.install(in: $0, verifies: true) }
+        let newer = try DatabaseQueue(path: directory.path + "/roost.db", configuration: configuration)
         // To this version, the missing table would look like damage.
         try newer.write {
             try $0.execute(sql: "INSERT INTO grdb_migrations VALUES ('1.99'); ALTER TABLE facts RENAME TO later")

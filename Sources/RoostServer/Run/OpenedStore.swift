@@ -57,6 +57,8 @@ struct OpenedStore {
     ) throws(NodeRunError) -> OpenedStore? {
         var options = SQLiteStore.Options()
         options.readers = config.durability.readerThreads
+        // One flipped bit must not set the only copy aside.
+        options.verifiesPages = config.replication > 1
         let directory = own.dataDirectory
         do throws(StoreError) {
             let (store, setAside) = try SQLiteStore.openOrSetAside(directory: directory, options: options) { error in

@@ -1,0 +1,75 @@
+import GRDB
+import GRDBSQLite
+
+/// Sits between a connection and `roost.db`: adds a `PageChecksum` to each page that is written, and verifies it when
+/// the page is read ([0024](../../docs/decisions/0024-page-checksums.md)).
+///
+/// In memory and in the write-ahead log the checksum is zero, which stands for "none". So commits pay nothing, and a
+/// checkpoint by another program, such as the `sqlite3` shell, leaves no wrong checksums behind.
+enum CheckedFile {
+    private typealias File = UnsafeMutablePointer<sqlite3_file>
+
+    /// What SQLite leaves unused at the end of each page. Not 8, which one flipped bit in the header would turn into 0.
+    private static let reservedBytes: CInt = 12
+    private static let checksumOffset = PageChecksum.pageBytes - 8
+
+    /// Call it before the connection reads its first page.
+    static func install(in db: Database, verifies: Bool) throws {
+        var file: File?
+        var size: sqlite3_int64 = 0
+        sqlite3_file_control(db.sqliteConnection, "main", SQLITE_FCNTL_FILE_POINTER, &file)
+        guard let file, let plain = file.pointee.pMethods?.pointee, plain.xFileSize(file, &size) == SQLITE_OK else {
+            throw DatabaseError(resultCode: .SQLITE_IOERR_FSTAT)
+        }
+        var (wanted, reserved): (CInt, CInt) = (reservedBytes, -1)
+        if size == 0 { sqlite3_file_control(db.sqliteConnection, "main", SQLITE_FCNTL_RESERVE_BYTES, &wanted) }
+        sqlite3_file_control(db.sqliteConnection, "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved)
+        // A database that was made from an SQL dump has no room for checksums.
+        guard reserved > 0 else { return }
+
+        // Our methods, followed by those they call.
+        let methods = UnsafeMutablePointer<sqlite3_io_methods>.allocate(capacity: 2)
+        methods.initialize(repeating: plain, count: 2)
+        // Version 3 can map the file into memory, which would bypass `xRead`.
+        methods.pointee.iVersion = min(plain.iVersion, 2)
+        if verifies {
+            methods.pointee.xRead = { CheckedFile.read($0, $1, $2, at: $3, verifies: true) }
+        } else {
+            methods.pointee.xRead = { CheckedFile.read($0, $1, $2, at: $3, verifies: false) }
+        }
+        methods.pointee.xWrite = { CheckedFile.write($0, $1, $2, at: $3) }
+        methods.pointee.xClose = { file in
+            guard let methods = file?.pointee.pMethods else { return SQLITE_MISUSE }
+            defer { methods.deallocate() }
+            return methods[1].xClose(file)
+        }
+        file.pointee.pMethods = UnsafePointer(methods)
+    }
+
+    private static func read(
+        _ file: File?, _ bytes: UnsafeMutableRawPointer?, _ count: CInt, at offset: Int64, verifies: Bool
+    ) -> CInt {
+        guard let methods = file?.pointee.pMethods, let bytes else { return SQLITE_MISUSE }
+        let code = methods[1].xRead(file, bytes, count, offset)
+        guard code == SQLITE_OK, count == PageChecksum.pageBytes else { return code }
+        let stored = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: checksumOffset, as: UInt64.self))
+        store(0, in: bytes)
+        guard verifies, stored != 0 else { return SQLITE_OK }
+        return stored == PageChecksum(of: bytes, at: offset).value ? SQLITE_OK : SQLITE_CORRUPT
+    }
+
+    private static func write(_ file: File?, _ bytes: UnsafeRawPointer?, _ count: CInt, at offset: Int64) -> CInt {
+        guard let methods = file?.pointee.pMethods, let bytes else { return SQLITE_MISUSE }
+        guard count == PageChecksum.pageBytes else { return methods[1].xWrite(file, bytes, count, offset) }
+        let page = UnsafeMutableRawPointer.allocate(byteCount: PageChecksum.pageBytes, alignment: 8)
+        defer { page.deallocate() }
+        page.copyMemory(from: bytes, byteCount: PageChecksum.pageBytes)
+        store(0, in: page)
+        store(PageChecksum(of: page, at: offset).value, in: page)
+        return methods[1].xWrite(file, page, count, offset)
+    }
+
+    private static func store(_ checksum: UInt64, in page: UnsafeMutableRawPointer) {
+        page.storeBytes(of: checksum.littleEndian, toByteOffset: checksumOffset, as: UInt64.self)
+    }
+}
