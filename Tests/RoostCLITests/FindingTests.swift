@@ -11,6 +11,12 @@ import Testing
         #expect(Finding.unwritable("/data", errno: code).remedy?.hasPrefix(advice) == true)
     }
 
+    @Test func aFullDiskExplainsMissingLeaders() throws {
+        let node = #"[{"cluster":{"status":"serving","storage":{"full":true},"leaderless_partitions":[0]}}]"#
+        let findings = Finding.cluster(try JSONDecoder().decode([JSONValue].self, from: Data(node.utf8)))
+        #expect(findings.first?.lines.contains("disk is full") == true)
+    }
+
     @Test func disksAreJudgedBySpeedAndSpace() {
         let syncs = [2.0, 50, 400].map { Finding.sync(milliseconds: $0, electionMilliseconds: 600).severity }
         #expect(syncs == [.ok, .warning, .failure])

@@ -34,7 +34,8 @@ import Testing
     }
 
     private func page(_ type: String, of table: String) throws -> Int {
-        try #require(try shell("SELECT (pageno - 1) * 4096 FROM dbstat WHERE name = '\(table)' AND pagetype = '\(type)'"))
+        try #require(
+            try shell("SELECT (pageno - 1) * 4096 FROM dbstat WHERE name = '\(table)' AND pagetype = '\(type)'"))
     }
 
     /// Nil if the database is found corrupt.

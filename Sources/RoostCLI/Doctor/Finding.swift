@@ -125,10 +125,12 @@ extension Finding {
                 "Its replicas are being filled. Stop no other node until that is done."
             )
             .warn(if: skew > 1, String(format: "Its clock is %.0f s off the others'. Run an NTP client there.", skew))
-            .fail(if: view["storage"]?["full"] == .bool(true), "Its disk is full or read-only. Make room.")
             .fail(
                 if: view["leaderless_partitions"]?.arrayValue?.isEmpty == false,
                 "It has partitions without a leader. Start the nodes that are down."
+            )
+            .fail(
+                if: view["storage"]?["full"] == .bool(true), "Its disk is full or read-only. Make room, or repair it."
             )
             .fail(if: status != "serving", view["waiting_for"]?.stringValue ?? "It takes no clients. See its log.")
             .fail(if: !problems.isEmpty, problems.joined(separator: "; "))
