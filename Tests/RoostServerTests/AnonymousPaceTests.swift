@@ -72,6 +72,22 @@ import Testing
         }
     }
 
+    @Test func brokenRequestsAreRefusedInTurn() async throws {
+        try await TestServer.run(node: node(perSecond: 20)) { server in
+            var connections: [TestConnection] = []
+            for _ in 0..<4 {
+                let connection = try await server.connect()
+                #expect(try await connection.call("GET", "/nothing").status == 404)
+                try await connection.send("GET / HTTP/1.1\r\nhost: ")
+                connections.append(connection)
+            }
+            let start = ContinuousClock.now
+            for connection in connections { try await connection.endOutput() }
+            for connection in connections { #expect(try await connection.response().status == 400) }
+            #expect(ContinuousClock.now - start >= .milliseconds(300))
+        }
+    }
+
     @Test func emptyLinesAreReadSlowly() async throws {
         try await TestServer.run(node: node(perSecond: 10)) { server in
             let start = ContinuousClock.now

@@ -30,7 +30,7 @@ final class AnonymousPace: Sendable {
         self.limits = limits
         self.proxies = proxies
         self.loop = loop
-        connectionCost = usesTLS ? 16 : 4
+        connectionCost = usesTLS ? 20 : 8
         let rate = UInt64(limits.anonymousPerSecond)
         let limit = RateLimit(perSecond: rate, atOnce: rate / 50)
         state = NIOLockedValueBox(State(queue: PacedQueue(limit, light: Self.newcomer, share: Self.waitingPerAddress)))

@@ -156,7 +156,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         switch state {
         case .waitingForHead, .gathering:
             guard error is HTTPParserError else { return context.close(promise: nil) }
-            finish(with: problem, context)
+            finishInTurn(with: problem, context)
         case .answering where !body.isWhole && error is HTTPParserError: body.fail(problem)
         case .writing: end(context)
         // Ignore garbage after the last request.
@@ -289,6 +289,17 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             return inTurn(of: caller, cost: AnonymousPace.cost(of: reply), context) { $0.deliver(answer, $1) }
         }
         deliver(answer, context)
+    }
+
+    /// Thousands of connections that were opened slowly may all break off their requests at the same moment.
+    private func finishInTurn(with problem: Problem, _ context: ChannelHandlerContext) {
+        guard pace.applies(to: peer) else { return finish(with: problem, context) }
+        state = .ending
+        inTurn(of: peer, cost: 2, context) { handler, context in
+            guard case .ending = handler.state else { return }
+            handler.state = .waitingForHead
+            handler.finish(with: problem, context)
+        }
     }
 
     private func inTurn(
