@@ -1,11 +1,11 @@
 import { certificates } from './certificates.js'
 import { clocks, disks, load } from './machines.js'
-import { down, drained, leaving, links, silent } from './nodes.js'
+import { down, drained, leaving, links, problems, silent } from './nodes.js'
 import { filling, leaderless, moving, starting, tooFewNodes, unanswered } from './partitions.js'
 
 /** Equally bad ones are told in this order. */
 const all = [
-  ...[starting, leaderless, unanswered, disks, down, silent, filling, moving, tooFewNodes],
+  ...[starting, leaderless, unanswered, disks, problems, down, silent, filling, moving, tooFewNodes],
   ...[links, certificates, clocks, load, drained, leaving],
 ]
 const levels = ['bad', 'warn', 'note']

@@ -1,6 +1,6 @@
 import { several } from '../draw/words.js'
 import { isDown } from '../model/look.js'
-import { note, warn } from './finding.js'
+import { bad, note, warn } from './finding.js'
 
 /** @typedef {import('../model/look.js').Look} Look */
 
@@ -60,6 +60,13 @@ export function links({ links, nodes }) {
     warn(`${from} and ${to} cannot reach each other`, error ? `The last error was: ${error}.` : '', first),
   )
 }
+
+/** @param {Look} look */
+export const problems = ({ nodes }) =>
+  nodes.flatMap(({ id, says }) => {
+    const lines = says?.cluster?.problems ?? []
+    return lines.length ? [bad(`${id} needs an operator`, '', `${lines.join('; ')}.`, { node: id })] : []
+  })
 
 /** @param {Look} look */
 export const drained = ({ nodes }) =>

@@ -19,7 +19,7 @@
  *   cluster: string, node_id: string, status: string, waiting_for: string | null,
  *   unfilled_replicas_everywhere: number, filling: { node_id: string }[],
  *   leaderless_partitions: number[], unsettled_partitions: number, awaited_nodes: string[],
- *   certificates: Certificate[], storage: Storage, members: Member[],
+ *   certificates: Certificate[], storage: Storage, members: Member[], problems: string[],
  *   ring: { replication: number, partitions: number, members: RingMember[] }
  * }} Cluster
  * @typedef {{

@@ -33,6 +33,11 @@ test('during an election nobody is sent to start anything', () => {
   assert.equal(worst.command, undefined)
 })
 
+test('a conflict that a node cannot settle is passed on', () => {
+  const [worst] = found({ cluster: { problems: ['correct the wrong clock'] } })
+  assert.deepEqual([worst.level, worst.first], ['bad', 'correct the wrong clock.'])
+})
+
 test('a full disk comes before a certificate that ends next week', () => {
   const storage = { ...says('node-1').cluster.storage, full: true }
   const certificates = [{ kind: 'peer', valid_from: 0, expires_at: 7 * 86_400 }]

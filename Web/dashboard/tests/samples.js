@@ -34,6 +34,7 @@ export function says(id, { dead = [], leaderless = [], cluster = {}, metrics = {
       awaited_nodes: [],
       filling: [],
       certificates: [],
+      problems: [],
       storage: {
         full: false,
         damaged_rows: 0,
