@@ -16,10 +16,8 @@ extension LogWatch {
             let quorum = Quorum(voters: voters, size: (voters.count + 1) / 2)
             if !found.contains(quorum) { found.append(quorum) }
         }
-        if found.isEmpty {
-            let all = stores.map { RaftPeer(node: $0.key, store: $0.value) }.sorted { $0.node < $1.node }
-            found = [Quorum(voters: all, size: majority)]
-        }
+        // The founding's voters are in no log. Until they change, no other disk is sent any entries.
+        if found.isEmpty { found = [Quorum(voters: disks, size: majority)] }
         quorums[partition] = found
         return found
     }

@@ -56,6 +56,8 @@ package final class LogWatch: @unchecked Sendable {
 
     private let cluster: SimulationCluster
     private(set) var stores: [NodeID: StoreID] = [:]
+    /// Every disk that a node has started with, lost ones too.
+    private(set) var disks: [RaftPeer] = []
     private(set) var replicas: [NodeID: [PartitionID: Replica]] = [:]
     /// Every entry ever synced, with the term of its predecessor.
     private var known: [Place: (item: Item, previous: UInt64)] = [:]
@@ -106,6 +108,8 @@ package final class LogWatch: @unchecked Sendable {
             replicas[node] = shelf.removeValue(forKey: store)
         }
         stores[node] = store
+        let disk = RaftPeer(node: node, store: store)
+        if !disks.contains(disk) { disks.append(disk) }
         if isBlank { replicas[node] = [:] }
         quorums.removeAll()
     }

@@ -33,6 +33,13 @@ import Testing
             "roost simulate --seed \(seed) --scenario \(scenario.rawValue) --virtual-seconds 8: \(report.breaches)")
     }
 
+    /// A founder confirms an entry, loses its disk and is back, all before the leader has synced its own copy.
+    @Test func aFoundersLostDiskCountsWithWhatItConfirmed() throws {
+        var options = Self.short(.mixed, seconds: 5)
+        options.nodes = 3...7
+        #expect(try Self.run(3_008_913, options).breaches.isEmpty)
+    }
+
     /// A leader that answers what it does not know yet: it was asked again in the same instant, and time stood still.
     @Test func whoIsBehindIsNotAskedWithoutAPause() throws {
         let rule = try #require(PlantedRule.all.first { $0.name == "reads-unproven" })
