@@ -21,6 +21,7 @@ package final class NodeContext: Sendable {
     /// All actors of the node live on this executor and enter one another synchronously.
     package let executor: any SerialExecutor
     package let counters = NodeCounters()
+    let filterBudget = MessageFilter.Budget(ids: 8_000_000)
     /// Microseconds to subtract from the wall clock. 0 unless the peers' clocks show that it is wrong.
     let clockCorrection = Atomic<Int64>(0)
     /// Readable from any thread. Its correction lags `Node.clusterTime` by up to a second.

@@ -45,7 +45,12 @@ struct MessageIDIndex {
         return seqs.sorted()
     }
 
-    func forEach(_ body: (Item) -> Void) throws { try read(db.rows(Self.select, key), body) }
+    func filter() throws -> BloomFilter {
+        let bytes = try db.firstInteger("SELECT sum(length(ids)) FROM message_ids WHERE conversation = ?", key) ?? 0
+        var filter = BloomFilter(capacity: Int(bytes / 8))
+        try read(db.rows(Self.select, key)) { filter.insert($0.hash) }
+        return filter
+    }
 
     /// Whether `merge` is due after this seq.
     static func endsRun(_ seq: UInt64) -> Bool { seq.isMultiple(of: levels[1].span) }

@@ -43,11 +43,10 @@ extension SQLiteStore {
 
     package func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter {
         try readSnapshot { db in
-            var hashes: [UInt64] = []
-            if let key = try keys.key(ConversationKey(partition: partition, id: conversation), db) {
-                try MessageIDIndex(db: db, partition: partition, key: key).forEach { hashes.append($0.hash) }
+            guard let key = try keys.key(ConversationKey(partition: partition, id: conversation), db) else {
+                return BloomFilter()
             }
-            return BloomFilter(hashes)
+            return try MessageIDIndex(db: db, partition: partition, key: key).filter()
         }
     }
 

@@ -11,10 +11,7 @@ package struct BloomFilter: Sendable {
 
     package init() {}
 
-    package init(_ hashes: [UInt64]) {
-        grow(by: hashes.count)
-        for hash in hashes { insert(hash) }
-    }
+    package init(capacity: Int) { grow(by: capacity) }
 
     package mutating func insert(_ hash: UInt64) {
         // Each layer adds errors, so a small filter grows faster.

@@ -60,6 +60,7 @@ extension Node {
                 $0.flushState(urgent: false)
             }
         }
+        for partition in partitionsDue(at: ticks, period: 600) { partition.onCore { $0.filter.dropIdle() } }
         // One partition after the other.
         let led = sortedPartitions
         if !led.isEmpty { led[Int(ticks % UInt64(led.count))].onCore { $0.sweepRetention() } }

@@ -132,7 +132,7 @@ actor Partition: CoreActor {
         hlc = HybridLogicalClock(last: restored.state.lastStamp)
         let shares = max(1, context.configuration.partitions)
         filter = MessageFilter(
-            capacity: max(64, 32_768 / shares), maxIDs: 8_000_000 / UInt64(shares), known: context.storage.store)
+            capacity: max(64, 32_768 / shares), budget: context.filterBudget, known: context.storage.store)
         writtenIndex = restored.state.appliedIndex
         submittedIndex = restored.state.appliedIndex
         lastEventIndex = restored.state.appliedIndex
