@@ -7,7 +7,7 @@
 
 All figures are sums over the three nodes. docs/performance.md has results.
 """
-import argparse, asyncio, contextlib, glob, json, os, resource, subprocess, tempfile, time, urllib.request, uuid
+import argparse, asyncio, contextlib, glob, json, os, resource, shutil, subprocess, tempfile, time, urllib.request, uuid
 
 
 class Cluster:
@@ -66,7 +66,7 @@ def age(options, old):
     """A new and an old cluster take turns, so that a machine whose speed varies affects both alike."""
     def cost(directory, arguments):
         with running(options, directory) as cluster:
-            load = cluster.load(f"--pairs 32 {arguments} --users-file users.json --json")
+            load = cluster.load(f"--pairs {options.pairs} {arguments} --users-file users.json --json")
             report = load.communicate()[0]
             assert load.returncode == 0, report
             return json.loads(report)["cpu_us_per_delivered"]
@@ -76,8 +76,10 @@ def age(options, old):
         open(f"{old}/aged", "w").close()
     rounds = []
     for _ in range(options.rounds):
-        with tempfile.TemporaryDirectory() as new:
-            rounds.append([cost(directory, options.load) for directory in (new, old)])
+        with tempfile.TemporaryDirectory() as new, tempfile.TemporaryDirectory() as copy:
+            shutil.copytree(old, copy, dirs_exist_ok=True)  # so that every round starts with the same messages
+            os.sync()
+            rounds.append([cost(directory, options.load) for directory in (new, copy)])
         print("µs of CPU per message: {:.1f} new, {:.1f} old".format(*rounds[-1]), flush=True)
     new_total, old_total = map(sum, zip(*rounds))
     print(f"old / new: {old_total / new_total:.2f}")
@@ -206,7 +208,8 @@ parser.add_argument("--settle", type=int, default=35, help="seconds to wait befo
 parser.add_argument("--members", type=int, default=100_000)
 parser.add_argument("--online", type=int, default=3000)
 parser.add_argument("--messages", type=int, default=1_000_000, help="stored in the old cluster")
-parser.add_argument("--load", default="--window 16 --warmup 3 --duration 8", help="what `age` measures, with 32 pairs")
+parser.add_argument("--load", default="--window 16 --warmup 3 --duration 8", help="what `age` measures")
+parser.add_argument("--pairs", type=int, default=32, help="the conversations that `age` fills and measures")
 parser.add_argument("--rounds", type=int, default=5)
 parser.add_argument("--search", choices=["on", "off"], default="on")
 options = parser.parse_args()
