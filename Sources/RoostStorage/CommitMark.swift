@@ -58,7 +58,7 @@ final class CommitMark: Sendable {
             guard let descriptor = state.descriptor else { return }
             var words = [Self.magic, store.value, slot, 0]
             words[3] = Self.checksum(words)
-            _ = words.map(\.littleEndian).withUnsafeBytes { pwrite(descriptor, $0.baseAddress, $0.count, 0) }
+            _ = words.map { $0.littleEndian }.withUnsafeBytes { pwrite(descriptor, $0.baseAddress, $0.count, 0) }
             state.isSynced = false
             let now = Monotonic.now()
             if now - state.syncedAt >= Self.grain { Self.sync(&state, now) }

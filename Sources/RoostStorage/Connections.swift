@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import GRDBSQLite
 import Synchronization
 
 /// How connections to a database file are opened.
@@ -14,6 +15,8 @@ enum Connections {
     private static func open(_ path: String, readonly: Bool, _ options: SQLiteStore.Options) throws -> DatabaseQueue {
         var configuration = configuration(options)
         configuration.readonly = readonly
+        // GRDB's check is slow and traps. If a rollback fails, the writer's next BEGIN throws instead.
+        configuration.allowsUnsafeTransactions = !readonly
         configuration.prepareDatabase { try CheckedFile.install(in: $0, verifies: options.verifiesPages) }
         return try DatabaseQueue(path: path, configuration: configuration)
     }
@@ -21,6 +24,8 @@ enum Connections {
     static func openWriter(path: String, log: WriteAheadLog, options: SQLiteStore.Options) throws -> DatabaseQueue {
         let writer = try open(path, readonly: false, options)
         try writer.inDatabase { db in
+            // GRDB's hook serves its observers, and there are none.
+            sqlite3_commit_hook(db.sqliteConnection, nil, nil)
             // Only takes effect in an empty database.
             try db.execute(sql: "PRAGMA auto_vacuum = INCREMENTAL")
             guard try String.fetchOne(db, sql: "PRAGMA journal_mode = WAL") == "wal" else {

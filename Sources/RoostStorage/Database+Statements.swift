@@ -27,25 +27,37 @@ extension Database {
         try statement.run()
     }
 
-    /// Like GRDB's transactions, but without compiling BEGIN and COMMIT each time.
-    func transaction<T>(writing: Bool = false, _ body: () throws -> T) throws -> T {
-        try run(writing ? "BEGIN IMMEDIATE" : "BEGIN")
-        do {
-            let result = try body()
-            try run("COMMIT")
-            return result
-        } catch {
-            // After some errors SQLite has rolled back already.
-            if isInsideTransaction { try? run("ROLLBACK") }
-            throw error
-        }
-    }
+    func transaction<T>(_ body: () throws -> T) throws -> T { try Transaction(self).run(in: self, body) }
 
     private func bound<each Value: SQLValue>(_ sql: String, _ values: repeat each Value) throws -> BoundStatement {
         var statement = try BoundStatement(self, sql)
         statement.reset()
         repeat try (each values).bind(in: &statement)
         return statement
+    }
+}
+
+/// Like GRDB's transactions, but without compiling BEGIN and COMMIT each time.
+struct Transaction {
+    private let begin: BoundStatement
+    private let commit: BoundStatement
+
+    init(_ db: Database, writing: Bool = false) throws {
+        begin = try BoundStatement(db, writing ? "BEGIN IMMEDIATE" : "BEGIN")
+        commit = try BoundStatement(db, "COMMIT")
+    }
+
+    func run<T>(in db: Database, _ body: () throws -> T) throws -> T {
+        try begin.run()
+        do {
+            let result = try body()
+            try commit.run()
+            return result
+        } catch {
+            // After some errors SQLite has rolled back already.
+            if db.isInsideTransaction { try? db.run("ROLLBACK") }
+            throw error
+        }
     }
 }
 

@@ -38,8 +38,14 @@ final class LogWriter: @unchecked Sendable {
     /// Positions removed in this transaction whose rows were not all found.
     private var orphaned: [ClosedRange<Int64>] = []
 
+    /// Every commit runs these, so they are not looked up in GRDB's cache each time.
+    let transaction: Transaction
+    private var insert: BoundStatement
+
     /// - Parameter marked: the slot in `roost.mark`, used if the row of `commits` is damaged.
     init(_ db: Database, marked: UInt64?) throws {
+        transaction = try Transaction(db, writing: true)
+        insert = try BoundStatement(db, "INSERT INTO log VALUES (?, ?, ?, ?, ?, ?, ?)")
         let start = try LogRow.tailStart(db)
         let newest = try db.firstInteger("SELECT max(slot) FROM log") ?? 0
         tailStart = start ?? 0
@@ -69,9 +75,8 @@ final class LogWriter: @unchecked Sendable {
     }
 
     /// - Parameter time: microseconds since 1970.
-    func append(_ entries: [RaftEntry], to partition: PartitionID, at time: Int64, _ db: Database) throws {
+    func append(_ entries: [RaftEntry], to partition: PartitionID, at time: Int64) throws {
         guard !entries.isEmpty else { return }
-        var insert = try BoundStatement(db, "INSERT INTO log VALUES (?, ?, ?, ?, ?, ?, ?)")
         func append(to log: inout Unindexed) throws {
             for entry in entries {
                 guard entry.index > 0 && entry.index <= LogPosition.maxIndex else {
@@ -126,7 +131,7 @@ final class LogWriter: @unchecked Sendable {
     func replace(_ entry: RaftEntry, of partition: PartitionID, at time: Int64, _ db: Database) throws {
         try indexAll(db)
         try remove(entry.index...entry.index, of: partition, db)
-        try append([entry], to: partition, at: time, db)
+        try append([entry], to: partition, at: time)
         try index(partition, db)
         unindexed[partition] = nil
     }

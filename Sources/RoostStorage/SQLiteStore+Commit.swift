@@ -123,7 +123,7 @@ extension SQLiteStore {
                 try writer.inDatabase { db in
                     try logWriter.withLock { kept in
                         let log = try kept.take() ?? LogWriter(db, marked: lastSlot.withLock { $0 })
-                        try db.transaction(writing: true) {
+                        try log.transaction.run(in: db) {
                             fresh = try body(db, log)
                             try log.finish(db)
                         }
@@ -151,7 +151,7 @@ extension SQLiteStore {
             for entry in write.repairs {
                 try LogRepair.write(try withoutRemoved(entry, partition, db), partition, to: log, at: now, db)
             }
-            try log.append(write.entries, to: partition, at: now, db)
+            try log.append(write.entries, to: partition, at: now)
         }
     }
 

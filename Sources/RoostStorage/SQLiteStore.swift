@@ -130,6 +130,8 @@ package final class SQLiteStore: NodeStore {
         try mappingErrors(directory: directory) {
             try readers.close()
             try lookups.close()
+            // A connection cannot close while its statements are held.
+            logWriter.withLock { $0 = nil }
             try writer.close()
             mark?.close()
             searchIndex.close()

@@ -63,7 +63,7 @@ final class SearchIndex: Sendable {
     func write(_ changes: [Change], _ partition: PartitionID, through index: UInt64, of store: Int64) throws(StoreError)
     {
         try use { db in
-            try db.transaction(writing: true) {
+            try Transaction(db, writing: true).run(in: db) {
                 if !changes.isEmpty { try Self.write(changes, to: Self.table(partition), db) }
                 try db.run("INSERT OR REPLACE INTO places VALUES (?, ?, ?)", partition, store, index)
             }

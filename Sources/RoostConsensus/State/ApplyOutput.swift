@@ -25,18 +25,18 @@ package struct ApplyOutput: Sendable {
 
     package init() {}
 
-    /// Empties it for the next batch and keeps its memory.
+    /// Empties it for the next batch and keeps the memory that every message needs.
     package mutating func clear() {
         changes.removeAll(keepingCapacity: true)
         results.removeAll(keepingCapacity: true)
         committed.removeAll(keepingCapacity: true)
         hasReceipts = false
-        news.removeAll(keepingCapacity: true)
-        revoked.removeAll(keepingCapacity: true)
-        tokensRevoked.removeAll(keepingCapacity: true)
+        news = []
+        revoked = []
+        tokensRevoked = []
         signingKeysChanged = false
         ring = nil
-        forgotten.removeAll(keepingCapacity: true)
+        forgotten = []
     }
 }
 

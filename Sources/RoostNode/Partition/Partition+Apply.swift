@@ -53,7 +53,7 @@ extension Partition {
             reviewFiles(deletedBy: output.committed)
         }
         if isLeader && output.hasReceipts { tellReceipts(output.changes) }
-        if state.isPushOn && isLeader { schedulePushes(after: output.changes) }
+        if isLeader && inPlace(&state, { $0.isPushOn }) { schedulePushes(after: output.changes) }
         if isLeader { for news in output.news { tellNews(of: news.conversation, to: news.users) } }
         if isLeader && !output.forgotten.isEmpty { dropCursors(of: output.forgotten) }
         let leads = isLeader

@@ -17,7 +17,7 @@ extension Partition {
     /// The limits to record with the command. A send needs them only if it creates its conversation.
     func limits(of command: Command) -> CommandLimits? {
         guard command.isLimited else { return nil }
-        if let send = command.sending, state.lastSeq(of: send.conversation) != nil { return nil }
+        if let send = command.sending, inPlace(&state, { $0.lastSeq(of: send.conversation) }) != nil { return nil }
         return context.configuration.limits.ofCommands
     }
 }

@@ -32,7 +32,8 @@ extension Partition {
             return
         }
         if let send = command.sending, let change = send.change { return self.change(send, change, from: key) }
-        let early = state.rejection(of: command, call: proposed.call, known: filter, at: clusterTime)
+        let (known, now) = (filter, clusterTime)
+        let early = inPlace(&state) { $0.rejection(of: command, call: proposed.call, known: known, at: now) }
         if abandonsDistrusted() { return refuse(key) }
         if let early {
             if case .rejected = early, !isPlanted(.refusesUnproven) {
