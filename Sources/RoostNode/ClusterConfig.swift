@@ -112,6 +112,9 @@ package struct ClusterConfig: Sendable, Equatable {
         package var presenceDebounceMilliseconds = 3_000
         /// How often a session's permission to watch users is checked again.
         package var presenceRecheckSeconds = 300
+        /// How long entries may wait on their way to a follower that the majority does not need.
+        package var spareDelayMilliseconds = 10
+        var spareDelay: UInt64 { UInt64(spareDelayMilliseconds) * 1_000_000 }
         package var cursorCommitMilliseconds = 1_000
         package var streamStatusMilliseconds = 1_000
         package var drainMilliseconds = 5_000

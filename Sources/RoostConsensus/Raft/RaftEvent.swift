@@ -53,6 +53,8 @@ extension RaftGroup {
         case persist(ticket: UInt64, hardState: RaftHardState?, truncateFrom: UInt64?, entries: [RaftEntry])
         /// To be sent at once: what has to wait for `persisted` is held back by the group.
         case send(RaftMessage, to: RaftPeer)
+        /// An append that the majority should not need. It may wait briefly to share a packet and a sync with others.
+        case sendSoon(RaftMessage, to: RaftPeer)
         /// To be applied: each index once, ascending without gaps, synced here. Includes no-ops and configurations.
         case committed(entries: [RaftEntry])
         /// Read entries `from` ... `through` or as many of them from the front as fit `maxBytes`, at least one. They

@@ -4,10 +4,14 @@ internal import RoostProtocol
 
 /// The leader's side: pipelined appends (Ongaro 2014, 10.2.1), commitment (3.6.2), CheckQuorum (6.2).
 extension RaftGroup {
-    /// To the log, the disk and all peers at once.
+    /// To the log, the disk and the peers in parallel.
     mutating func appendAsLeader(_ entries: [RaftEntry], _ now: UInt64, _ actions: inout [Action]) {
         let prevIndex = log.lastIndex
         let prevTerm = log.lastTerm
+        // Spares wait only while all is well: nothing is uncommitted, and the other followers are in step.
+        let sparesWait =
+            commitIndex == prevIndex && peers.allSatisfy { $0.isSpare || $0.isVoter && $0.mode == .replicating }
+        appendedAt = now
         log.append(entries)
         outbox.stage(entries)
         var bytes = 0
@@ -23,7 +27,9 @@ extension RaftGroup {
                 peers[position].sent(through: log.lastIndex, bytes: bytes, now: now)
                 let message = RaftMessage.append(
                     term: term, prevIndex: prevIndex, prevTerm: prevTerm, commit: commitIndex, entries: entries)
-                actions.append(.send(message, to: peers[position].peer))
+                let peer = peers[position].peer
+                actions.append(
+                    sparesWait && peers[position].isSpare ? .sendSoon(message, to: peer) : .send(message, to: peer))
             } else {
                 replicate(position, now, &actions)
             }
@@ -79,9 +85,22 @@ extension RaftGroup {
             return
         }
         let isNews = peers[position].confirmed(through: index, now: now)
-        if isNews { advanceCommit(now, &actions) }
+        if isNews {
+            chooseSpares(now)
+            advanceCommit(now, &actions)
+        }
         replicate(position, now, &actions)
         tellTransferTarget(position, &actions)
+    }
+
+    /// Once enough followers have the newest entries, and if they were quick, the others are spares for the next ones.
+    private mutating func chooseSpares(_ now: UInt64) {
+        let last = log.lastIndex
+        guard let start = appendedAt, RaftQuorum.agreed(peers, own: isVoter ? last : nil, value: { $0.match }) == last
+        else { return }
+        appendedAt = nil
+        let wasQuick = now < start + options.quickCommit
+        for position in peers.indices { peers[position].isSpare = wasQuick && peers[position].match < last }
     }
 
     mutating func rejected(

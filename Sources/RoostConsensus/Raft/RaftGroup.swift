@@ -80,6 +80,8 @@ package struct RaftGroup: Sendable {
     var round: UInt64 = 0
     /// The last proposal, read or wake.
     var activeAt: UInt64 = 0
+    /// When the newest entries were appended. Nil once enough followers have them.
+    var appendedAt: UInt64?
     /// First index of this term.
     var termStart: UInt64 = 0
     var uncommittedBytes = 0

@@ -11,6 +11,9 @@ package struct RaftOptions: Sendable {
     /// Without proposals or reads for this long, and with nothing left to replicate, a group stops its timers.
     /// Default 3 s.
     package var hibernateAfter: UInt64 = 3_000_000_000
+    /// If enough followers confirm entries in less than this, the others become spares: see `Action.sendSoon`.
+    /// Default 0: there are no spares.
+    package var quickCommit: UInt64 = 0
     /// Payload bytes of one append; a larger single entry goes alone. Default 512 KiB.
     package var maxAppendBytes = 512 << 10
     /// Payload bytes read from disk at once, to apply here or to send to a lagging peer. Default 64 KiB, because

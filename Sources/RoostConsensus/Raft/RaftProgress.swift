@@ -13,6 +13,8 @@ struct RaftProgress: Sendable {
     let peer: RaftPeer
     var isVoter: Bool
     var isReachable = true
+    /// Enough other followers confirmed the last entries first, and quickly.
+    var isSpare = false
     /// The last index that the peer has confirmed in this term.
     private(set) var match: UInt64 = 0
     /// The first entry that the next append carries.

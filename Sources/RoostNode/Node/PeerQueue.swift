@@ -14,6 +14,7 @@ actor PeerQueue {
     private(set) var relay: NodeID?
     private var batch = PeerBatch()
     private var isDirty = false
+    private var alarm = Alarm()
 
     init(id: NodeID, context: NodeContext) {
         self.id = id
@@ -47,6 +48,27 @@ actor PeerQueue {
         return !isDirty
     }
 
+    /// Keeps an append until another one goes to this node, or `spare_delay_ms` has passed
+    /// ([0025](../../../docs/decisions/0025-spare-followers.md)).
+    func hold(append envelope: RaftEnvelope) {
+        guard isUp else { return }
+        batch.hold(append: envelope, until: context.clock.now() + context.configuration.timing.spareDelay)
+        setAlarm()
+    }
+
+    private func setAlarm() {
+        guard let due = batch.appendsDue, !alarm.rings(by: due) else { return }
+        alarm.set(due, context.clock) { [weak self] in self?.onCore { $0.sendDueAppends() } }
+    }
+
+    private func sendDueAppends() {
+        alarm.hasRung()
+        guard let due = batch.appendsDue, due <= context.clock.now() else { return setAlarm() }
+        batch.appendsDue = nil
+        // Appends are held only on a link, so there is nothing to relay.
+        _ = flush()
+    }
+
     private func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
         isDirty = false
         return batch.take()
@@ -62,7 +84,7 @@ actor PeerQueue {
     /// link is reset: every protocol recovers from a new link, but none from a silent gap.
     func flush() -> [PeerFrame] {
         let (urgent, bulk) = take()
-        guard link != nil else { return relay == nil ? [] : urgent + bulk }
+        guard case .some = link else { return relay == nil ? [] : urgent + bulk }
         var taken = true
         if !urgent.isEmpty { taken = context.transport.send(urgent, to: id, lane: .control) }
         if taken && !bulk.isEmpty { taken = context.transport.send(bulk, to: id, lane: .bulk) }
@@ -81,13 +103,22 @@ struct PeerBatch {
     var control: [PeerFrame] = []
     private var raftUrgent: [RaftEnvelope] = []
     private var raftBulk: [RaftEnvelope] = []
+    /// When `raftBulk` must leave. Nil: with this turn.
+    var appendsDue: UInt64?
     /// These must stay in order, because the receiver checks streams for gaps.
     private var streams: [PeerFrame] = []
     /// They follow `streams`.
     private var deliveries: [DeliverBatch] = []
 
     mutating func add(raft envelope: RaftEnvelope) {
-        if case .append = envelope.message { raftBulk.append(envelope) } else { raftUrgent.append(envelope) }
+        guard case .append = envelope.message else { return raftUrgent.append(envelope) }
+        raftBulk.append(envelope)
+        appendsDue = nil
+    }
+
+    mutating func hold(append envelope: RaftEnvelope, until due: UInt64) {
+        if raftBulk.isEmpty { appendsDue = due }
+        raftBulk.append(envelope)
     }
 
     mutating func add(stream frame: PeerFrame) {
@@ -107,11 +138,11 @@ struct PeerBatch {
         if !deliveries.isEmpty { streams.append(.deliver(exchange(&deliveries, with: []))) }
     }
 
-    /// Empties the batch into frames for the two lanes.
+    /// Empties the batch into frames for the two lanes. Held appends stay.
     mutating func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
         closeDeliveries()
         var bulk: [PeerFrame] = []
-        if !raftBulk.isEmpty { bulk.append(.raft(exchange(&raftBulk, with: []))) }
+        if !raftBulk.isEmpty, appendsDue == nil { bulk.append(.raft(exchange(&raftBulk, with: []))) }
         if !proposals.isEmpty { bulk.append(.propose(exchange(&proposals, with: []))) }
         if !results.isEmpty { bulk.append(.proposalResults(exchange(&results, with: []))) }
         if !streams.isEmpty { bulk += exchange(&streams, with: []) }

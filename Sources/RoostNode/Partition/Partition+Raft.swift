@@ -51,6 +51,9 @@ extension Partition {
         case .send(let message, let peer):
             let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
             node.onCore { $0.send(raft: envelope, to: peer) }
+        case .sendSoon(let message, let peer):
+            let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
+            node.onCore { $0.peers[peer.node] }?.onCore { $0.hold(append: envelope) }
         case .committed(let entries):
             apply(entries)
         case .load(let request, let from, let through, let maxBytes, .replicate):

@@ -139,7 +139,7 @@ struct LabNode {
                 disk.unsynced.append(
                     LabDisk.Write(
                         ticket: ticket, hardState: hardState, truncateFrom: truncateFrom, entries: entries))
-            case .send(let message, let to): outgoing.append((to, message))
+            case .send(let message, let to), .sendSoon(let message, let to): outgoing.append((to, message))
             case .committed(let entries): applied += entries
             case .load(let id, let from, let through, let maxBytes, _):
                 loads.append(Load(id: id, from: from, through: through, maxBytes: maxBytes))

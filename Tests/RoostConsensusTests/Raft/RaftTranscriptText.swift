@@ -13,6 +13,7 @@ enum RaftTranscriptText {
             if let truncateFrom { text += " truncate from \(truncateFrom)" }
             if !entries.isEmpty { text += " " + of(entries) }
             return text
+        case .sendSoon(let message, let to): return "-> \(to.node) soon \(of(message))"
         case .send(let message, let to): return "-> \(to.node) \(of(message))"
         case .committed(let entries): return "hands out \(of(entries))"
         case .load(_, let from, let through, _, let purpose): return "loads \(from)...\(through) to \(of(purpose))"

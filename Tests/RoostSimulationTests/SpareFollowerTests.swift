@@ -1,0 +1,90 @@
+import RoostModel
+import RoostNode
+import RoostProtocol
+import RoostSimulation
+import RoostStorage
+import RoostTesting
+import Testing
+
+/// A follower that the majority does not need gets its entries in batches.
+@Suite(.simulated) struct SpareFollowerTests {
+    /// One partition, whose commits take 0.3 ms with the `near` follower and 0.7 ms with the `far` one.
+    private struct Setup {
+        let world: World
+        let group: ConversationID
+        let ada: SimulationDevice
+        let leader: NodeID, near: NodeID, far: NodeID
+
+        init(delay: Int = 10) throws {
+            world = try World(seed: 1, partitions: 1) { $0.timing.spareDelayMilliseconds = delay }
+            group = try world.conversation(.group, "ada", "bob")
+            world.run(5_000)
+            let leader = try #require(world.cluster.leader(of: 0))
+            let followers = world.cluster.nodeIDs.filter { $0 != leader }
+            (self.leader, near, far) = (leader, followers[0], followers[1])
+            ada = try world.device("ada", "phone", at: leader)
+            world.cluster.network.latency = 100_000...100_000
+            world.cluster.network.slow(from: leader, to: far, 500_000...500_000)
+            for node in world.cluster.nodeIDs { world.cluster.changeDisk(node) { $0.commit = 100_000...100_000 } }
+            world.run(100)
+            send()
+            world.run(20)
+        }
+
+        /// Returns the whole milliseconds until the message is accepted.
+        @discardableResult func send() -> UInt64 {
+            let start = world.cluster.executor.now
+            let id = ada.send(to: group, "hello")
+            #expect(world.run(1_000) { ada.accepted[id] != nil })
+            return (world.cluster.executor.now - start) / 1_000_000
+        }
+    }
+
+    @Test(arguments: [(10, 2...15), (0, 40...40)])
+    func itSyncsTheSameEntriesLessOften(delay: Int, expectedSyncs: ClosedRange<Int>) throws {
+        let setup = try Setup(delay: delay)
+        var batches: [NodeID: [Int]] = [:]
+        setup.world.cluster.onSynced = { node, writes in
+            let entries = writes.flatMap(\.entries).count
+            if entries > 0 { batches[node, default: []].append(entries) }
+        }
+        for _ in 1...40 {
+            #expect(setup.send() < 3)
+            setup.world.run(1)
+        }
+        setup.world.run(delay + 1)
+        let far = try #require(batches[setup.far])
+        #expect(batches[setup.near]?.count == 40)
+        #expect(far.reduce(0, +) == 40 && expectedSyncs.contains(far.count))
+    }
+
+    @Test func whenTheOtherFollowerStallsOneMessageWaits() throws {
+        let setup = try Setup()
+        setup.world.cluster.pause(setup.near)
+        #expect((10...12).contains(setup.send()))
+        for _ in 1...5 { #expect(setup.send() < 3) }
+    }
+
+    @Test func aSecondMessageEndsTheWait() throws {
+        let setup = try Setup()
+        setup.world.cluster.pause(setup.near)
+        setup.ada.send(to: setup.group, "first")
+        setup.world.run(2)
+        #expect(setup.send() < 3)
+    }
+
+    @Test func nothingWaitsOnceTheOtherFollowerIsKnownToBeGone() throws {
+        let setup = try Setup()
+        setup.world.cluster.kill(setup.near)
+        setup.world.run(50)
+        #expect(setup.send() < 3)
+    }
+
+    @Test func whatADeadLeaderHeldBackIsNotLost() throws {
+        let setup = try Setup()
+        let bob = try setup.world.device("bob", "phone", at: setup.far)
+        for _ in 1...3 { setup.send() }
+        setup.world.cluster.kill(setup.leader)
+        #expect(setup.world.run(5_000) { bob.received[setup.group]?.count == 4 })
+    }
+}
