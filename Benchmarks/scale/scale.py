@@ -183,7 +183,7 @@ async def channel(cluster, options):
             if first % 10_000 == 9_000:
                 print(f"adding 1,000 members to {first}: {sum(cluster.cpu_ms()) - start:.0f} ms of CPU", flush=True)
         open("filled", "w").close()
-    for online in (1, options.online):
+    for online in (1, min(options.online, options.members - 1)):
         await each(cluster, range(len(listeners) + 1, online + 1), connect, at_once=48)
         await asyncio.sleep(4)
         cpu, slowest = await post(3)

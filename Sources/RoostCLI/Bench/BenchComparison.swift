@@ -35,7 +35,9 @@ struct BenchComparison {
             rows += zip(programs, reports).map { [load.name, $0] + Self.figures($1, comparedWith: reports[0]) }
             isClean = isClean && reports.joined().allSatisfy(\.isClean)
         }
-        let head = ["load", "program", "delivered/s", "p50 ms", "p99 ms", "MB", "CPU µs/delivered", "ratio", ""]
+        let head = [
+            "load", "program", "delivered/s", "p50 ms", "p99 ms", "MB", "CPU µs/delivered", "ratio", "delivery",
+        ]
         for line in Console.table(head, rows) { Console.out(line) }
         return isClean
     }

@@ -127,7 +127,7 @@ struct BenchReport: Encodable, Equatable {
             "refused \(refused), sent again \(retries), redelivered after reconnecting \(redelivered), "
                 + "reconnects \(reconnects)",
         ]
-        if !drained { lines.append("NOT DRAINED: some accepted messages had not arrived when the time was up") }
+        if !drained { lines.append("NOT DRAINED: time ran out before all messages were answered and delivered") }
         if !servers.isEmpty {
             lines.append("")
             lines += Console.table(

@@ -196,7 +196,7 @@ struct StormReport: Encodable {
             "accepted \(accepted): lost \(lost), duplicated \(duplicates), out of order \(outOfOrder), "
                 + "unanswered \(unanswered)",
         ]
-        if !drained { lines.append("NOT DRAINED: some accepted messages had not arrived when the time was up") }
+        if !drained { lines.append("NOT DRAINED: time ran out before all messages were answered and delivered") }
         return lines + faults
     }
 }
