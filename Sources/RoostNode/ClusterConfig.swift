@@ -14,10 +14,10 @@ package struct ClusterConfig: Sendable, Equatable {
         /// Where clients reach it, if not at its host and port.
         package var clientURL: String?
         /// Replicas are spread over zones. Empty: the node's host.
-        package var zone = ""
+        package var zone: String
         package init(
             id: NodeID, host: String, clientPort: Int, peerPort: Int, adminPort: Int, dataDirectory: String,
-            clientURL: String? = nil
+            clientURL: String? = nil, zone: String = ""
         ) {
             self.id = id
             self.host = host
@@ -26,6 +26,7 @@ package struct ClusterConfig: Sendable, Equatable {
             self.adminPort = adminPort
             self.dataDirectory = dataDirectory
             self.clientURL = clientURL
+            self.zone = zone
         }
         package var peerAddress: String { "\(host):\(peerPort)" }
         /// The absolute path of the node's certificate directory.

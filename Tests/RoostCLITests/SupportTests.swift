@@ -68,7 +68,7 @@ import Testing
             cluster: try json(
                 """
                 {"cluster":"dev","node_id":"node-1","ring":{"version":4,"replication":2,"partitions":3,
-                "members":[{"id":"node-1","state":"active"}]},"leaderless_partitions":[1,2],
+                "members":[{"id":"node-1","state":"active","zone":"east"}]},"leaderless_partitions":[1,2],
                 "unfilled_replicas_everywhere":5,"storage":{"full":true,
                 "damaged_rows":3,"repaired_rows":2,"waiting_rows":1,"rebuilt_partitions":0,
                 "scrub":{"percent":40,"last_pass_at":null}},"members":[
@@ -82,15 +82,16 @@ import Testing
                 """),
             links: try json(#"[{"node_id":"node-2","connected":false,"round_trip_us":1234,"queued_bytes":5}]"#))
         #expect(lines[0] == "cluster dev as node-1 sees it, replication 2, ring version 4")
-        #expect(lines[3] == "node-1  alive   active  127.0.0.1  7      1            1      1")
-        #expect(lines[4] == "node-2  dead    -       127.0.0.1  8      0            0      1")
+        #expect(lines[3] == "node-1  alive   active  127.0.0.1  7      1            1      1         east")
+        #expect(lines[4] == "node-2  dead    -       127.0.0.1  8      0            0      1         -")
+        #expect(lines[5] == "LEADS and REPLICAS count only the partitions that node-1 holds")
         #expect(
-            lines[6].hasPrefix("2 of 3 partitions here, 3 conversations, WITHOUT A LEADER: 1, 2\n5 replicas are being"))
+            lines[7].hasPrefix("2 of 3 partitions here, 3 conversations, WITHOUT A LEADER: 1, 2\n5 replicas are being"))
         #expect(
-            lines[7]
+            lines[8]
                 == "node-1's database: NO SPACE, it leads nothing; 3 damaged rows found, 2 repaired; "
                 + "1 WAIT for another replica; 40 % checked for damage")
-        #expect(lines[10] == "node-1 - node-2  no         1.23 ms     5 B")
+        #expect(lines[11] == "node-1 - node-2  no         1.23 ms     5 B")
     }
 
     @Test func warnsOfCertificatesInTime() throws {

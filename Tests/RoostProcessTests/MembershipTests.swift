@@ -71,6 +71,40 @@ extension ProcessSuite {
             }
         }
 
+        @Test("Zones in cluster.json keep replicas apart", .timeLimit(.minutes(6)))
+        func aWholeZoneMayFail() async throws {
+            let cluster = try ProcessCluster(nodes: 4, settings: ProcessCluster.defaults + #","partitions":8"#)
+            defer { cluster.remove() }
+            let zones = ["a", "a", "b", "c"]
+            var file = try String(contentsOfFile: cluster.configPath, encoding: .utf8)
+            for (node, zone) in zip(cluster.nodes, zones) {
+                let id = #""id":"\#(node.id)""#
+                file = file.replacingOccurrences(of: id, with: id + #","zone":"\#(zone)""#)
+            }
+            try cluster.write(file)
+            try await cluster.startAll()
+            for node in zones.indices {
+                try await eventually("\(node) knows all zones", within: .seconds(60)) {
+                    let members = try await cluster.admin(node, "/admin/cluster").json["ring"]["members"].array
+                    return members.compactMap { $0["zone"].string } == zones
+                }
+            }
+            for node in [2, 3] {
+                try await eventually("each partition has one voter in each zone", within: .seconds(90)) {
+                    let held = try await cluster.admin(node, "/admin/partitions").json.array.map { partition in
+                        partition["replicas"].array.filter { $0["role"].string == "voter" }
+                            .compactMap { cluster.index(of: $0["node_id"].string) }.map { zones[$0] }
+                    }
+                    return held == Array(repeating: ["a", "b", "c"], count: 8)
+                }
+            }
+            try await cluster.kill([0, 1])
+            try await eventually("the other zones lead everything", within: .seconds(60)) {
+                let partitions = try await cluster.admin(2, "/admin/partitions").json.array
+                return partitions.count { cluster.index(of: $0["leader"].string) ?? 0 >= 2 } == 8
+            }
+        }
+
         @Test("One joins, one leaves, one is gone for good, under load", .timeLimit(.minutes(6)))
         func growAndShrink() async throws {
             try await ProcessCluster.run(spares: 1) { cluster in

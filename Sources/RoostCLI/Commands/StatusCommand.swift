@@ -50,19 +50,25 @@ enum StatusTable {
                 ($0["replicas"]?.arrayValue ?? []).compactMap { $0["node_id"]?.stringValue }
             }
         ) { $0 }
-        let states = Dictionary(
+        let listed = Dictionary(
             (ring?["members"]?.arrayValue ?? []).compactMap { member in
-                member["id"]?.stringValue.map { ($0, text(member["state"])) }
+                member["id"]?.stringValue.map { ($0, member) }
             }, uniquingKeysWith: { first, _ in first })
+        let hasZones = listed.values.contains { $0["zone"] != $0["host"] }
         lines += Console.table(
-            ["NODE", "STATUS", "RING", "HOST", "EPOCH", "INCARNATION", "LEADS", "REPLICAS"],
+            ["NODE", "STATUS", "RING", "HOST", "EPOCH", "INCARNATION", "LEADS", "REPLICAS"]
+                + (hasZones ? ["ZONE"] : []),
             (cluster["members"]?.arrayValue ?? []).map { member in
                 let id = member["id"]?.stringValue ?? "?"
-                return [
-                    id, text(member["status"]), states[id] ?? "-", text(member["host"]), text(member["epoch"]),
+                let row = [
+                    id, text(member["status"]), text(listed[id]?["state"]), text(member["host"]), text(member["epoch"]),
                     text(member["incarnation"]), String(leaders[id]?.count ?? 0), String(replicas[id]?.count ?? 0),
                 ]
+                return hasZones ? row + [text(listed[id]?["zone"])] : row
             })
+        if partitions.count < ring?["partitions"]?.intValue ?? 0 {
+            lines.append("LEADS and REPLICAS count only the partitions that \(asked) holds")
+        }
         lines.append("")
         lines.append(summary(partitions, cluster))
         lines += (cluster["problems"]?.arrayValue ?? []).map { "PROBLEM: \(text($0))" }

@@ -35,6 +35,8 @@ struct OwnNodeOptions: ParsableArguments {
     var adminPort: Int?
     @Option(help: "Data directory (default: from the cluster file, or data/ID).")
     var dataDir: String?
+    @Option(help: "What fails together with this node, such as its rack (default: from the cluster file, or the host).")
+    var zone: String?
 
     private var isGiven: Bool {
         join != nil || host != nil || clientPort != nil || peerPort != nil || adminPort != nil || dataDir != nil
@@ -51,6 +53,7 @@ struct OwnNodeOptions: ParsableArguments {
         }
         if let certificateAuthority { config.security.localAuthority = path(certificateAuthority) }
         if dataDir?.isEmpty == true { throw Failure("--data-dir must not be empty", .usage) }
+        guard ConfigFile.isZone(zone ?? "") else { throw Failure("--zone \(ConfigFile.zoneRule)", .usage) }
         let listed = config.node(id)
         guard isGiven || listed != nil else {
             throw Failure("nodes: there is no node with the id \"\(id)\"; use --join to add one", .configuration)
@@ -61,7 +64,7 @@ struct OwnNodeOptions: ParsableArguments {
             peerPort: try port(peerPort ?? listed?.peerPort, "--peer-port"),
             adminPort: try port(adminPort ?? listed?.adminPort, "--admin-port"),
             dataDirectory: dataDir.map(path) ?? listed?.dataDirectory ?? path("data/\(id)"),
-            clientURL: listed?.clientURL)
+            clientURL: listed?.clientURL, zone: zone ?? listed?.zone ?? "")
         if !ConfigFile.isLoopback(own.host), certificateAuthority == nil { config.security.localAuthority = nil }
         if let place = config.nodes.firstIndex(where: { $0.id == id }) {
             config.nodes[place] = own

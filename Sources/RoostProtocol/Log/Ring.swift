@@ -67,6 +67,7 @@ public struct RingMember: Sendable, Equatable {
         self.since = since
         self.moved = moved
     }
+    public var effectiveZone: String { zone.isEmpty ? host : zone }
     var isReachable: Bool { !node.name.isEmpty && !host.isEmpty && peerPort > 0 }
     public var peerAddress: String { host.contains(":") ? "[\(host)]:\(peerPort)" : "\(host):\(peerPort)" }
 }
@@ -114,7 +115,7 @@ extension Ring {
     /// because logs may already contain entries of that version.
     public var speaks: UInt16 { present.map(\.speaks).min() ?? 1 }
     public var zones: [NodeID: String] {
-        members.reduce(into: [:]) { $0[$1.node] = $1.zone.isEmpty ? $1.host : $1.zone }
+        members.reduce(into: [:]) { $0[$1.node] = $1.effectiveZone }
     }
     public var removed: [NodeID] { members.filter { $0.state == .removed }.map(\.node) }
 

@@ -94,6 +94,7 @@ struct ClusterRoutes {
                     json.field("state", member.state.name)
                     json.field("host", member.host)
                     json.field("peer_port", Int(member.peerPort))
+                    json.field("zone", member.effectiveZone)
                 }
             }
         }

@@ -107,13 +107,12 @@ package enum ConfigFile {
                 throw section.failure("client_url", "must be an address such as https://chat-1.example, without a path")
             }
             let zone = try section.optionalString("zone") ?? ""
-            guard zone.utf8.count <= 64 else { throw section.failure("zone", "must be at most 64 bytes") }
+            guard isZone(zone) else { throw section.failure("zone", zoneRule) }
             try section.finish()
             let path = URL(fileURLWithPath: data, relativeTo: URL(fileURLWithPath: directory, isDirectory: true))
-            var node = ClusterConfig.Node(
+            let node = ClusterConfig.Node(
                 id: NodeID(id), host: host, clientPort: client, peerPort: peer, adminPort: admin,
-                dataDirectory: path.standardizedFileURL.path, clientURL: url)
-            node.zone = zone
+                dataDirectory: path.standardizedFileURL.path, clientURL: url, zone: zone)
             try checkDistinct(node, from: nodes, section)
             nodes.append(node)
         }
@@ -164,9 +163,11 @@ package enum ConfigFile {
     }
 
     package static let nameRule = "must be 1 to 64 letters, digits, '.', '_' or '-'"
+    package static let zoneRule = "must be at most 64 bytes"
     static let hostRule = "must be a host name or an IP address"
 
     package static func isName(_ text: String) -> Bool { DeviceID(text) != nil }
+    package static func isZone(_ text: String) -> Bool { text.utf8.count <= 64 }
 
     /// A DNS name, an IPv4 or an IPv6 address (without brackets).
     static func isHost(_ text: String) -> Bool {
