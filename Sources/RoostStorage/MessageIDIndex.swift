@@ -45,9 +45,12 @@ struct MessageIDIndex {
         return seqs.sorted()
     }
 
+    func count() throws -> Int {
+        Int(try db.firstInteger("SELECT sum(length(ids)) / 8 FROM message_ids WHERE conversation = ?", key) ?? 0)
+    }
+
     func filter() throws -> BloomFilter {
-        let bytes = try db.firstInteger("SELECT sum(length(ids)) FROM message_ids WHERE conversation = ?", key) ?? 0
-        var filter = BloomFilter(capacity: Int(bytes / 8))
+        var filter = BloomFilter(capacity: try count())
         try read(db.rows(Self.select, key)) { filter.insert($0.hash) }
         return filter
     }

@@ -63,15 +63,33 @@ struct MessageReader {
                 low = try search.last { $0.number <= first + steps } + 1
             }
         }
-        try read(query, low, high, into: &page)
+        var bytes = 0
+        let span = query.wanted.includesChanges ? .max : Self.rowsPerSearch
+        while high - low > span {
+            // Runs of changes can be of any length, so after each part the next message is found by its number.
+            if query.descending {
+                try read(query, high - span, high, &bytes, into: &page)
+                guard page.isWhole else { return page }
+                let number = try search.before(high - span)
+                high = try search.last { $0.number < number } + 1
+            } else {
+                try read(query, low, low + span, &bytes, into: &page)
+                guard page.isWhole else { return page }
+                let number = try search.row(low + span).number
+                low = try search.last { $0.number <= number } + 1
+            }
+            guard low <= high else { return page }
+        }
+        try read(query, low, high, &bytes, into: &page)
         return page
     }
 
-    private func read(_ query: MessageQuery, _ low: UInt64, _ high: UInt64, into page: inout MessagePage) throws {
+    private func read(
+        _ query: MessageQuery, _ low: UInt64, _ high: UInt64, _ bytes: inout Int, into page: inout MessagePage
+    ) throws {
         let rows = try db.rows(
             Self.selects[(query.wanted.includesChanges ? 2 : 0) + (query.descending ? 1 : 0)],
             LogPosition(partition, 0), key, low, high)
-        var bytes = 0
         while let row = try rows.next() {
             guard page.messages.count < query.limit else {
                 page.isWhole = false
@@ -229,6 +247,8 @@ struct MessageReader {
         return (try SendCommand(row, position: position, first: Self.logColumn), try row.integer(3))
     }
 
+    /// Passing over this many rows costs about as much as one bisection.
+    private static let rowsPerSearch: UInt64 = 1_024
     private static let logColumn = CheckedTable.messages.columns.count + 1
 
     /// Messages alone, then with changes; each ascending, then descending. Made once: statements are found by their text.

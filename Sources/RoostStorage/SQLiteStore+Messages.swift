@@ -44,6 +44,9 @@ extension SQLiteStore {
         }
     }
 
+    /// Mentions are counted row by row, and others choose how many there are.
+    private static let maxMentions: UInt64 = 1_000
+
     package func unread(
         partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64]
     ) throws(StoreError) -> (messages: UInt64, mentions: UInt64) {
@@ -66,9 +69,11 @@ extension SQLiteStore {
             for name in [user, .everybody] {
                 let count = try db.firstInteger(
                     """
-                    SELECT count(*) FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?
-                    AND seq NOT IN (SELECT value FROM json_each(?))
-                    """, key, name, seq, end, "[\(hidden.map(String.init).joined(separator: ","))]")
+                    SELECT count(*) FROM (
+                        SELECT 1 FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?
+                        AND seq NOT IN (SELECT value FROM json_each(?)) LIMIT ?)
+                    """, key, name, seq, end, "[\(hidden.map(String.init).joined(separator: ","))]",
+                    Self.maxMentions - mentions)
                 mentions += UInt64(clamping: count ?? 0)
             }
             return (messages, min(mentions, messages))

@@ -210,6 +210,27 @@ struct MessageChangeTests {
         #expect(try texts(12, descending: true) == [])
     }
 
+    @Test(arguments: [1_023, 1_024, 1_025]) func pagesCrossLongRunsOfChanges(run: UInt64) throws {
+        var replica = try Replica()
+        var seqs: [UInt64] = []
+        for seq in 1...3 * (run + 1) {
+            let isMessage = seq % (run + 1) == 1
+            if isMessage { seqs.append(seq) }
+            try replica.apply(isMessage ? event(seq, "1", by: author) : event(seq, "2", by: author, 1, .edit))
+        }
+        for descending in [false, true] {
+            for (after, limit) in [(0, 2), (0, 3), (1, 9)] as [(UInt64, Int)] {
+                let page = try replica.store.page(
+                    MessageQuery(
+                        partition: 1, conversation: conversation, wanted: .messages(for: reader), at: 0, after: after,
+                        before: .max, descending: descending, limit: limit, maxBytes: .max))
+                let all = (descending ? seqs.reversed() : seqs).filter { $0 > after }
+                #expect(page.messages.map(\.message.seq) == Array(all.prefix(limit)))
+                #expect(page.isWhole == (limit >= all.count))
+            }
+        }
+    }
+
     @Test("Unread are messages and mentions among them, not changes")
     func unread() throws {
         var replica = try Replica()
@@ -227,5 +248,9 @@ struct MessageChangeTests {
         #expect(try unread(above: 1) == [2, 2])
         #expect(try unread(above: 3) == [1, 1])
         #expect(try unread(above: 4) == [0, 0])
+        for number in 5...1_010 as ClosedRange<UInt64> {
+            try replica.apply(event(number, "5", by: author, details: MessageDetails(mentions: [.everybody])))
+        }
+        #expect(try unread(above: 0) == [1_009, 1_000])
     }
 }

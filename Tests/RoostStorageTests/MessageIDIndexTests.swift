@@ -27,17 +27,15 @@ import Testing
             #expect(try index.seqs(of: message(last + 1)).isEmpty)
             #expect(try db.firstInteger("SELECT count(DISTINCT last_seq) FROM message_ids") == 3 + 4)
 
-            func count() throws -> UInt64 {
-                var count: UInt64 = 0
-                try index.forEach { _ in count += 1 }
-                return count
-            }
+            let filter = try index.filter()
+            #expect(samples.allSatisfy { filter.mayContain(message($0).storedHash) })
+
             try index.forget(after: 0, through: 32_767)
-            #expect(try count() == last)
+            #expect(try index.count() == last)
             try index.forget(after: 32_767, through: 32_768)
-            #expect(try count() == last - 32_768)
+            #expect(try index.count() == last - 32_768)
             try index.forget(after: 32_768, through: last - 1)
-            #expect(try count() == 64)
+            #expect(try index.count() == 64)
         }
     }
 
