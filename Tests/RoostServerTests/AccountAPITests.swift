@@ -190,8 +190,7 @@ import Testing
         }
     }
 
-    /// Where the account can't be read, one call waits for it, not every one.
-    @Test func anAccountThatCannotBeReadIsAskedForOnceASecond() async throws {
+    @Test func aTokenThatCannotBeCheckedDoesNotWork() async throws {
         try await TestServer.run { server in
             let alice = try await server.user("alice")
             let bob = try await server.user("bob")
@@ -199,22 +198,15 @@ import Testing
             func call(_ token: String) async throws -> Int {
                 try await connection.call("GET", "/api/conversations", token: token).status
             }
-            server.node.state.withLockedValue { $0.accounts[bob.id]?.disabled = true }
-            #expect(try await call(bob.token) == 401)
+            #expect(try await call(bob.token) == 200)
             server.node.state.withLockedValue {
+                $0.accounts[bob.id]?.disabled = true
                 $0.wall += 2_000_000
-                $0.reads = []
                 $0.onRead = { if case .account = $0 { .failure(.unavailable) } else { nil } }
             }
-            for _ in 0..<3 {
-                #expect(try await call(alice.token) == 200)
-                // What was known before stays so.
-                #expect(try await call(bob.token) == 401)
-            }
-            #expect(
-                server.node.state.withLockedValue { $0.reads } == [
-                    AccountRead(alice.id).request, AccountRead(bob.id).request,
-                ])
+            #expect(try await [call(alice.token), call(bob.token)] == [503, 503])
+            server.node.state.withLockedValue { $0.onRead = { _ in nil } }
+            #expect(try await [call(alice.token), call(bob.token)] == [200, 401])
         }
     }
 

@@ -265,9 +265,7 @@ import Testing
             #expect(
                 try await connection.call("POST", "/api/conversations", token: alice.token, body: body).status == 200)
             let deadlines = seen.withLockedValue { $0 }
-            // The gate's question has less time; those about Bob and the names all of it.
-            #expect(deadlines.first == start + 1_000_000_000)
-            #expect(deadlines.count > 1 && deadlines.dropFirst().allSatisfy { $0 == start + 4_500_000_000 })
+            #expect(deadlines.count > 1 && deadlines.allSatisfy { $0 == start + 4_500_000_000 })
         }
     }
 

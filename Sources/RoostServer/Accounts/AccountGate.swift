@@ -4,13 +4,11 @@ package import RoostNode
 internal import RoostProtocol
 
 /// Caches for under a second whether an account is disabled and which tokens are revoked, because a valid signature
-/// says neither. Failed lookups are cached too, so that calls do not each wait for a missing leader.
+/// says neither. Older knowledge is never used: while the account's partition has no leader, calls wait or get 503.
 package final class AccountGate: Sendable {
     /// In microseconds from the start of the lookup, so that a revocation takes effect within a second.
     private static let lifetime: Int64 = 800_000
     private static let capacity = 4_096
-    /// The lookup's timeout. It leaves time for the call itself.
-    private static let patienceMilliseconds = 1_000
 
     /// What calls need to know of an account.
     struct Standing {
@@ -20,8 +18,7 @@ package final class AccountGate: Sendable {
     }
 
     private struct Entry {
-        /// Nil if there is no such account; a failure if it has never been read.
-        var standing: Result<Standing?, Rejection>
+        var standing: Standing
         /// Microseconds since 1970.
         var readAt: Int64
     }
@@ -31,11 +28,9 @@ package final class AccountGate: Sendable {
 
     package init(node: any NodeService) { self.node = node }
 
-    /// - Throws: 401 for a disabled account or one that does not exist, and for a revoked token. While its partition has
-    ///   no leader what was known before decides, or the token alone.
+    /// - Throws: 401 for a disabled account or one that does not exist, and for a revoked token.
     package func check(_ caller: Caller) async throws(Problem) {
-        guard case .success(let standing) = await entry(of: caller.user).standing else { return }
-        try Self.check(caller, against: standing)
+        try Self.check(caller, against: await account(caller.user))
     }
 
     /// Like `check`, but always asks the leader. For calls whose effect would outlast a revocation, such as a new token.
@@ -55,12 +50,19 @@ package final class AccountGate: Sendable {
         }
     }
 
-    /// Nil if there is no such account. Unlike `check`, this waits for a partition that it knows nothing from.
+    /// Nil if there is no such account.
     func account(_ user: UserID) async throws(Problem) -> Standing? {
-        if case .success(let standing) = await entry(of: user).standing { return standing }
-        let account = try await node.ask(AccountRead(user))
-        forget(user)
-        return account.map(Self.standing)
+        let now = node.wall()
+        if let entry = entries.withLockedValue({ $0[user] }), abs(now - entry.readAt) < Self.lifetime {
+            return entry.standing
+        }
+        // A missing account is not remembered: it may be created at any moment, even by a call that is running now.
+        guard let standing = try await node.ask(AccountRead(user)).map(Self.standing) else { return nil }
+        entries.withLockedValue {
+            if $0.count >= Self.capacity { $0.removeAll(keepingCapacity: true) }
+            $0[user] = Entry(standing: standing, readAt: now)
+        }
+        return standing
     }
 
     private static func standing(of account: AccountRecord) -> Standing {
@@ -69,25 +71,4 @@ package final class AccountGate: Sendable {
 
     /// Drops the cached entry after the account was changed through this node.
     package func forget(_ user: UserID) { entries.withLockedValue { $0[user] = nil } }
-
-    private func entry(of user: UserID) async -> Entry {
-        let now = node.wall()
-        let remembered = entries.withLockedValue { $0[user] }
-        if let remembered, abs(now - remembered.readAt) < Self.lifetime { return remembered }
-        var entry = remembered ?? Entry(standing: .failure(.unavailable), readAt: now)
-        entry.readAt = now
-        switch await node.within(milliseconds: Self.patienceMilliseconds, { await node.read(AccountRead(user)) }) {
-        case .success(let account?): entry.standing = .success(Self.standing(of: account))
-        // Not remembered: it may be created at any moment, even by a call that is running now.
-        case .success(nil): return Entry(standing: .success(nil), readAt: now)
-        // Count from now, or the next call would wait again.
-        case .failure: entry.readAt = node.wall()
-        }
-        let fresh = entry
-        entries.withLockedValue {
-            if $0.count >= Self.capacity { $0.removeAll(keepingCapacity: true) }
-            $0[user] = fresh
-        }
-        return fresh
-    }
 }

@@ -4,8 +4,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// The cluster's API keys as partition 0 had them less than a second ago. A key speaks for every user, so unlike
-/// `AccountGate` this does not fall back on older knowledge: without an answer, keys do not work.
+/// The cluster's API keys as partition 0 had them less than a second ago. Without an answer, keys do not work.
 actor APIKeyCache {
     /// Nanoseconds.
     private static let lifetime: UInt64 = 800_000_000
