@@ -85,6 +85,28 @@ import Testing
         #expect(desk.session?.messages.last?.change?.kind == .members(MembersChange(added: [cyd])))
     }
 
+    @Test func theBacklogOfALargeChannelLeavesOutChangesOfOtherMembers() throws {
+        let (world, channel, ada, _) = try channel()
+        let cyd = try world.user("cyd")
+        #expect(try world.change(channel, by: "ada", .add, "cyd") == .done)
+        // So many that one read of the log finds nothing else.
+        for _ in 1...70 {
+            #expect(try world.change(channel, by: "ada", .promote, "bob") == .done)
+            #expect(try world.change(channel, by: "ada", .demote, "bob") == .done)
+        }
+        ada.send(to: channel, "hello")
+        #expect(world.run(1_000) { ada.outbox.isEmpty })
+        #expect(try world.change(channel, by: "ada", .promote, "cyd") == .done)
+        #expect(try world.change(channel, by: "ada", .remove, "bob") == .done)
+        let desk = try world.device("cyd", "desk")
+        #expect(desk.session?.messages.map(\.seq) == [2, 143, 144])
+        #expect(desk.session?.messages.first?.change?.kind == .members(MembersChange(added: [cyd])))
+
+        // Once the device has caught up, it hears of everybody.
+        #expect(try world.change(channel, by: "ada", .add, "bob") == .done)
+        #expect(world.run(1_000) { desk.session?.messages.last?.seq == 146 })
+    }
+
     @Test func aFanOutSurvivesDeletionsAndItsLeader() throws {
         let (world, channel, ada, bob) = try channel()
         // Each of these needs a pass of its own, so the last one waits.

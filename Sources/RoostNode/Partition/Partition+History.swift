@@ -128,10 +128,19 @@ extension Partition {
             // Use the current floor, to also report what was removed during the read.
             let lost = partition.state.lost(
                 by: user, in: conversation, after: max(after, page.start), before: page.messages.first?.seq)
-            let messages = page.messages.filter { partition.state.shows($0, to: user) }
+            var messages = page.messages.filter { partition.state.shows($0, to: user) }
+            // Otherwise each member of a large channel would download the ids of all who joined after them.
+            if partition.state.isLarge(conversation) { messages.removeAll { $0.changesOnlyMembers(otherThan: user) } }
             if partition.abandonsDistrusted() { return finish(partition, nil) }
             finish(
                 partition, Backlog(messages: messages, through: isWhole ? head : max(after, reached), lost: lost))
         }
+    }
+}
+
+extension Message {
+    fileprivate func changesOnlyMembers(otherThan user: UserID) -> Bool {
+        guard case .members(let members)? = change?.kind else { return false }
+        return !members.users.contains(user)
     }
 }
