@@ -68,6 +68,8 @@ package final class LogWatch: @unchecked Sendable {
     /// By index - 1: what was first applied there.
     private var applied: [PartitionID: [Item?]] = [:]
     private var leaders: [Term: RaftPeer] = [:]
+    /// Those whose leader has sent an append.
+    private var replicating: Set<Term> = []
     private var commits: [PartitionID: UInt64] = [:]
     private var peers = PeerWatch()
     /// Disks that are not in their machines, or gone with them.
@@ -269,8 +271,11 @@ package final class LogWatch: @unchecked Sendable {
             }
             if state.term == term { peers.confirms(sender, partition, through: index) }
         case .append(let term, _, _, let commit, _):
-            leads(sender, Term(partition: partition, term: term))
-            committed(commit, partition, by: sender, countedIn: term)
+            let current = Term(partition: partition, term: term)
+            leads(sender, current)
+            // Before its first append a leader has no confirmations to count: that commit is from an earlier term.
+            let isFirst = replicating.insert(current).inserted
+            committed(commit, partition, by: sender, countedIn: isFirst ? nil : term)
         case .heartbeat(let term, let commit, _, _):
             leads(sender, Term(partition: partition, term: term))
             committed(commit, partition, by: sender, countedIn: nil)

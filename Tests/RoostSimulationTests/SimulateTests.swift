@@ -40,6 +40,13 @@ import Testing
         #expect(try Self.run(3_008_913, options).breaches.isEmpty)
     }
 
+    /// A leader commits an entry, is deposed before it has told anybody, and is elected again.
+    @Test func aLeaderMayBringACommitFromItsEarlierTerm() throws {
+        var options = Self.short(.mixed, seconds: 5)
+        options.nodes = 3...7
+        #expect(try Self.run(4_020_375, options).breaches.isEmpty)
+    }
+
     /// A leader that answers what it does not know yet: it was asked again in the same instant, and time stood still.
     @Test func whoIsBehindIsNotAskedWithoutAPause() throws {
         let rule = try #require(PlantedRule.all.first { $0.name == "reads-unproven" })
