@@ -13,8 +13,9 @@ struct BenchCommand: AsyncParsableCommand {
             Receivers measure the latency and look for messages that are lost, duplicated or out of order. The exit \
             code is 1 if there are any.
 
-            --compare needs no running cluster. It starts one for each program, runs four standard loads, and \
-            prints a table.
+            --compare needs no running cluster. It starts one for each program on free ports, runs four standard \
+            loads twice, and prints a table. Ratios are relative to the first program. Of the other options, only \
+            --duration applies (default: 8).
 
             --reacting shows what a message costs when everybody in its group reads it and reacts to it.
 
