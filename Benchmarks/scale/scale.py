@@ -9,6 +9,8 @@ All figures are sums over the three nodes. docs/performance.md has results.
 """
 import argparse, asyncio, contextlib, glob, json, os, resource, shutil, subprocess, tempfile, time, urllib.request, uuid
 
+CHANNEL = str(uuid.UUID(int=1, version=4))
+
 
 class Cluster:
     def __init__(self, options):
@@ -85,7 +87,7 @@ def age(options, old):
     print(f"old / new: {old_total / new_total:.2f}")
 
 
-def idle(cluster, options):
+def measure_idle(cluster, options):
     sessions = 0
     for more in [0, *options.sessions]:
         start = sum(cluster.cpu_ms())
@@ -103,6 +105,14 @@ def idle(cluster, options):
         cpu = (sum(cluster.cpu_ms()) - start) / 30
         print(f"{sessions} sessions: {cluster.kilobytes()} kB, {cpu:.1f} ms of CPU a second, "
               f"{opening:.2f} ms to open one", flush=True)
+
+
+def idle(options, directory):
+    """Twice: the first time the devices are new, and each is written to the log."""
+    for devices in ("new", "known"):
+        print(f"{devices} devices", flush=True)
+        with running(options, directory) as cluster:
+            measure_idle(cluster, options)
 
 
 async def call(connection, key, method, path, body):
@@ -136,19 +146,39 @@ async def listen(reader, writer, arrivals):
         payload = await reader.readexactly(length if length < 126 else int.from_bytes(await reader.readexactly(2), "big"))
         if kind == 0x89:
             say(10, payload)
+        elif kind == 0x88:
+            raise SystemExit(f"a session was closed with {int.from_bytes(payload[:2], 'big')} {payload[2:].decode()}")
         elif kind == 0x81 and (frame := json.loads(payload))["op"] == "message":
             arrivals.append(time.monotonic())
             say(1, b'{"op":"ack","n":%d}' % frame["n"])
 
 
-async def channel(cluster, options):
-    made = subprocess.check_output([cluster.roost, "apikeys", "create", "--name", f"scale-{os.getpid()}"], text=True)
-    key, talk = made[made.index("rk_"):].split()[0], str(uuid.UUID(int=1, version=4))
-    arrivals, listeners = [], []
-    await asyncio.sleep(1)
+async def once(cluster, key, method, path, body):
+    return await call(await asyncio.open_connection("127.0.0.1", cluster.ports[0]), key, method, path, body)
 
-    async def once(key, method, path, body):
-        return await call(await asyncio.open_connection("127.0.0.1", cluster.ports[0]), key, method, path, body)
+
+async def api_key(cluster):
+    made = subprocess.check_output([cluster.roost, "apikeys", "create", "--name", f"scale-{time.time_ns()}"], text=True)
+    await asyncio.sleep(1)  # until all nodes know it
+    return made[made.index("rk_"):].split()[0]
+
+
+async def fill_channel(cluster, options):
+    key = await api_key(cluster)
+    await each(cluster, range(options.members), lambda c, n: call(c, key, "PUT", f"/server/users/user{n}", {}))
+    owner = (await once(cluster, key, "POST", "/server/tokens", dict(user="user0")))["access_token"]
+    await once(cluster, owner, "POST", "/conversations", dict(id=CHANNEL, type="channel", name="news"))
+    for first in range(0, options.members, 1000):
+        start, users = sum(cluster.cpu_ms()), [f"user{n}" for n in range(options.members)[first:first + 1000]]
+        await once(cluster, owner, "POST", f"/conversations/{CHANNEL}/members", dict(action="add", user_ids=users))
+        if first % 10_000 == 9_000:
+            print(f"adding 1,000 members to {first}: {sum(cluster.cpu_ms()) - start:.0f} ms of CPU", flush=True)
+    await asyncio.sleep(2)  # until all rows are written, so that the next start has nothing to apply
+
+
+async def measure_channel(cluster, options):
+    key, arrivals, listeners = await api_key(cluster), [], []
+    message = {"as": "user0", "conversation_id": CHANNEL, "content": "x" * 256}
 
     async def connect(connection, number):
         user = await call(connection, key, "POST", "/server/tokens", dict(user=f"user{number}"))
@@ -167,33 +197,41 @@ async def channel(cluster, options):
         for _ in range(count):
             arrivals.clear()
             sent = time.monotonic()
-            await once(key, "POST", "/server/messages", {"as": "user0", "conversation_id": talk, "content": "x" * 256})
+            await once(cluster, key, "POST", "/server/messages", message)
             await asyncio.sleep(2)
             assert len(arrivals) == len(listeners), f"{len(arrivals)} of {len(listeners)} arrived"
             slowest = max([slowest, *(arrival - sent for arrival in arrivals)])
         return [round((now - then) / count) for now, then in zip(cluster.cpu_ms(), start)], round(slowest * 1e3)
 
-    if not os.path.exists("filled"):
-        await each(cluster, range(options.members), lambda c, n: call(c, key, "PUT", f"/server/users/user{n}", {}))
-        owner = (await once(key, "POST", "/server/tokens", dict(user="user0")))["access_token"]
-        await once(owner, "POST", "/conversations", dict(id=talk, type="channel", name="news"))
-        for first in range(0, options.members, 1000):
-            start, users = sum(cluster.cpu_ms()), [f"user{n}" for n in range(options.members)[first:first + 1000]]
-            await once(owner, "POST", f"/conversations/{talk}/members", dict(action="add", user_ids=users))
-            if first % 10_000 == 9_000:
-                print(f"adding 1,000 members to {first}: {sum(cluster.cpu_ms()) - start:.0f} ms of CPU", flush=True)
-        open("filled", "w").close()
+    async def beside_others(count, what):
+        load = cluster.load("--pairs 8 --rate 200 --warmup 1 --duration 10 --users-file others.json --json")
+        await asyncio.sleep(3)
+        cpu, _ = await post(count) if count else (None, None)
+        report = json.loads(await asyncio.to_thread(load.stdout.read))
+        print(f"other users' latency beside {what}: {report['delivery_ms']}", flush=True)
+        return cpu
+
+    await beside_others(0, "nothing")
+    cpu = await beside_others(1, "the first message, which loads the channel")
+    print(f"that message: {cpu} ms of CPU at the nodes, the other users' share included", flush=True)
     for online in (1, min(options.online, options.members - 1)):
         await each(cluster, range(len(listeners) + 1, online + 1), connect, at_once=48)
         await asyncio.sleep(4)
         cpu, slowest = await post(3)
         print(f"{online} online: {cpu} ms of CPU per message at the nodes, last delivery after {slowest} ms, "
               f"{cluster.kilobytes()} kB", flush=True)
-    for posts in (0, 4):
-        load = cluster.load("--pairs 8 --rate 200 --warmup 1 --duration 7 --json")
-        await (post(posts) if posts else asyncio.sleep(0))
-        report = json.loads(await asyncio.to_thread(load.stdout.read))
-        print(f"other users' latency beside {posts} such messages: {report['delivery_ms']}", flush=True)
+    await beside_others(0, "nothing")
+    await beside_others(4, "four such messages")
+
+
+def channel(options, directory):
+    """The nodes start again after filling, so that the channel is not in their caches."""
+    if not os.path.exists(f"{directory}/filled"):
+        with running(options, directory) as cluster:
+            asyncio.run(fill_channel(cluster, options))
+        open("filled", "w").close()
+    with running(options, directory) as cluster:
+        asyncio.run(measure_channel(cluster, options))
 
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
@@ -215,8 +253,4 @@ parser.add_argument("--search", choices=["on", "off"], default="on")
 options = parser.parse_args()
 resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 with tempfile.TemporaryDirectory() as temporary:
-    if options.what == "age":
-        age(options, options.directory or temporary)
-    else:
-        with running(options, options.directory or temporary) as cluster:
-            idle(cluster, options) if options.what == "idle" else asyncio.run(channel(cluster, options))
+    dict(idle=idle, channel=channel, age=age)[options.what](options, options.directory or temporary)
