@@ -55,26 +55,23 @@ let package = Package(
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
     ],
     targets: [
-        .target(name: "RoostModel", dependencies: [crypto, nioCore], swiftSettings: hot),
+        .target(name: "RoostBase", dependencies: [crypto, nioCore], swiftSettings: hot),
+        .target(name: "RoostModel", dependencies: ["RoostBase", nioCore], swiftSettings: hot),
         .target(name: "RoostProtocol", dependencies: ["RoostModel", nioCore], swiftSettings: hot),
+        .target(name: "RoostCore", dependencies: ["RoostBase", nioCore, deque], swiftSettings: hot),
         .target(
-            name: "RoostCluster", dependencies: ["RoostModel", "RoostProtocol", nioCore, deque],
-            swiftSettings: hot),
-        .target(
-            name: "RoostConsensus",
-            dependencies: ["RoostModel", "RoostProtocol", "RoostCluster", nioCore, deque],
+            name: "RoostChat", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", nioCore, deque],
             swiftSettings: hot),
         .target(
             name: "RoostStorage",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", nioCore,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore,
                 .product(name: "GRDB", package: "GRDB.swift"), .product(name: "GRDBSQLite", package: "GRDB.swift"),
             ], swiftSettings: hot),
         .target(
             name: "RoostNode",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", nioCore, deque,
-                ordered,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", nioCore, deque, ordered,
                 logging,
             ], swiftSettings: hot),
         .target(name: "RoostHTTP", dependencies: [nioCore, nioPosix, nioHTTP1, nioSSL], swiftSettings: settings),
@@ -82,18 +79,16 @@ let package = Package(
         .target(
             name: "RoostServer",
             dependencies: [
-                "WebFiles", "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage",
-                "RoostNode", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto,
-                nioTLS, .product(name: "X509", package: "swift-certificates"),
+                "WebFiles", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
+                "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto, nioTLS,
+                .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),
-                .product(name: "CryptoExtras", package: "swift-crypto"),
-                .product(name: "JWTKit", package: "jwt-kit"),
+                .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "JWTKit", package: "jwt-kit"),
             ], swiftSettings: settings),
         .target(
             name: "RoostSimulation",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode", nioCore,
-                logging,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", nioCore, logging,
             ], swiftSettings: hot),
         .target(
             name: "RoostClient",
@@ -103,50 +98,50 @@ let package = Package(
         .executableTarget(
             name: "RoostCLI",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation",
-                "RoostHTTP", nioCore, nioPosix, logging,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer", "RoostSimulation",
+                "RoostClient", nioCore, nioPosix, logging,
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Histogram", package: "hdrhistogram-swift"),
             ], swiftSettings: settings),
         .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: settings),
         .testTarget(
-            name: "RoostModelTests", dependencies: ["RoostModel"], swiftSettings: settings),
+            name: "RoostModelTests", dependencies: ["RoostModel", "RoostCore"], swiftSettings: settings),
         .testTarget(
-            name: "RoostProtocolTests", dependencies: ["RoostModel", "RoostProtocol", nioCore], exclude: ["Vectors"],
+            name: "RoostProtocolTests",
+            dependencies: ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore], exclude: ["Vectors"],
             swiftSettings: settings),
         .testTarget(
-            name: "RoostClusterTests",
-            dependencies: ["RoostModel", "RoostProtocol", "RoostCluster", "RoostTesting", nioCore],
+            name: "RoostChatTests",
+            dependencies: ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore],
             swiftSettings: hot),
         .testTarget(
-            name: "RoostConsensusTests",
-            dependencies: ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostTesting", nioCore],
+            name: "RoostCoreTests",
+            dependencies: ["RoostCore", "RoostTesting", nioCore],
             exclude: ["Raft/Transcripts"], swiftSettings: hot),
         .testTarget(
             name: "RoostStorageTests",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostConsensus", nioCore, "RoostStorage",
+                "RoostModel", "RoostCore", "RoostChat", "RoostStorage", nioCore,
                 .product(name: "GRDB", package: "GRDB.swift"),
             ],
             swiftSettings: settings),
         .testTarget(
             name: "RoostNodeTests",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", nioCore, "RoostStorage", "RoostNode",
-                "RoostSimulation",
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", nioCore,
             ], swiftSettings: settings),
         .testTarget(
             name: "RoostSimulationTests",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", nioCore, "RoostStorage", "RoostNode",
-                "RoostSimulation", "RoostTesting",
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostSimulation",
+                "RoostTesting", nioCore,
             ], swiftSettings: settings),
         .testTarget(
             name: "RoostServerTests",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode",
-                "RoostServer", "RoostTesting", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto,
-                "RoostHTTP", .product(name: "NIOEmbedded", package: "swift-nio"),
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostHTTP", "RoostServer",
+                "RoostTesting", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto,
+                .product(name: "NIOEmbedded", package: "swift-nio"),
             ], swiftSettings: settings),
         .testTarget(
             name: "RoostClientTests",
@@ -164,10 +159,7 @@ let package = Package(
         .testTarget(name: "RoostTidyTests", swiftSettings: settings),
         .testTarget(
             name: "RoostProcessTests",
-            dependencies: [
-                "RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostTesting",
-                nioCore, nioPosix,
-            ],
+            dependencies: ["RoostModel", "RoostClient", "RoostCLI", "RoostTesting", nioCore, nioPosix],
             swiftSettings: settings),
     ],
     // For `#embed`.

@@ -45,3 +45,22 @@ public enum MembershipAction: UInt8, Sendable, NamedCase {
     case promote = 3
     case demote = 4
 }
+
+public enum ConversationKind {}
+
+/// A conversation; of `direct` and `self` ones UUIDv5 of the users' ids.
+public typealias ConversationID = Identifier<ConversationKind>
+
+private let conversationNamespace = UUID128(high: 0x2b7d_9e84_41c6_5a0f, low: 0x93e8_56d1_0fb2_c47a)
+
+extension Identifier where Kind == ConversationKind {
+    /// The `direct` conversation of two users, or the `self` conversation where both are one.
+    public init(direct a: UserID, _ b: UserID) {
+        let first = min(a, b)
+        let second = max(a, b)
+        self.init(UUID128.version5(namespace: conversationNamespace, name: first.uuid.bytes + second.uuid.bytes))
+    }
+
+    /// Of the kind that `direct` and `self` conversations have (UUID version 5), which anybody can work out.
+    public var isDerived: Bool { uuid.high >> 12 & 0xf == 5 }
+}

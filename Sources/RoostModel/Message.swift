@@ -1,9 +1,12 @@
 public import NIOCore
+@_exported import RoostBase
 
 /// A message, or a change of an earlier one: an event of a conversation's log.
 public struct Message: Sendable, Equatable {
     /// Valid seqs. Both neighbours of each must fit SQLite's signed integers.
     public static let seqs: ClosedRange<UInt64> = 1...UInt64(Int64.max) - 1
+    /// In bytes of UTF-8.
+    package static let maxType = 64
 
     public var id: MessageID
     public var conversation: ConversationID
@@ -102,3 +105,7 @@ extension Identifier where Kind == UserKind {
     /// Stands for all members of a conversation where somebody is mentioned.
     public static var everybody: UserID { UserID(.zero) }
 }
+
+public enum MessageKind {}
+/// A message, chosen by its sender; identity is (conversation, sender, id).
+public typealias MessageID = Identifier<MessageKind>

@@ -1,5 +1,5 @@
+internal import RoostChat
 package import RoostModel
-import RoostProtocol
 
 /// The contents of `cluster.json`, with every setting's default. Sizes are in bytes.
 package struct ClusterConfig: Sendable, Equatable {

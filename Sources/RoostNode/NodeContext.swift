@@ -1,6 +1,5 @@
 package import Logging
 package import RoostModel
-import RoostProtocol
 package import RoostStorage
 import Synchronization
 

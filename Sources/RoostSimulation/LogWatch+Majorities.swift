@@ -1,6 +1,5 @@
-import RoostConsensus
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Checks which entries are on a majority of the voting disks.
 ///

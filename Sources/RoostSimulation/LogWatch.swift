@@ -1,8 +1,8 @@
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+package import RoostCore
 package import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostStorage
 
 /// Watches every commit to know what is synced on each disk, and checks the nodes' messages against it: Raft's

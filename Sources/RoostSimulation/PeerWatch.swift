@@ -1,5 +1,5 @@
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Checks that a Raft peer keeps what it has confirmed, and never returns after its removal. `LogWatch` feeds it.
 struct PeerWatch {

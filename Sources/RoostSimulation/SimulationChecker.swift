@@ -1,6 +1,6 @@
 import RoostModel
 import RoostNode
-import RoostProtocol
+internal import RoostProtocol
 
 /// Checks the guarantees from outside, by comparing what devices sent and received with the final logs.
 package struct SimulationChecker {

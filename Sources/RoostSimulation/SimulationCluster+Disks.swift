@@ -1,6 +1,6 @@
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 import RoostNode
-import RoostProtocol
 
 /// Which disks a cluster could lose: as the replicas themselves have committed it.
 extension SimulationCluster {

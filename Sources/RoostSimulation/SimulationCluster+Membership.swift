@@ -1,6 +1,6 @@
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostStorage
 
 /// Nodes that join, leave and are removed while the cluster runs.

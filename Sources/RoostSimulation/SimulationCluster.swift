@@ -1,9 +1,9 @@
 package import Logging
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+package import RoostCore
 package import RoostModel
 package import RoostNode
-import RoostProtocol
 package import RoostStorage
 
 /// Whole nodes, actors included, in one process on one seed: started, killed, stopped and started again on the same

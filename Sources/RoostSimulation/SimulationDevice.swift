@@ -1,4 +1,5 @@
 import NIOCore
+package import RoostChat
 package import RoostModel
 package import RoostNode
 package import RoostProtocol

@@ -1,8 +1,8 @@
 import NIOCore
-import RoostCluster
-package import RoostModel
+package import RoostChat
+package import RoostCore
+internal import RoostModel
 package import RoostNode
-package import RoostProtocol
 
 /// The links between simulated nodes: frames go through the real codec, in order on each lane, with a delay drawn for
 /// each batch. A link can break, be cut, fall silent in one direction or both, or be slow; a killed node's links break

@@ -1,6 +1,5 @@
 package import RoostModel
 import RoostNode
-import RoostProtocol
 
 /// One seed: a cluster, its users and its faults; then everything is healed, and has to come right.
 package struct SimulationRun {

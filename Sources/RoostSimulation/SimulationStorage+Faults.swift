@@ -1,4 +1,5 @@
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 import RoostStorage
 
 /// What a disk does to a node, for scenarios.

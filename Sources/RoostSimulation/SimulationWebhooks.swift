@@ -1,7 +1,8 @@
 import NIOCore
+package import RoostChat
 import RoostModel
 package import RoostNode
-package import RoostProtocol
+internal import RoostProtocol
 
 /// The application's server that the nodes of a simulation post their webhooks to.
 package final class SimulationWebhooks: @unchecked Sendable {

@@ -1,4 +1,5 @@
-import RoostProtocol
+internal import RoostChat
+internal import RoostCore
 
 extension PeerFrame {
     /// What a line of the trace calls it.

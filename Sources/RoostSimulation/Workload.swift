@@ -1,4 +1,5 @@
 import NIOCore
+internal import RoostChat
 import RoostModel
 import RoostNode
 import RoostProtocol

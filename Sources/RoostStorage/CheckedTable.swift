@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+internal import RoostCore
 import RoostModel
 
 /// The tables beside the log, whose rows end with a CRC-32C of the other columns, in the order given here. The primary key

@@ -1,4 +1,5 @@
 import Foundation
+internal import RoostCore
 import RoostModel
 import Synchronization
 

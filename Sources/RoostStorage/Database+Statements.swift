@@ -1,7 +1,7 @@
 import GRDB
 import NIOCore
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// One call per statement. Code that runs for every message keeps a `BoundStatement` instead.
 extension Database {

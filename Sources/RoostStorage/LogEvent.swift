@@ -1,5 +1,5 @@
+package import RoostChat
 package import RoostModel
-package import RoostProtocol
 
 /// Something in a partition's log that feeds are told about.
 package struct LogEvent: Sendable, Equatable {

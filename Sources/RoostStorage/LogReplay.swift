@@ -1,6 +1,6 @@
-import RoostConsensus
+internal import RoostChat
+package import RoostCore
 package import RoostModel
-package import RoostProtocol
 
 /// Writes and applies a backup's log as a replica would. That strips the text of messages which were deleted after an
 /// earlier backup had copied them.

@@ -1,7 +1,7 @@
 import GRDB
 import NIOCore
-package import RoostModel
-package import RoostProtocol
+package import RoostCore
+internal import RoostModel
 
 /// The checksum of a log row. It also travels with entries sent for a repair.
 package enum EntryChecksum {

@@ -1,6 +1,6 @@
 import GRDB
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Reads what Raft needs to know about a log at startup, working around damaged rows.
 struct LogSurvey {

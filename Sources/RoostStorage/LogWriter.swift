@@ -1,7 +1,7 @@
 import GRDB
 import NIOCore
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Writes `log`, `log_index` and `commits` ([0023](../../docs/decisions/0023-log-in-order-of-arrival.md)).
 ///

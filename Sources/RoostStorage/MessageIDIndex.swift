@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// One conversation's rows in `message_ids`, which map the hash of a message id to its seq.
 ///

@@ -1,3 +1,4 @@
+package import RoostCore
 package import RoostModel
 
 /// A page of a conversation's log.

@@ -1,7 +1,8 @@
 import GRDB
 import NIOCore
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// The `kind` column of `message_changes`.
 typealias ChangeKind = MessageChange.Kind.Tag

@@ -1,6 +1,6 @@
-package import RoostConsensus
+package import RoostChat
+package import RoostCore
 package import RoostModel
-package import RoostProtocol
 
 /// What one partition writes in a batch. Parts are written in the order given here.
 package struct PartitionWrite: Sendable {

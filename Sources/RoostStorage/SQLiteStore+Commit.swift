@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
-package import RoostModel
-import RoostProtocol
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 import Synchronization
 
 /// One partition's writes in a batch, merged, apart from log entries. Only the last version of a row is written.

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 
 extension SQLiteStore {
     /// Simulates a failing disk: flips one bit in a log row's body. `number` picks the row and the bit. Returns the

@@ -1,7 +1,8 @@
 import GRDB
 import NIOCore
+internal import RoostChat
+package import RoostCore
 package import RoostModel
-import RoostProtocol
 
 extension SQLiteStore {
     /// Keeps a batch of ordinary messages below the 100 kB that many web frameworks accept by default.

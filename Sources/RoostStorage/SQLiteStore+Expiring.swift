@@ -1,5 +1,6 @@
 import GRDB
-import RoostConsensus
+internal import RoostChat
+package import RoostCore
 package import RoostModel
 
 /// Expired messages that have not been deleted yet.

@@ -1,7 +1,7 @@
 import GRDB
-package import RoostConsensus
+package import RoostChat
+package import RoostCore
 package import RoostModel
-package import RoostProtocol
 
 /// Finds messages by id. `message_ids` holds a hash of the id; the id itself and the sender are in the log.
 extension SQLiteStore {

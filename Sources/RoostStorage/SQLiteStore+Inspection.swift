@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 
 /// Inspection and fault injection, for tests and simulations.
 extension SQLiteStore {

@@ -1,8 +1,7 @@
 import GRDB
 import NIOCore
-import RoostConsensus
-package import RoostModel
-package import RoostProtocol
+package import RoostCore
+internal import RoostModel
 
 extension SQLiteStore {
     /// Stops before a damaged row or a gap. Throws `.damagedEntry` if that is the first row.

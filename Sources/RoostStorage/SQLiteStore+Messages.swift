@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+package import RoostCore
 package import RoostModel
-import RoostProtocol
 
 extension SQLiteStore {
     package func page(_ query: MessageQuery) throws(StoreError) -> MessagePage {

@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 extension SQLiteStore {
     /// Strips an entry from another replica if its text was already removed here: that replica may lag behind. A

@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
-package import RoostModel
-import RoostProtocol
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 
 extension SQLiteStore {
     package func loadFacts() throws(StoreError) -> NodeFacts? {

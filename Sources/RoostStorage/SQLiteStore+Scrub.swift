@@ -1,7 +1,7 @@
 import GRDB
 import NIOCore
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 extension SQLiteStore {
     package func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep {

@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-package import RoostConsensus
+package import RoostChat
+package import RoostCore
 package import RoostModel
-package import RoostProtocol
 import Synchronization
 
 /// What a user looks for in a partition.

@@ -1,7 +1,7 @@
 import GRDB
-package import RoostConsensus
+package import RoostChat
+package import RoostCore
 package import RoostModel
-import RoostProtocol
 
 /// Messages are counted by their numbers. Mentions and messages that are gone are counted row by row, and others choose
 /// how many there are, so both have a limit.

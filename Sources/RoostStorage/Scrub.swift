@@ -1,4 +1,5 @@
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 
 /// The last row that a scrub has checked. Tables are read in order, starting with the log.
 package struct ScrubPlace: Sendable, Equatable {

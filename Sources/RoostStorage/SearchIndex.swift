@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 import Synchronization
 

@@ -1,6 +1,7 @@
 import GRDB
-package import RoostModel
-import RoostProtocol
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 
 /// The keys of `names`, by which people are found: their username and their name, from each word or glyph on. Only that
 /// table and queries use them, so a new Unicode version can at worst miss some names.

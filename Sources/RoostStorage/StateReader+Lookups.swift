@@ -1,6 +1,6 @@
 import GRDB
 import NIOCore
-package import RoostConsensus
+package import RoostChat
 import RoostModel
 import RoostProtocol
 

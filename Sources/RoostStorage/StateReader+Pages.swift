@@ -1,7 +1,7 @@
 import GRDB
-package import RoostConsensus
+package import RoostChat
+package import RoostCore
 package import RoostModel
-package import RoostProtocol
 
 /// Lists and sweeps read the tables a page at a time, and leave the cache alone.
 extension StateReader {

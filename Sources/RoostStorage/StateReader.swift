@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Reads one partition's state tables in key order. Throws `.damagedState` for a wrong checksum, and `.internalError`
 /// for an intact row that cannot be decoded.

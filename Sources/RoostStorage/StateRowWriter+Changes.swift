@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Stores changes to messages. Replaced text is stripped from the log in the same transaction.
 extension StateRowWriter {

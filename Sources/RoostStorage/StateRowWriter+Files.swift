@@ -1,7 +1,8 @@
 import GRDB
 import NIOCore
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 extension StateRowWriter {
     func write(_ record: FileRecord, _ partition: PartitionID) throws {

@@ -1,6 +1,7 @@
 import NIOCore
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 extension StateRowWriter {
     func write(_ setup: PushSetup, _ partition: PartitionID) throws {

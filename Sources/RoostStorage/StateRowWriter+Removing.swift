@@ -1,6 +1,7 @@
 import GRDB
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Deletes state rows.
 extension StateRowWriter {

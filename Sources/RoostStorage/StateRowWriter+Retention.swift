@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Retention. It runs in the transaction that applies its entry, so log and tables agree after any crash.
 extension StateRowWriter {

@@ -1,6 +1,7 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 import RoostProtocol
 

@@ -1,4 +1,5 @@
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 
 /// A write on its way to the disk.
 package struct PendingWrite: Sendable {

@@ -1,8 +1,7 @@
 import Foundation
 import NIOCore
-import RoostCluster
-package import RoostModel
-import RoostProtocol
+package import RoostCore
+internal import RoostModel
 import Synchronization
 
 /// The production storage: one writer thread and a few reader threads, outside the cooperative pool.

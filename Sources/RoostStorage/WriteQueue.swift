@@ -1,7 +1,7 @@
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// The writes that wait for their transaction: what may enter, when the next batch is due and what is in it. Times are
 /// monotonic, in nanoseconds.

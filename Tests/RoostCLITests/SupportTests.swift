@@ -2,7 +2,6 @@ import Foundation
 import NIOCore
 import RoostClient
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostCLI

@@ -1,5 +1,5 @@
+import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 @testable import RoostNode

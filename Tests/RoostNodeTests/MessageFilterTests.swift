@@ -1,6 +1,6 @@
-import RoostConsensus
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostNode

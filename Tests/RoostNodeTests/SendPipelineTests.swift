@@ -1,6 +1,7 @@
 import NIOCore
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostNode

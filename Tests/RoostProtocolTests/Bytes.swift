@@ -1,5 +1,7 @@
 import NIOCore
 
+@testable import RoostChat
+@testable import RoostCore
 @testable import RoostProtocol
 
 /// A value's encoding in a buffer of its own.
@@ -35,7 +37,10 @@ func decodeFrame(_ wire: ByteBuffer) throws -> PeerFrame? {
 extension PeerFrameCodec {
     /// A frame of any kind, named after its case.
     static func sample(from source: inout SampleSource) -> PeerFrame {
-        let frame = source.pick(PeerFrame.kinds).sample(using: &source)
+        let kind = source.pick(PeerFrame.kinds)
+        let frame =
+            (kind as? any FrameBody.Type)?.sample(using: &source)
+            ?? (kind as! any FrameItem.Type).sample(using: &source)
         source.kinds.insert(Mirror(reflecting: frame).children.first?.label ?? "\(frame)", at: 0)
         return frame
     }
@@ -47,8 +52,25 @@ extension ClientFrame {
 
     /// An operation of any kind, named after its `op`.
     static func sample(from source: inout SampleSource) -> ClientFrame {
-        let operation = source.pick(operations).sample(using: &source)
+        let operation = (source.pick(operations) as! any SampledOperation.Type).sample(using: &source)
         source.kinds = [operation.op]
         return operation.frame
+    }
+}
+
+extension FrameBody {
+    static func sample(using source: inout SampleSource) -> PeerFrame { source.sample(Self.self).frame }
+}
+
+extension FrameItem {
+    static func sample(using source: inout SampleSource) -> PeerFrame { frame(source.sample()) }
+}
+
+extension HandshakeCodec {
+    /// For tests: frames of all kinds.
+    static func sample(from source: inout SampleSource) -> HandshakeFrame {
+        source.sample { source throws(PeerCodecError) in
+            try readBody(source.readTag("handshake frame", as: Tag.self), from: &source)
+        }
     }
 }

@@ -2,6 +2,8 @@ import NIOCore
 import RoostModel
 import Testing
 
+@testable import RoostChat
+@testable import RoostCore
 @testable import RoostProtocol
 
 @Suite("Frames of clients")

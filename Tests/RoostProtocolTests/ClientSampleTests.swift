@@ -2,6 +2,8 @@ import NIOCore
 import RoostModel
 import Testing
 
+@testable import RoostChat
+@testable import RoostCore
 @testable import RoostProtocol
 
 /// Random values of every operation that a client can send.

@@ -2,7 +2,8 @@ import NIOCore
 import RoostModel
 import Testing
 
-@testable import RoostProtocol
+@testable import RoostChat
+@testable import RoostCore
 
 @Suite("Commands, results, entries and the founding record")
 struct CommandCodecTests {

@@ -1,5 +1,6 @@
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import Testing
 
 @Suite struct DeferredSyncTests {

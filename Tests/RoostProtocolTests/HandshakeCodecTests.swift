@@ -2,7 +2,8 @@ import NIOCore
 import RoostModel
 import Testing
 
-@testable import RoostProtocol
+@testable import RoostChat
+@testable import RoostCore
 
 @Suite("Handshake frames")
 struct HandshakeCodecTests {

@@ -1,6 +1,5 @@
 import NIOCore
 import RoostModel
-import RoostProtocol
 
 /// Values with numbers that are easy to find.
 enum Samples {

@@ -3,6 +3,8 @@ import NIOCore
 import RoostModel
 import Testing
 
+@testable import RoostChat
+@testable import RoostCore
 @testable import RoostProtocol
 
 /// What a read is answered, with the read's tag before it: its type follows from what was asked.
@@ -118,7 +120,7 @@ struct VectorTests {
         guard let value = try? decode(&rest), rest.readableBytes == 0, encoded({ encode(value, &$0) }) == wire else {
             return nil
         }
-        let text = "\(value)".replacing("RoostProtocol.", with: "").replacing("RoostModel.", with: "")
+        let text = "\(value)".replacing(/Roost(Base|Core|Model|Protocol|Chat)\./, with: "")
         return "\(name) \(hex(wire)) \(text)"
     }
 }

@@ -1,8 +1,9 @@
 import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostNode

@@ -1,9 +1,10 @@
 import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

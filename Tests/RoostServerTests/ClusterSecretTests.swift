@@ -1,9 +1,10 @@
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

@@ -1,8 +1,8 @@
 import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
+import RoostChat
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostNode

@@ -1,7 +1,7 @@
 import NIOConcurrencyHelpers
 import NIOCore
+import RoostChat
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostNode

@@ -1,6 +1,6 @@
 import NIOHTTP1
+import RoostChat
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

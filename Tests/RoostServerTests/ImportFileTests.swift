@@ -1,7 +1,6 @@
 import Foundation
 import NIOCore
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

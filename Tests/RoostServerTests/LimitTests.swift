@@ -2,9 +2,9 @@ import Logging
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
+import RoostChat
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

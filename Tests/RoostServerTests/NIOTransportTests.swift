@@ -1,8 +1,9 @@
 import NIOCore
 import NIOPosix
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

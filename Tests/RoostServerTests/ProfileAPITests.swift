@@ -2,7 +2,6 @@ import Foundation
 import NIOConcurrencyHelpers
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

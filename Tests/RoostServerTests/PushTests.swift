@@ -3,7 +3,7 @@ import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
-import RoostCluster
+import RoostChat
 import RoostModel
 import RoostNode
 import RoostProtocol

@@ -1,4 +1,3 @@
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

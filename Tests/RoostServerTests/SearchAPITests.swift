@@ -1,8 +1,8 @@
 import NIOConcurrencyHelpers
 import NIOCore
+import RoostChat
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

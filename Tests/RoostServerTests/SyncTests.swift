@@ -4,6 +4,8 @@ import RoostModel
 import RoostNode
 import Testing
 
+@testable import RoostChat
+@testable import RoostCore
 @testable import RoostProtocol
 @testable import RoostServer
 

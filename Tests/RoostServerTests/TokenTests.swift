@@ -1,13 +1,11 @@
 import Crypto
 import Foundation
-internal import NIOConcurrencyHelpers
 import NIOConcurrencyHelpers
 import NIOCore
-internal import NIOHTTP1
 import NIOHTTP1
+import RoostChat
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

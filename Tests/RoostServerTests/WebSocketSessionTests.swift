@@ -3,7 +3,6 @@ import NIOConcurrencyHelpers
 import NIOCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

@@ -2,9 +2,9 @@ import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import RoostChat
 import RoostModel
 import RoostNode
-import RoostProtocol
 import Testing
 
 @testable import RoostServer

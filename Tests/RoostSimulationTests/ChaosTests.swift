@@ -1,6 +1,7 @@
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting

@@ -1,7 +1,7 @@
-import RoostConsensus
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting

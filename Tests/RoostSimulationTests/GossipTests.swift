@@ -1,4 +1,3 @@
-import RoostCluster
 import RoostTesting
 import Testing
 

@@ -1,6 +1,6 @@
 import NIOCore
+import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting

@@ -1,6 +1,5 @@
 import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting

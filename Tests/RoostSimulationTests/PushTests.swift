@@ -1,8 +1,8 @@
 import NIOCore
-import RoostCluster
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing

@@ -1,6 +1,6 @@
+import RoostChat
 import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting

@@ -1,7 +1,7 @@
 import NIOCore
+import RoostChat
 import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing

@@ -1,4 +1,5 @@
 import NIOCore
+import RoostCore
 import RoostModel
 import RoostNode
 import RoostProtocol

@@ -1,5 +1,5 @@
+import RoostChat
 import RoostModel
-import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing

@@ -1,8 +1,9 @@
 import Foundation
 import NIOCore
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
-import RoostProtocol
 import RoostSimulation
 import Testing
 

@@ -1,8 +1,7 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+import RoostChat
 import RoostModel
-import RoostProtocol
 import RoostStorage
 import Testing
 

@@ -1,7 +1,5 @@
 import Foundation
-import RoostConsensus
 import RoostModel
-import RoostProtocol
 import RoostStorage
 import Testing
 

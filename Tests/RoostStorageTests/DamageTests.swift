@@ -1,8 +1,7 @@
 import Foundation
 import NIOCore
-import RoostConsensus
+import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 import Testing
 

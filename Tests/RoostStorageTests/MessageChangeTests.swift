@@ -1,7 +1,7 @@
 import NIOCore
-import RoostConsensus
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostStorage

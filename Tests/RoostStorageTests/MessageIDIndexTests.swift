@@ -1,7 +1,5 @@
 import GRDB
-import RoostConsensus
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostStorage

@@ -1,8 +1,8 @@
 import GRDB
 import NIOCore
-import RoostConsensus
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostStorage

@@ -1,7 +1,6 @@
 import GRDB
-import RoostConsensus
+import RoostChat
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostStorage

@@ -1,8 +1,8 @@
 import Foundation
 import NIOCore
-import RoostConsensus
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 import Testing
 

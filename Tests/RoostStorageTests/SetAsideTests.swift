@@ -1,7 +1,6 @@
 import Foundation
-import RoostConsensus
+import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 import Testing
 

@@ -1,8 +1,7 @@
 import Foundation
 import GRDB
-import RoostConsensus
+import RoostChat
 import RoostModel
-import RoostProtocol
 import Testing
 
 @testable import RoostStorage

@@ -1,5 +1,4 @@
 import RoostModel
-import RoostProtocol
 import RoostStorage
 import Synchronization
 import Testing

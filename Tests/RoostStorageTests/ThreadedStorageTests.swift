@@ -1,7 +1,7 @@
 import Foundation
-import RoostConsensus
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 import Synchronization
 import Testing

@@ -1,5 +1,4 @@
 import Foundation
-import RoostConsensus
 import RoostModel
 import RoostStorage
 import Testing

@@ -1,8 +1,8 @@
 internal import ArgumentParser
 internal import Foundation
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 internal import RoostServer
 
 struct RecoverCommand: AsyncParsableCommand {

@@ -3,7 +3,6 @@ internal import Foundation
 internal import NIOCore
 internal import RoostClient
 internal import RoostModel
-internal import RoostProtocol
 
 struct WebSocketCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

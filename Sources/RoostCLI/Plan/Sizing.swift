@@ -1,4 +1,4 @@
-internal import RoostProtocol
+internal import RoostCore
 
 /// The smallest cluster that carries a load at its peak with one node down.
 struct Sizing {

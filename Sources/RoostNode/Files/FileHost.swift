@@ -1,5 +1,6 @@
+package import RoostChat
+package import RoostCore
 package import RoostModel
-package import RoostProtocol
 
 /// Keeps the bytes of files for a node, which itself knows only their records. Called on the core executor, so no method
 /// may wait for the disk.

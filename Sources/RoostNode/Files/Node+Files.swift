@@ -1,5 +1,6 @@
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// A file's record lists the messages that name it. They are in other partitions, which alone know whether the messages
 /// still exist and who may read them.

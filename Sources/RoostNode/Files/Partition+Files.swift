@@ -1,6 +1,6 @@
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// A leader's walk through its files, in search of those that nobody needs any more.

@@ -1,5 +1,5 @@
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Creates a cluster. The node with the lowest id proposes a founding record, and each blank node promises, on disk, to

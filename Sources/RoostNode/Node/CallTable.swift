@@ -1,7 +1,8 @@
 import DequeModule
 import NIOCore
+package import RoostChat
+internal import RoostCore
 import RoostModel
-package import RoostProtocol
 
 /// A request that is routed to the leader of its partition.
 enum CallKind: Sendable {

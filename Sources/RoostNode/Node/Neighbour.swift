@@ -1,3 +1,4 @@
+internal import RoostCore
 import RoostModel
 
 /// What this node knows about a peer beyond SWIM and the ring. Dropped when the peer is removed.

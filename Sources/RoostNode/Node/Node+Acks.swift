@@ -1,5 +1,6 @@
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 struct CursorKey: Hashable, Sendable {
     var user: UserID

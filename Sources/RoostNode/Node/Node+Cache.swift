@@ -1,5 +1,5 @@
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 
 /// The node's account of its replicas' caches.

@@ -1,7 +1,7 @@
 import NIOCore
-import RoostCluster
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Sends this node's proposals and reads to the leader, and retries until they are answered or time out.

@@ -1,7 +1,7 @@
 import Logging
-import RoostCluster
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import Synchronization
 
 /// Compares the wall clock with the peers', so that one wrong clock cannot corrupt timestamps.

@@ -1,8 +1,7 @@
 import Logging
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// A node that is not ready yet.

@@ -1,7 +1,6 @@
-import RoostCluster
-package import RoostConsensus
+package import RoostChat
+package import RoostCore
 package import RoostModel
-package import RoostProtocol
 import RoostStorage
 
 /// Inspection for simulations and tests. Too slow for production.

@@ -1,9 +1,8 @@
 import Logging
 import NIOCore
-import RoostCluster
-import RoostConsensus
+package import RoostChat
+internal import RoostCore
 import RoostModel
-package import RoostProtocol
 
 /// Token signing keys. The leader of partition 0 creates them; its replicas learn them from the log, and other nodes
 /// ask. A new key is used once every live node has it. An old key is removed when its tokens have expired.

@@ -1,8 +1,7 @@
 import Logging
-import RoostCluster
-import RoostConsensus
-package import RoostModel
-package import RoostProtocol
+package import RoostChat
+package import RoostCore
+internal import RoostModel
 import RoostStorage
 
 /// The transport's side: called on the core executor.

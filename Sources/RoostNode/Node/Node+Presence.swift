@@ -1,7 +1,7 @@
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
+internal import RoostProtocol
 
 /// Sends presence updates to subscribed sessions, at the lowest priority.
 extension Node {
@@ -164,6 +164,7 @@ extension Node {
                 continue
             }
             let frames = watch.take(slot, limit: min(room, Self.framesASession), now: now, asks: &asks)
+                .map(PresenceFrame.init)
             room -= frames.count
             if !frames.isEmpty { session.onCore { $0.tell(frames) } }
         }

@@ -1,6 +1,5 @@
 import Logging
-import RoostCluster
-import RoostConsensus
+internal import RoostCore
 import RoostModel
 
 /// Conflicts that only an operator can settle, because no node can tell which side is right.

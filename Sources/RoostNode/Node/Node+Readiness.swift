@@ -1,5 +1,5 @@
 import Logging
-import RoostCluster
+internal import RoostChat
 import RoostModel
 
 /// A node that has started serves its clients as soon as it can. It is ready, which tells a rollout to stop the next

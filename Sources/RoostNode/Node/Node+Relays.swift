@@ -1,7 +1,6 @@
 import NIOCore
-import RoostCluster
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 
 /// Two nodes that have lost the link between them talk through a third that has links with both: proposals, reads,
 /// streams, acknowledgements and presence, over one hop. Each node tells the others whom it has links with, so everyone

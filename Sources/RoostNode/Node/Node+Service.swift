@@ -1,7 +1,8 @@
 import NIOCore
-import RoostCluster
-package import RoostModel
-package import RoostProtocol
+package import RoostChat
+package import RoostCore
+internal import RoostModel
+internal import RoostProtocol
 
 /// What HTTP, WebSocket and admin ask of the node.
 extension Node: NodeService {

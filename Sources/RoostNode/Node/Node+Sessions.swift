@@ -1,9 +1,8 @@
 import DequeModule
 import Logging
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Admission of new sessions.
 struct Entrance {

@@ -1,6 +1,7 @@
 package import NIOCore
+internal import RoostChat
+internal import RoostCore
 package import RoostModel
-import RoostProtocol
 
 /// Produces this node's status report for operators. Calls back on the core executor.
 package typealias StatusWriter = @Sendable (@escaping @Sendable (ByteBuffer) -> Void) -> Void

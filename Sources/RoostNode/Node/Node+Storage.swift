@@ -1,5 +1,5 @@
 import Logging
-import RoostConsensus
+internal import RoostCore
 import RoostModel
 import RoostStorage
 

@@ -1,6 +1,6 @@
 import Logging
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 import RoostProtocol
 

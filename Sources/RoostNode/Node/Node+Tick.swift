@@ -1,6 +1,4 @@
-import RoostCluster
 import RoostModel
-import RoostProtocol
 
 /// Periodic housekeeping.
 extension Node {

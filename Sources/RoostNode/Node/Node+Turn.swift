@@ -1,5 +1,5 @@
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Actors collect what they want to send, propose or write, and the end of the turn does it in batches.

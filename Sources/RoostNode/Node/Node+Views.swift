@@ -1,8 +1,7 @@
 import Logging
-import RoostCluster
-import RoostConsensus
-package import RoostModel
-import RoostProtocol
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 import RoostStorage
 
 extension Node {

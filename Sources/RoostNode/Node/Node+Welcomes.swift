@@ -1,5 +1,6 @@
-package import RoostModel
-import RoostProtocol
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 
 /// Whether somebody may write to a user first.
 package enum Reception: Sendable {

@@ -1,10 +1,9 @@
 import DequeModule
 import Logging
 import NIOCore
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 package import RoostStorage
 
 /// This process as a member of the cluster. It owns the links, partitions and sessions, and routes between them.

@@ -1,7 +1,7 @@
 import DequeModule
 import NIOCore
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 
 /// Queues changes to messages on the leader. A decision reads the message's current state, so each message has one in
 /// progress at most. Reactions are batched: however many people react, readers get one update a second.

@@ -1,4 +1,5 @@
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 import RoostProtocol
 import RoostStorage

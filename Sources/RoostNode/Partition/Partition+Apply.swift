@@ -1,9 +1,8 @@
 import NIOCore
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 extension Partition {

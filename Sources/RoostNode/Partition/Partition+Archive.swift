@@ -1,7 +1,7 @@
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Reads for backups and exports. At the database they take their turns like one more user.

@@ -1,6 +1,5 @@
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
 import RoostModel
 import RoostProtocol
 

@@ -1,7 +1,6 @@
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// The state loads what it lacks by itself, but on the core executor. To keep that short, reads have their rows fetched

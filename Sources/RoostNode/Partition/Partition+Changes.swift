@@ -1,8 +1,6 @@
 import NIOCore
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// The leader's side of changing a message: read its current state, decide, and propose the result.

@@ -1,7 +1,7 @@
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// How far the cleanup of a deleted account has come. Every step can be repeated, so a new leader simply starts over.

@@ -1,6 +1,6 @@
-import RoostConsensus
+internal import RoostChat
 import RoostModel
-import RoostProtocol
+internal import RoostProtocol
 import RoostStorage
 
 /// Reads of a conversation as one of its members sees it.

@@ -1,8 +1,7 @@
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// The leader gathers acknowledgements and read marks, and commits them together.
 extension Partition {

@@ -1,7 +1,6 @@
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Removes devices not seen for `device_expiry_seconds`. The log records a device when it first connects, and then

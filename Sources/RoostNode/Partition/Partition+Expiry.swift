@@ -1,6 +1,6 @@
 import NIOCore
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 struct ExpiryWatch: Sendable {

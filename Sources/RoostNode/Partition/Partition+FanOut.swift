@@ -1,8 +1,7 @@
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Events of one conversation that have more receivers than one step can serve.
 struct FanOut: Sendable {

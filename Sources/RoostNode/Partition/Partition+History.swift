@@ -1,6 +1,5 @@
-import RoostConsensus
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Reads of a conversation's messages.

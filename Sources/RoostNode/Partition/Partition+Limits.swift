@@ -1,6 +1,5 @@
-import RoostConsensus
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 
 extension ClusterConfig.Limits {
     /// Microseconds.

@@ -1,6 +1,6 @@
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Where a message is: what the leader knows of it, and what each replica has.

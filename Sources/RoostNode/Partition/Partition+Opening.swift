@@ -1,10 +1,9 @@
 import DequeModule
 import NIOCore
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// An open request that is being answered, after leadership was proven.
 struct Opening: Sendable {

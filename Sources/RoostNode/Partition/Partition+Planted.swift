@@ -1,8 +1,7 @@
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Deliberate bugs, which prove that the simulator's checkers work.
 extension Partition {

@@ -1,8 +1,7 @@
 import NIOCore
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 extension Partition {

@@ -2,10 +2,9 @@ import DequeModule
 import Logging
 import NIOCore
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Feeds events to the Raft group and performs its actions.

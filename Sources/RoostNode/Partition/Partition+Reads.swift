@@ -1,6 +1,6 @@
 import NIOCore
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 import RoostProtocol
 import RoostStorage

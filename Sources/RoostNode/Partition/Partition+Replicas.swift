@@ -1,7 +1,6 @@
 import Logging
-import RoostConsensus
-package import RoostModel
-import RoostProtocol
+package import RoostCore
+internal import RoostModel
 
 extension Partition {
     /// On the leader: makes one membership change towards having replicas on exactly the wanted nodes and stores.

@@ -1,6 +1,6 @@
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// A retention sweep in progress. It asks the users' leaders for their devices before it proposes new floors.

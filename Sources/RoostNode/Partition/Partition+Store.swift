@@ -1,6 +1,5 @@
-import RoostConsensus
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Runs reads of the database on a reader thread.

@@ -1,7 +1,7 @@
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// A step of a sync: some conversations, and no more messages than are asked for.

@@ -1,10 +1,9 @@
 import DequeModule
 import NIOCore
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// A local replica: a Raft group, its state machine and, on the leader, the streams to the nodes.

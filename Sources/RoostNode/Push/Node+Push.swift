@@ -1,8 +1,8 @@
 import NIOCore
 import OrderedCollections
-import RoostCluster
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// A node's work on push notifications. All of it may be lost: what is owed follows from the replicated state.
 struct PushState {

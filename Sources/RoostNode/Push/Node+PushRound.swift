@@ -1,9 +1,8 @@
 import NIOCore
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// What a node has found out so far about some conversations that are due.
 struct PushRound: Sendable {

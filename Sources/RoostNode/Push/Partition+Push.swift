@@ -1,8 +1,7 @@
 import OrderedCollections
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// What a partition's leader contributes to push notifications.

@@ -1,7 +1,6 @@
 package import NIOCore
-package import RoostCluster
+package import RoostChat
 package import RoostModel
-package import RoostProtocol
 
 /// One notice for one device.
 package struct Push: Sendable {

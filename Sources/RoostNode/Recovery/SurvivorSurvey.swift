@@ -1,7 +1,6 @@
-import RoostCluster
-import RoostConsensus
-package import RoostModel
-package import RoostProtocol
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 package import RoostStorage
 
 /// What one surviving node holds: the input to `UnsafeRecovery`.

@@ -1,8 +1,6 @@
 import NIOCore
-import RoostCluster
-import RoostConsensus
-package import RoostModel
-package import RoostProtocol
+package import RoostCore
+internal import RoostModel
 package import RoostStorage
 
 /// The operator's last resort when a partition has permanently lost a majority of its stores. The survivors continue

@@ -1,7 +1,7 @@
 import Logging
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Nodes tell each other which partitions they are unfit to lead, so that leadership goes to healthy replicas.

@@ -1,8 +1,8 @@
 import Logging
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Fetches damaged log rows from other replicas, verifies and rewrites them. Until then they are never served.

@@ -1,8 +1,6 @@
 import Logging
-import RoostCluster
-import RoostConsensus
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// This node's own disk, and what is done on it in the background.

@@ -1,4 +1,4 @@
-import RoostProtocol
+internal import RoostCore
 
 /// Decides how to repair a stopped replica's log with committed entries from another replica.
 ///

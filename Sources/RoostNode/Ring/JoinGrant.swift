@@ -1,4 +1,4 @@
-package import RoostProtocol
+package import RoostCore
 
 /// What a blank node receives when it is admitted to the cluster.
 package struct JoinGrant: Sendable, Equatable {

@@ -1,7 +1,7 @@
 import Logging
-import RoostCluster
-package import RoostModel
-package import RoostProtocol
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 
 /// How far this node is with leaving the cluster.
 struct Leaving {

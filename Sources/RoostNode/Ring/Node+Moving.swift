@@ -1,6 +1,7 @@
 import Logging
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Nodes that restart at a new address. Such a node tells the peers that would dial it, then updates the ring.
 extension Node {

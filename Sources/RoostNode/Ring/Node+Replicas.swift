@@ -1,8 +1,7 @@
 import Logging
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Creates and deletes local replicas. Only the founding or a leader creates one, and only a committed entry removes

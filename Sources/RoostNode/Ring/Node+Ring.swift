@@ -1,8 +1,7 @@
 import Logging
-import RoostCluster
-import RoostConsensus
+internal import RoostChat
+package import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Tracks the newest ring, and keeps links, SWIM and replica placement in line with it.

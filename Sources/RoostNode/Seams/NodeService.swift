@@ -1,4 +1,6 @@
 package import NIOCore
+package import RoostChat
+package import RoostCore
 package import RoostModel
 package import RoostProtocol
 

@@ -1,4 +1,4 @@
-import RoostCluster
+internal import RoostCore
 import RoostModel
 
 /// Rate limits on messages and content bytes, shared by a user's devices at this node.

@@ -1,5 +1,5 @@
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 
 /// Halts a session's sends to one conversation after a retryable refusal. Frames that the client wrote before it saw
 /// the error would otherwise overtake the retry. All sends are refused until

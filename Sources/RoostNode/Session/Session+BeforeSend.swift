@@ -1,7 +1,8 @@
 import DequeModule
 import NIOCore
+internal import RoostChat
 import RoostModel
-import RoostProtocol
+internal import RoostProtocol
 
 /// A send or an edit that waits for its attachments or the verdict of `before_send`, or for those before it.
 struct ScreenedSend: Sendable {

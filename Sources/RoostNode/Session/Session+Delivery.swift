@@ -1,5 +1,6 @@
 import NIOCore
-import RoostCluster
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 import RoostProtocol
 

@@ -1,7 +1,6 @@
 import NIOCore
-import RoostCluster
+internal import RoostChat
 import RoostModel
-import RoostProtocol
 
 /// Pings, and the timers that end a session whose client is silent or whose token has expired.
 extension Session {

@@ -1,7 +1,7 @@
 import DequeModule
 import Logging
 import NIOCore
-import RoostCluster
+internal import RoostChat
 import RoostModel
 import RoostProtocol
 

@@ -1,5 +1,5 @@
 import NIOCore
-import RoostCluster
+internal import RoostChat
 import RoostModel
 import RoostProtocol
 

@@ -1,6 +1,7 @@
 import DequeModule
 import NIOCore
-import RoostCluster
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 import RoostProtocol
 

@@ -1,6 +1,5 @@
-import RoostCluster
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// A user's sessions here. A device has at most one.
 struct UserSessions: Sendable {

@@ -1,5 +1,6 @@
 package import Logging
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 package import RoostProtocol
 

@@ -1,5 +1,6 @@
-import RoostCluster
-package import RoostModel
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 import RoostProtocol
 
 /// How many traces may begin at a node. Clients choose what is traced, and must not be able to flood the log.

@@ -1,7 +1,7 @@
 import NIOCore
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// A feed brings a partition's events to a webhook: at least once, in order, one batch at a time. It runs at the leader

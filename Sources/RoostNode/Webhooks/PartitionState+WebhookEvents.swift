@@ -1,5 +1,5 @@
 import NIOCore
-import RoostConsensus
+internal import RoostChat
 import RoostModel
 import RoostProtocol
 import RoostStorage

@@ -28,24 +28,6 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         self.mentions = mentions
     }
 
-    /// The event to propose. The leader fills in what depends on the stored message.
-    package func command(id: MessageID, from user: UserID, on device: DeviceID) -> SendCommand {
-        let change: MessageChange.Kind =
-            switch kind {
-            case .edit: .edit
-            case .delete: .delete
-            case .react(let emoji): .reactions(ReactionChange(users: [UserReactions(user: user, emoji: emoji)]))
-            case .pin(let isPinned): .pin(isPinned)
-            }
-        var command = SendCommand(change, of: target, in: conversation, by: user, id: id)
-        command.device = device
-        if case .edit(let type, let content) = kind {
-            (command.type, command.content) = (type, content)
-            command.details = mentions.map { MessageDetails(mentions: $0) }
-        }
-        return command
-    }
-
     package var op: String {
         switch kind {
         case .edit: "edit"
@@ -90,13 +72,6 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         }
     }
 
-    static func sample(using source: inout SampleSource) -> Self {
-        let kinds: [Kind] = [
-            .edit(type: source.word(), content: source.json()), .delete, .react([]), .react(["👍"]),
-            .pin(source.sample()),
-        ]
-        return Self(id: source.sample(), conversation: source.sample(), target: source.seq(), kind: source.pick(kinds))
-    }
 }
 
 /// The part of a `changed` frame that depends on the kind.

@@ -70,13 +70,12 @@ public enum ClientFrame: Sendable, Equatable {
     }
 }
 
-/// One thing that a client can ask for: its fields, its JSON form, and samples for round trips and the fuzzer.
+/// One thing that a client can ask for: its fields and its JSON form.
 protocol ClientOperation: TextFrame, Sendable {
     /// The values of `op` that it reads.
     static var ops: [String] { get }
     var frame: ClientFrame { get }
     init(_ json: JSONObject, _ input: ClientInput) throws(FrameError)
-    static func sample(using source: inout SampleSource) -> Self
 }
 
 extension ClientOperation {

@@ -67,19 +67,11 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
         json.field("ttl", ifPresent: details?.ttl)
     }
 
-    static func sample(using source: inout SampleSource) -> Self {
-        let details = MessageDetails(
-            replyTo: source.seq(), mentions: source.sample(), isSilent: source.sample(), ttl: 60,
-            attachments: [Attachment(file: source.sample())])
-        return Self(
-            id: source.sample(), conversation: source.sample(), toUser: source.word(), type: source.word(),
-            content: source.json(), details: source.sample() ? details : nil)
-    }
 }
 
 extension ClientInput {
     func type(in json: JSONObject) throws(FrameError) -> String {
-        let limit = WireBounds.messageType
+        let limit = Message.maxType
         return try json.optional("type", "a string of 1 to \(limit) bytes") { $0.string(upTo: limit) } ?? "text"
     }
 

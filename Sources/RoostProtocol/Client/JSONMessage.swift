@@ -46,24 +46,8 @@ extension Message: JSONRecord {
     }
 }
 
-/// A message or an edit that is not in the log yet, and so has no seq and no time.
-extension SendCommand: JSONRecord {
-    package func writeFields(to json: inout JSONText) {
-        json.field("id", id)
-        json.field("conversation_id", conversation)
-        json.field("sender_id", sender)
-        if let change {
-            json.field("kind", "edit")
-            json.field("target", change.target)
-        }
-        json.field("type", type)
-        json.field("content", content)
-        details?.writeFields(to: &json)
-    }
-}
-
 extension MessageDetails {
-    func writeFields(to json: inout JSONText) {
+    package func writeFields(to json: inout JSONText) {
         json.field("reply_to", ifPresent: replyTo)
         if !mentions.isEmpty { json.field(mentions: mentions) }
         if !attachments.isEmpty { json.field("attachments", attachments) }

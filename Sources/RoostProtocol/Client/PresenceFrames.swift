@@ -31,7 +31,6 @@ public struct ClientSubscription: ClientOperation, Sendable, Equatable {
         json.field("presence", users)
     }
 
-    static func sample(using source: inout SampleSource) -> Self { Self(id: source.sample(), users: source.sample()) }
 }
 
 /// Confirms a subscription. Users who were already on the list are not reported again.

@@ -9,7 +9,6 @@ public struct ClientAck: ClientOperation, Sendable, Equatable {
     var frame: ClientFrame { .ack(self) }
     init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) { n = try json.required("n") }
     package func writeFields(to json: inout JSONText) { json.field("n", n) }
-    static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
 }
 
 /// The user has read a conversation up to `seq`.
@@ -33,7 +32,6 @@ public struct ClientRead: ClientOperation, Sendable, Equatable {
         json.field("seq", seq)
     }
 
-    static func sample(using source: inout SampleSource) -> Self { Self(source.sample(), seq: source.seq()) }
 }
 
 /// The conversation that the client has on screen, if any.
@@ -50,7 +48,6 @@ public struct ClientFocus: ClientOperation, Sendable, Equatable {
 
     package func writeFields(to json: inout JSONText) { json.field("conversation_id", conversation) }
 
-    static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
 }
 
 /// Answered by `pong`. Browsers need it, because they cannot see WebSocket pings.
@@ -61,5 +58,4 @@ public struct ClientPing: ClientOperation, Sendable, Equatable {
     var frame: ClientFrame { .ping(self) }
     init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {}
     package func writeFields(to json: inout JSONText) {}
-    static func sample(using source: inout SampleSource) -> Self { Self() }
 }

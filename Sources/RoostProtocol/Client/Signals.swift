@@ -2,7 +2,7 @@ package import NIOCore
 public import RoostModel
 
 /// What a client is doing right now. It is never stored or answered, and is dropped first under load.
-public struct ClientSignal: ClientOperation, Sendable, Equatable, WireRecord {
+public struct ClientSignal: ClientOperation, Sendable, Equatable {
     public enum Kind: Sendable, Equatable {
         case typing(Bool)
     }
@@ -14,7 +14,6 @@ public struct ClientSignal: ClientOperation, Sendable, Equatable, WireRecord {
         self.conversation = conversation
     }
 
-    static var fields: some WireFields<Self> { FieldList({ ($0.kind, $0.conversation) }, Self.init(_:in:)) }
     static var ops: [String] { ["typing"] }
     var frame: ClientFrame { .signal(self) }
 
@@ -30,32 +29,6 @@ public struct ClientSignal: ClientOperation, Sendable, Equatable, WireRecord {
         }
     }
 
-    static func sample(using source: inout SampleSource) -> Self { source.sample() }
-}
-
-extension ClientSignal.Kind: WireValue {
-    private enum Tag: UInt8, WireTag {
-        case typing = 1
-    }
-
-    /// The version of the peer protocol that introduced it.
-    var since: UInt16 {
-        switch self {
-        case .typing: 1
-        }
-    }
-
-    func encode(into buffer: inout ByteBuffer) {
-        switch self {
-        case .typing(let isTyping): buffer.write(Tag.typing, isTyping)
-        }
-    }
-
-    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        switch try buffer.readTag("signal", as: Tag.self) {
-        case .typing: self = .typing(try buffer.read())
-        }
-    }
 }
 
 /// What others are doing, as a client reads it.
@@ -156,14 +129,5 @@ package struct ConversationFrame: TextFrame, Sendable {
             settings?.writeFields(to: &$0)
         }
         json.field("left", true)
-    }
-}
-
-extension MemberSettings {
-    package func writeFields(to json: inout JSONText) {
-        json.field("muted_until", microseconds: mutedUntil > 0 ? mutedUntil : nil)
-        json.field("archived", isArchived)
-        json.field("pinned", isPinned)
-        json.field("cleared_to", clearedTo)
     }
 }

@@ -28,7 +28,6 @@ public struct ClientToken: ClientOperation, Sendable, Equatable {
         json.field("token", token)
     }
 
-    static func sample(using source: inout SampleSource) -> Self { Self(id: source.sample(), token: source.word()) }
 }
 
 /// The session ends with its token, at `expiresAt`, unless the client sends another.

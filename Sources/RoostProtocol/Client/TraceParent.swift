@@ -1,10 +1,12 @@
 internal import NIOCore
-public import RoostModel
+package import RoostModel
 
 /// The `traceparent` of W3C Trace Context, of a trace that is sampled.
 public struct TraceParent: Sendable, Equatable, LosslessStringConvertible {
-    private let trace: UUID128
-    private let span: UInt64
+    package let trace: UUID128
+    package let span: UInt64
+
+    package init(trace: UUID128, span: UInt64) { (self.trace, self.span) = (trace, span) }
 
     /// Nil if the text is malformed or the trace is not sampled. The standard says to carry on without it then.
     public init?(_ text: String) {
@@ -34,31 +36,6 @@ public struct TraceParent: Sendable, Equatable, LosslessStringConvertible {
     }
 }
 
-extension TraceParent: WireValue {
-    func encode(into buffer: inout ByteBuffer) { buffer.write(trace, span) }
-    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        trace = try buffer.read()
-        span = try buffer.read()
-    }
-}
-
 extension JSONObject {
     var trace: TraceParent? { self["traceparent"]?.string.flatMap { TraceParent($0) } }
-}
-
-/// Asks a node to log what it does with a message. It travels beside the message, so that nothing of it is stored.
-public struct TracedMessage: FrameBody, Sendable, Equatable, WireRecord {
-    public var parent: TraceParent
-    public var sender: UserID
-    public var id: MessageID
-    public init(_ parent: TraceParent, sender: UserID, id: MessageID) {
-        self.parent = parent
-        self.sender = sender
-        self.id = id
-    }
-
-    static var tag: UInt8 { 0x88 }
-    static var mayBeRelayed: Bool { true }
-    var frame: PeerFrame { .trace(self) }
-    static var fields: some WireFields<Self> { FieldList({ ($0.parent, $0.sender, $0.id) }, Self.init) }
 }

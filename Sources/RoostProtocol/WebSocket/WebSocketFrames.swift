@@ -1,4 +1,5 @@
 package import NIOCore
+internal import RoostModel
 
 /// Writes unfragmented frames (RFC 6455, section 5.1).
 package enum WebSocketFrames {

@@ -1,4 +1,5 @@
 package import NIOCore
+internal import RoostModel
 
 /// Reads frames (RFC 6455, section 5): checks them before their payload is buffered, unmasks, puts fragments
 /// together, and says with which code the connection must end where a rule is broken. Pure.

@@ -1,5 +1,6 @@
 internal import Logging
 internal import NIOHTTP1
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

@@ -1,4 +1,6 @@
 internal import NIOCore
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

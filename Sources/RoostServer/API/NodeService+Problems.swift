@@ -1,6 +1,7 @@
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 extension NodeService {
     /// - Throws: the partition's refusal, or 503 if it has no leader.

@@ -1,3 +1,5 @@
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

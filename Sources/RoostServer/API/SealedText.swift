@@ -1,7 +1,7 @@
 internal import Crypto
 internal import Foundation
 internal import NIOCore
-internal import RoostProtocol
+internal import RoostChat
 
 /// Encrypts state that clients hold for the server, such as sync cursors, which would reveal when others write. Uses
 /// AES-GCM with keys derived from the signing keys, and base64url.

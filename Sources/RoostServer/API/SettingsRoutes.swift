@@ -1,3 +1,4 @@
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

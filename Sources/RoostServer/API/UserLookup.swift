@@ -1,7 +1,8 @@
 internal import NIOHTTP1
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 extension NodeService {
     /// The rate limit cost of a call that asks every partition. Those reads are small and batched.

@@ -2,7 +2,8 @@ internal import Foundation
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

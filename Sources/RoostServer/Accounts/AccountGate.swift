@@ -1,7 +1,7 @@
 internal import NIOConcurrencyHelpers
+internal import RoostChat
 package import RoostModel
 package import RoostNode
-internal import RoostProtocol
 
 /// Caches for under a second whether an account is disabled and which tokens are revoked, because a valid signature
 /// says neither. Older knowledge is never used: while the account's partition has no leader, calls wait or get 503.

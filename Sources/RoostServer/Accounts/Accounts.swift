@@ -1,4 +1,5 @@
 internal import NIOHTTP1
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

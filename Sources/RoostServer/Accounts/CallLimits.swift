@@ -1,7 +1,7 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
+internal import RoostCore
 internal import RoostModel
 package import RoostNode
 

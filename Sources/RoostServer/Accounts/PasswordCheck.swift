@@ -1,7 +1,7 @@
 internal import NIOHTTP1
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// Verifies passwords under the limits on guessing.
 struct PasswordCheck: Sendable {

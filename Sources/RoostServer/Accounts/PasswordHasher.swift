@@ -1,7 +1,7 @@
 internal import Foundation
 internal import NIOConcurrencyHelpers
 internal import NIOPosix
-internal import RoostCluster
+internal import RoostCore
 internal import RoostModel
 
 /// Hashes and verifies passwords on its own threads, because each takes tens of milliseconds and must not delay

@@ -1,9 +1,10 @@
 internal import Foundation
 internal import JWTKit
 internal import NIOCore
+package import RoostChat
 package import RoostModel
 package import RoostNode
-package import RoostProtocol
+internal import RoostProtocol
 
 /// Signs and verifies access tokens: JWTs following RFC 8725, HS256 only, with the cluster's signing keys.
 package actor TokenAuthority {

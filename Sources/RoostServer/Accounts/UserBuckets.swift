@@ -1,6 +1,6 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import RoostCluster
+internal import RoostCore
 internal import RoostModel
 
 /// A token bucket for each user, for use from any thread. Waits are in nanoseconds; nil means none.

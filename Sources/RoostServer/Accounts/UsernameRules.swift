@@ -1,6 +1,6 @@
 internal import Foundation
+internal import RoostChat
 package import RoostModel
-internal import RoostProtocol
 
 /// Validates and normalises usernames. User ids derive from the result, so this must be the only place that does it.
 ///

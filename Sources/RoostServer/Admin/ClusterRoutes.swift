@@ -1,4 +1,5 @@
 internal import Foundation
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

@@ -1,6 +1,6 @@
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// What became of one message at one device.
 struct MessageFate: Sendable {

@@ -1,5 +1,7 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostProtocol
 

@@ -2,8 +2,9 @@ internal import Crypto
 internal import Foundation
 internal import NIOConcurrencyHelpers
 internal import NIOCore
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
-internal import RoostProtocol
 
 /// The calling side of `DataRoutes`. It keeps to a rate, and tries the next node when one fails.
 package final class DataClient: Sendable {

@@ -1,8 +1,9 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 package import RoostNode
-internal import RoostProtocol
 internal import RoostStorage
 
 /// `roost restore`: makes one node the only voter of a new cluster. The others start blank and are filled, as they are

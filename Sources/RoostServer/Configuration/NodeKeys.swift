@@ -1,7 +1,7 @@
 internal import Foundation
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// Reads `nodes`.
 enum NodeKeys {

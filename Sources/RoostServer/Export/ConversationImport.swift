@@ -1,6 +1,6 @@
 internal import Foundation
 internal import NIOCore
-internal import RoostConsensus
+internal import RoostChat
 internal import RoostModel
 internal import RoostProtocol
 

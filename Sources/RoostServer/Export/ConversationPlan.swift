@@ -1,5 +1,5 @@
 internal import Foundation
-internal import RoostConsensus
+internal import RoostChat
 internal import RoostModel
 internal import RoostProtocol
 

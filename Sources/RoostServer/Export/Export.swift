@@ -1,5 +1,7 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostChat
+package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 

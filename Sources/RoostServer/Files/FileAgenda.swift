@@ -1,5 +1,6 @@
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
-internal import RoostProtocol
 
 /// What a node has to do about one file, given its record and the copy on the disk. The most urgent comes first.
 enum FileChore: Comparable {

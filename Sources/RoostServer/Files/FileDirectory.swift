@@ -1,6 +1,7 @@
 internal import Dispatch
 internal import Foundation
 internal import NIOCore
+internal import RoostCore
 internal import RoostModel
 internal import RoostStorage
 

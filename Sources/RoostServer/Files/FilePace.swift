@@ -1,5 +1,5 @@
 internal import NIOCore
-internal import RoostCluster
+internal import RoostCore
 internal import RoostModel
 
 /// Holds all file traffic of a node to one rate, and each user to a share of it. Users take turns block by block,

@@ -1,10 +1,10 @@
 internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import RoostCluster
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// Copies between nodes. They are always pulled, one block at a time, so the log never waits behind much on a link.
 extension FileStore {

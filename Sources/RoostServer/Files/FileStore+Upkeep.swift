@@ -1,8 +1,9 @@
 internal import Logging
 internal import NIOConcurrencyHelpers
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// One loop compares what this node has with what the partitions' leaders say it should have. That is all there is to
 /// deleting, refilling, moving and scrubbing.

@@ -4,10 +4,10 @@ internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
+package import RoostChat
+internal import RoostCore
 package import RoostModel
 package import RoostNode
-package import RoostProtocol
 
 /// The bytes of files, as one node sees them. An upload lands on this node's disk first. From there it goes to the bucket,
 /// or the replicas of its partition fetch it, in the same way as they would after losing a disk.

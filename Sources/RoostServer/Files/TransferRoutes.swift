@@ -2,6 +2,7 @@ internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

@@ -1,6 +1,6 @@
 internal import Logging
+package import RoostChat
 package import RoostModel
-package import RoostProtocol
 
 /// The identity that a token proves.
 package struct Caller: Sendable, Equatable {

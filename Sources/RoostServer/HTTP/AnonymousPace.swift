@@ -1,6 +1,6 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import RoostCluster
+internal import RoostCore
 
 /// A port's budget for work without a login: new connections, pages, logins, health checks and refusals.
 /// Such work waits for its turn, because a quick refusal would only bring the next request sooner.

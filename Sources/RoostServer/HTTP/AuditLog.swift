@@ -1,7 +1,7 @@
 internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOHTTP1
-internal import RoostCluster
+internal import RoostCore
 internal import RoostNode
 
 /// Details that a route adds to its audit log line.

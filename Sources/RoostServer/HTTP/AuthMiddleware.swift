@@ -1,7 +1,7 @@
 internal import NIOCore
 internal import NIOHTTP1
+internal import RoostChat
 internal import RoostNode
-internal import RoostProtocol
 
 /// Lets only calls through that speak for a user: by a bearer token (RFC 6750), or by an API key and `Roost-As`.
 struct AuthMiddleware: Middleware {

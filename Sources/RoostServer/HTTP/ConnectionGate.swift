@@ -1,7 +1,7 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
+internal import RoostCore
 package import RoostNode
 
 /// A port's connection limits.

@@ -1,7 +1,6 @@
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
 internal import RoostHTTP
 
 /// The bounds of one HTTP connection.

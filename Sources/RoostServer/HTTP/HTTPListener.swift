@@ -3,7 +3,7 @@ internal import NIOConcurrencyHelpers
 package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
-internal import RoostCluster
+internal import RoostCore
 internal import RoostHTTP
 
 /// Listens on one address and passes requests to a service.

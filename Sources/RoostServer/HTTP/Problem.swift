@@ -1,6 +1,7 @@
 internal import NIOCore
 package import NIOHTTP1
-package import RoostProtocol
+package import RoostChat
+internal import RoostProtocol
 
 /// An error as RFC 9457 ("Problem Details for HTTP APIs") has it, with a `code` for programs.
 package struct Problem: Error, Sendable, Equatable {

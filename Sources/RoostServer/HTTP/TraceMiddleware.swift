@@ -1,6 +1,7 @@
 internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOHTTP1
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

@@ -1,3 +1,5 @@
+internal import RoostCore
+
 /// What a node says of itself (`NodeStatus`), as far as `Health` needs it. Nodes of version 1.0 lack some fields, and a
 /// report that is too long lacks its largest parts.
 struct NodeReport: Decodable {

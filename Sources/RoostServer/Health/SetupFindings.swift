@@ -1,6 +1,6 @@
+internal import RoostChat
 internal import RoostModel
 package import RoostNode
-internal import RoostProtocol
 
 /// Whether the cluster that runs is the one that the operator has asked for.
 extension ClusterPicture {

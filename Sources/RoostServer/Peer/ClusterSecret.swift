@@ -1,7 +1,6 @@
 internal import Crypto
 internal import Foundation
-internal import RoostCluster
-internal import RoostProtocol
+internal import RoostCore
 
 /// A secret shared by all nodes. Both ends of a peer connection prove that they know it, without sending it.
 package struct ClusterSecret: SecretProver {

@@ -1,10 +1,9 @@
 package import NIOCore
 internal import NIOPosix
 internal import NIOTLS
-internal import RoostCluster
+package import RoostCore
 internal import RoostModel
 package import RoostNode
-package import RoostProtocol
 
 /// Asks a cluster to admit this blank node, over one connection to a member's peer port.
 package enum JoinClient {

@@ -1,9 +1,10 @@
 package import Logging
 package import NIOCore
 internal import NIOPosix
-package import RoostModel
+package import RoostChat
+package import RoostCore
+internal import RoostModel
 package import RoostNode
-package import RoostProtocol
 
 /// The links to the other nodes over TCP, two connections ("lanes") to each. Everything happens on the core event
 /// loop; calls from elsewhere are a programming error.

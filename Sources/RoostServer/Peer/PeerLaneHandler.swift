@@ -1,10 +1,10 @@
 internal import Logging
 internal import NIOCore
 internal import NIOTLS
-internal import RoostCluster
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// One connection between two nodes: first the handshake, within a deadline and a few hundred bytes, then frames.
 final class PeerLaneHandler: ChannelInboundHandler {

@@ -2,9 +2,10 @@ internal import Foundation
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// The link to one node. It is up while both lanes are connected to the same process, and ends if either does.
 final class PeerLink {

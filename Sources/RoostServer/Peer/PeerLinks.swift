@@ -1,9 +1,9 @@
 internal import Logging
 internal import NIOCore
-internal import RoostCluster
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// The table of links, and what they share. Lives on the core event loop.
 final class PeerLinks {

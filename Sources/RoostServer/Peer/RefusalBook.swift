@@ -1,7 +1,7 @@
 internal import NIOCore
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// The nodes that keep asking for a link although they are no members, so that an operator can be told of them.
 struct RefusalBook {

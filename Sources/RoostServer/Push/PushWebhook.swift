@@ -1,8 +1,8 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// One call of the `push.message` or `push.read` webhook: one subject, for up to 100 users.
 struct PushWebhook: Sendable {

@@ -1,10 +1,9 @@
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
+internal import RoostChat
 internal import RoostHTTP
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 internal import Synchronization
 
 /// Posts encrypted messages to push services (RFC 8030).

@@ -1,9 +1,10 @@
 internal import Foundation
 internal import Logging
 internal import NIOPosix
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 internal import RoostStorage
 
 /// How a blank node is taken into a cluster that runs.

@@ -2,9 +2,9 @@ internal import Foundation
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 internal import RoostStorage
 
 /// A node with everything around it: event loop, storage, links, listeners.

@@ -1,7 +1,7 @@
-import RoostConsensus
+internal import RoostChat
+internal import RoostCore
 import RoostModel
 package import RoostNode
-import RoostProtocol
 import RoostStorage
 
 /// Made-up accounts for measurements. Each is a copy of `user-0`, with a device and with direct conversations with the

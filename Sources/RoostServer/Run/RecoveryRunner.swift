@@ -1,7 +1,7 @@
 internal import Foundation
+internal import RoostCore
 package import RoostModel
 package import RoostNode
-internal import RoostProtocol
 internal import RoostStorage
 
 /// `roost recover`: works on the data directories of nodes that do not run.

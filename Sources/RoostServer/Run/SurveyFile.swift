@@ -1,8 +1,8 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// A survey as a file, to be carried to the other survivors' machines. JSON, so that an operator can look into it.
 struct SurveyFile: Codable {

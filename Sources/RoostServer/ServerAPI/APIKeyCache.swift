@@ -1,8 +1,8 @@
 internal import NIOCore
 internal import NIOHTTP1
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// The cluster's API keys as partition 0 had them less than a second ago. Without an answer, keys do not work.
 actor APIKeyCache {

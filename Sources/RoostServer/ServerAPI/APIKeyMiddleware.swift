@@ -1,5 +1,5 @@
+internal import RoostChat
 internal import RoostNode
-internal import RoostProtocol
 
 /// Lets only calls with an API key through. Their routes say which scope they need, by `APIContext.apiKey`.
 struct APIKeyMiddleware: Middleware {

@@ -1,7 +1,7 @@
 internal import Logging
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// Finds out whom a bearer token speaks for: one of the cluster's own, one of an identity provider, or an API key.
 /// Whether the account still accepts the token is for `AccountGate` and the user's partition to say.

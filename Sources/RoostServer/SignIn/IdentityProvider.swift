@@ -2,7 +2,7 @@ internal import Foundation
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
+internal import RoostCore
 internal import RoostNode
 
 /// The keys of one issuer: fetched when they are first needed, kept fresh, and used on while the provider is down.

@@ -1,7 +1,7 @@
 internal import Foundation
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
-internal import RoostProtocol
 
 /// A JWT of an identity provider, taken apart. Nothing in it is true until a `ProviderKey` has verified it.
 struct ProviderToken: Sendable {

@@ -1,7 +1,8 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
-internal import RoostCluster
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

@@ -1,6 +1,5 @@
-import RoostCluster
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Devices that come and go.
 struct GossipDevices {

@@ -1,7 +1,7 @@
 import NIOCore
-import RoostCluster
+internal import RoostChat
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Runs only the production membership and presence machines, for many nodes, in virtual time. It drives them as
 /// `Node+Membership` does. The seed determines the run.

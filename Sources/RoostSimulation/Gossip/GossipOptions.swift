@@ -1,4 +1,4 @@
-package import RoostCluster
+package import RoostCore
 
 /// What a gossip simulation is made of. Times are in nanoseconds.
 package struct GossipOptions: Sendable {

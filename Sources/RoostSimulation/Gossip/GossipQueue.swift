@@ -1,4 +1,5 @@
-import RoostProtocol
+internal import RoostCore
+internal import RoostModel
 
 /// Events ordered by time, then by insertion.
 enum GossipQueue {

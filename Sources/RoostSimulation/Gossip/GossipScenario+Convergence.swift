@@ -1,5 +1,4 @@
-import RoostCluster
-import RoostProtocol
+internal import RoostCore
 
 extension GossipCluster {
     mutating func converge(_ effort: GossipScenario.Effort, into report: inout GossipReport) {

@@ -1,6 +1,5 @@
-import RoostCluster
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 extension GossipCluster {
     mutating func storm(_ effort: GossipScenario.Effort, into report: inout GossipReport) {

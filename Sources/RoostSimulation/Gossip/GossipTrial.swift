@@ -1,6 +1,5 @@
-import RoostCluster
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Applies membership faults in a random order. After each, checks that all nodes learn the truth and that none
 /// believed something false.

@@ -1,6 +1,5 @@
-import RoostCluster
+internal import RoostCore
 import RoostModel
-import RoostProtocol
 
 /// Who learnt what when.
 struct GossipWatch {

@@ -1,6 +1,5 @@
-package import RoostCluster
-package import RoostModel
-import RoostProtocol
+package import RoostCore
+internal import RoostModel
 
 /// A presence table filled with other nodes' devices through deltas.
 package struct PresenceFill {

@@ -1,7 +1,6 @@
 import NIOCore
-import RoostCluster
+import RoostCore
 import RoostModel
-import RoostProtocol
 
 @testable import RoostServer
 

@@ -2,9 +2,9 @@ import Logging
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOEmbedded
-import RoostCluster
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 
 @testable import RoostNode
 @testable import RoostServer

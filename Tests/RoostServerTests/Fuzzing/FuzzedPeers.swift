@@ -1,5 +1,5 @@
+import RoostCore
 import RoostModel
-import RoostProtocol
 
 @testable import RoostServer
 

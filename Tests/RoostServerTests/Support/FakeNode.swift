@@ -1,6 +1,7 @@
 import NIOConcurrencyHelpers
 import NIOCore
-import RoostConsensus
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostProtocol
 

@@ -2,8 +2,9 @@ import Logging
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
+import RoostChat
+import RoostCore
 import RoostModel
-import RoostProtocol
 
 @testable import RoostNode
 @testable import RoostServer

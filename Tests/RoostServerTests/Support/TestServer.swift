@@ -1,11 +1,10 @@
 import Logging
-internal import NIOConcurrencyHelpers
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
+import RoostChat
 import RoostModel
 import RoostNode
-import RoostProtocol
 
 @testable import RoostServer
 

@@ -2,6 +2,7 @@ internal import Foundation
 internal import NIOCore
 internal import NIOPosix
 internal import RoostClient
+internal import RoostCore
 internal import RoostHTTP
 internal import RoostModel
 internal import Synchronization

@@ -1,4 +1,5 @@
 internal import RoostClient
+internal import RoostCore
 internal import RoostModel
 internal import RoostServer
 

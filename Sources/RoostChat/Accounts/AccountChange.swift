@@ -1,0 +1,130 @@
+package import NIOCore
+package import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// The details that users choose for themselves.
+package struct UserProfile: Sendable, Equatable, WireRecord {
+    /// Shown instead of the username.
+    package var name: String?
+    /// Whatever clients agree upon: an address, the id of a file.
+    package var avatar: String?
+    /// One JSON value for the user's own clients, as it was written.
+    package var meta: String?
+    package init(name: String? = nil, avatar: String? = nil, meta: String? = nil) {
+        self.name = name
+        self.avatar = avatar
+        self.meta = meta
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
+}
+
+/// A nil field is kept. An inner nil removes the value.
+package struct ProfileChange: Sendable, Equatable, WireRecord {
+    package var name: String??
+    package var avatar: String??
+    package var meta: String??
+    package init(name: String?? = nil, avatar: String?? = nil, meta: String?? = nil) {
+        self.name = name
+        self.avatar = avatar
+        self.meta = meta
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
+}
+
+/// Who may write to somebody first, or put them into a group.
+package enum Reachability: UInt8, Sendable, NamedCase, JSONReadable {
+    case everyone = 0
+    /// Those whom they have written to.
+    case contacts = 1
+    case nobody = 2
+}
+
+extension Reachability: WireTag {}
+
+/// What happens to the messages of a deleted account. It leaves its groups either way.
+package enum AccountCleanup: UInt8, Sendable, CaseIterable {
+    case keepMessages = 1
+    case removeMessages = 2
+}
+
+extension AccountCleanup: WireTag {}
+
+/// What may be changed of an account. Decided when applied, like every command.
+package enum AccountChange: Sendable, Equatable {
+    /// Disabling closes the account's sessions and revokes its tokens permanently.
+    case disabled(Bool)
+    case hidesLastSeen(Bool)
+    case hidesReceipts(Bool)
+    case reachability(Reachability)
+    case profile(ProfileChange)
+    /// Revokes all existing tokens. With `replacing`, it is refused unless that is still the account's hash.
+    case passwordHash(String, replacing: String? = nil)
+    case block(UserID)
+    case unblock(UserID)
+    /// Permanent. The username cannot be registered again.
+    case deleted(AccountCleanup)
+    /// The cleanup of a deleted account is complete.
+    case cleanedUp
+}
+
+package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var user: UserID
+    package var change: AccountChange
+    package init(_ user: UserID, _ change: AccountChange) {
+        self.user = user
+        self.change = change
+    }
+
+    static var tag: CommandTag { .changeAccount }
+    static var needsIdentity: Bool { true }
+    var home: HomePartition { .of(user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
+}
+
+extension AccountChange: WireValue {
+    private enum Kind: UInt8, WireTag {
+        case disabled = 1
+        case hidesLastSeen = 2
+        case reachability = 3
+        case profile = 4
+        case passwordHash = 5
+        case block = 6
+        case unblock = 7
+        case hidesReceipts = 8
+        case deleted = 9
+        case cleanedUp = 10
+    }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .disabled(let disabled): buffer.write(Kind.disabled, disabled)
+        case .hidesLastSeen(let hides): buffer.write(Kind.hidesLastSeen, hides)
+        case .hidesReceipts(let hides): buffer.write(Kind.hidesReceipts, hides)
+        case .reachability(let reachability): buffer.write(Kind.reachability, reachability)
+        case .profile(let profile): buffer.write(Kind.profile, profile)
+        case .passwordHash(let hash, let former): buffer.write(Kind.passwordHash, hash, former)
+        case .block(let user): buffer.write(Kind.block, user)
+        case .unblock(let user): buffer.write(Kind.unblock, user)
+        case .deleted(let cleanup): buffer.write(Kind.deleted, cleanup)
+        case .cleanedUp: buffer.writeByte(Kind.cleanedUp.rawValue)
+        }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("account change", as: Kind.self) {
+        case .disabled: self = .disabled(try buffer.read())
+        case .hidesLastSeen: self = .hidesLastSeen(try buffer.read())
+        case .hidesReceipts: self = .hidesReceipts(try buffer.read())
+        case .reachability: self = .reachability(try buffer.read())
+        case .profile: self = .profile(try buffer.read())
+        case .passwordHash: self = .passwordHash(try buffer.read(), replacing: try buffer.read())
+        case .block: self = .block(try buffer.read())
+        case .unblock: self = .unblock(try buffer.read())
+        case .deleted: self = .deleted(try buffer.read())
+        case .cleanedUp: self = .cleanedUp
+        }
+    }
+}

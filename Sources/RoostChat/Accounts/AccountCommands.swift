@@ -1,0 +1,113 @@
+internal import NIOCore
+package import RoostCore
+package import RoostModel
+
+package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
+    package var user: UserID
+    /// As written at registration.
+    package var username: String
+    /// Parameters, salt and scrypt hash, in one text.
+    package var passwordHash: String
+    package var role: AccountRole
+    package var disabled: Bool
+    /// Others do not see when the user was last online.
+    package var hidesLastSeen: Bool
+    /// The user neither shares nor sees read receipts. For display only: partitions use `HideReceiptsCommand`.
+    package var hidesReceipts: Bool
+    /// Who may write to them first, or put them into a group.
+    package var reachability: Reachability
+    package var profile: UserProfile
+    /// Whose messages they do not want to see; sorted.
+    package var blocked: [UserID]
+    /// Microseconds since 1970.
+    package var createdAt: Int64
+    package var revocations: TokenRevocations
+    /// Set from the deletion of the account until its conversations are cleaned up.
+    package var cleanup: AccountCleanup?
+    /// A deleted account stays disabled and never changes again.
+    package var isDeleted: Bool
+    package init(
+        user: UserID, username: String, passwordHash: String, role: AccountRole, disabled: Bool = false,
+        hidesLastSeen: Bool = false, hidesReceipts: Bool = false, reachability: Reachability = .everyone,
+        profile: UserProfile = .init(),
+        blocked: [UserID] = [], createdAt: Int64, revocations: TokenRevocations = .init(),
+        cleanup: AccountCleanup? = nil, isDeleted: Bool = false
+    ) {
+        self.user = user
+        self.username = username
+        self.passwordHash = passwordHash
+        self.role = role
+        self.disabled = disabled
+        self.hidesLastSeen = hidesLastSeen
+        self.hidesReceipts = hidesReceipts
+        self.reachability = reachability
+        self.profile = profile
+        self.blocked = blocked
+        self.createdAt = createdAt
+        self.revocations = revocations
+        self.cleanup = cleanup
+        self.isDeleted = isDeleted
+    }
+
+    static var tag: CommandTag { .createAccount }
+    var home: HomePartition { .of(user) }
+
+    package static var fields: some WireFields<Self> {
+        FieldList(
+            {
+                (
+                    $0.user, $0.username, $0.passwordHash, $0.role, $0.disabled, $0.hidesLastSeen, $0.hidesReceipts,
+                    $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup, $0.isDeleted
+                )
+            }, Self.init)
+    }
+}
+
+extension AccountRecord {
+    /// Whether a username is `issuer:subject`: that of a user whom another system knows and signs in.
+    package static func isExternal(_ username: String) -> Bool { username.utf8.contains(UInt8(ascii: ":")) }
+
+    /// Call this before revoking. An identity provider knows nothing of generations, so those of its users are times in
+    /// microseconds, and its tokens belong to the generation of their `iat`.
+    package mutating func dateRevocations(_ stamp: Int64) {
+        if Self.isExternal(username) { revocations.skip(to: UInt64(clamping: stamp)) }
+    }
+
+    /// Whether the user appears in `viewer`'s searches by name.
+    package func isFound(by viewer: UserID) -> Bool {
+        !disabled && (viewer == user || reachability == .everyone && !blocked.contains(viewer))
+    }
+}
+
+package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var user: UserID
+    package var revocation: TokenRevocation
+    package init(user: UserID, _ revocation: TokenRevocation) {
+        self.user = user
+        self.revocation = revocation
+    }
+
+    static var tag: CommandTag { .revokeTokens }
+    static var needsIdentity: Bool { true }
+    var home: HomePartition { .of(user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocation) }, Self.init) }
+}
+
+/// Sent to every partition, because any may hold the user's conversations.
+package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var partition: PartitionID
+    package var user: UserID
+    package var isHidden: Bool
+    package init(_ user: UserID, _ isHidden: Bool, in partition: PartitionID) {
+        self.partition = partition
+        self.user = user
+        self.isHidden = isHidden
+    }
+
+    static var tag: CommandTag { .hideReceipts }
+    static var needsIdentity: Bool { true }
+    var home: HomePartition { .at(partition) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.partition, $0.user, $0.isHidden) }) { Self($1, $2, in: $0) }
+    }
+}

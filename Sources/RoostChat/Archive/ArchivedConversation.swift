@@ -1,0 +1,81 @@
+internal import NIOCore
+package import RoostCore
+package import RoostModel
+package import RoostProtocol
+
+/// A conversation with some of its members, as it is exported. Proposing it imports it: the conversation and the members
+/// are added if they are unknown, and nothing that exists is changed.
+package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRecord {
+    package var id: ConversationID
+    package var type: ConversationType
+    package var name: String?
+    package var avatar: String?
+    package var ttl: UInt32
+    /// Microseconds since 1970.
+    package var createdAt: Int64
+    package var creator: UserID
+    package var members: [ArchivedMember]
+    package init(
+        id: ConversationID, type: ConversationType, name: String?, avatar: String?, ttl: UInt32, createdAt: Int64,
+        creator: UserID, members: [ArchivedMember]
+    ) {
+        self.id = id
+        self.type = type
+        self.name = name
+        self.avatar = avatar
+        self.ttl = ttl
+        self.createdAt = createdAt
+        self.creator = creator
+        self.members = members
+    }
+
+    package var isDirect: Bool { type == .direct || type == .self }
+
+    static var tag: CommandTag { .importConversation }
+    var home: HomePartition { .of(id) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.creator, $0.members) }, Self.init)
+    }
+}
+
+/// A current or former member, with everything that decides which messages they can read.
+package struct ArchivedMember: Sendable, Equatable, WireRecord {
+    /// Covers `after` < seq <= `through`. The current one has no end.
+    package struct Membership: Sendable, Equatable, Codable, WireRecord {
+        package var after: UInt64
+        package var through: UInt64?
+        package init(after: UInt64, through: UInt64?) {
+            self.after = after
+            self.through = through
+        }
+
+        package static var fields: some WireFields<Self> {
+            FieldList({ ($0.after, $0.through) }, Self.init(after:through:))
+        }
+    }
+
+    package var user: UserID
+    package var role: MemberRole
+    /// The oldest first.
+    package var memberships: [Membership]
+    package var hasWritten: Bool
+    package var readSeq: UInt64
+    package var settings: MemberSettings
+    package init(
+        user: UserID, role: MemberRole, memberships: [Membership], hasWritten: Bool, readSeq: UInt64,
+        settings: MemberSettings
+    ) {
+        self.user = user
+        self.role = role
+        self.memberships = memberships
+        self.hasWritten = hasWritten
+        self.readSeq = readSeq
+        self.settings = settings
+    }
+
+    package var isCurrent: Bool { memberships.contains { $0.through == nil } }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.role, $0.memberships, $0.hasWritten, $0.readSeq, $0.settings) }, Self.init)
+    }
+}

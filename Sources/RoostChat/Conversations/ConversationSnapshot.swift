@@ -1,0 +1,101 @@
+internal import NIOCore
+package import RoostCore
+package import RoostModel
+package import RoostProtocol
+
+package struct MemberSnapshot: Sendable, Equatable, WireRecord {
+    package var user: UserID
+    package var role: MemberRole
+    /// False for one who left or was removed.
+    package var current: Bool
+    /// The highest seq that any of their devices has acknowledged, and the highest that they have read.
+    package var delivered: UInt64
+    package var read: UInt64
+    package init(user: UserID, role: MemberRole, current: Bool, delivered: UInt64 = 0, read: UInt64 = 0) {
+        self.user = user
+        self.role = role
+        self.current = current
+        self.delivered = delivered
+        self.read = read
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.role, $0.current, $0.delivered, $0.read) }, Self.init)
+    }
+}
+
+/// A conversation as its leader knows it.
+package struct ConversationSnapshot: Sendable, Equatable, WireRecord {
+    package var id: ConversationID
+    package var type: ConversationType
+    package var name: String?
+    package var avatar: String?
+    /// The default lifetime of messages, in seconds. 0 keeps them.
+    package var ttl: UInt32
+    /// Microseconds since 1970.
+    package var createdAt: Int64
+    package var lastSeq: UInt64
+    /// How many are members now.
+    package var memberCount: UInt32
+    /// Some of them, sorted by user.
+    package var members: [MemberSnapshot]
+    /// The viewer's own settings.
+    package var settings: MemberSettings
+    package var reading: ReadingState?
+    package init(
+        id: ConversationID, type: ConversationType, name: String?, avatar: String? = nil, ttl: UInt32 = 0,
+        createdAt: Int64, lastSeq: UInt64, memberCount: UInt32, members: [MemberSnapshot],
+        settings: MemberSettings = .init(),
+        reading: ReadingState? = nil
+    ) {
+        self.id = id
+        self.type = type
+        self.name = name
+        self.avatar = avatar
+        self.ttl = ttl
+        self.createdAt = createdAt
+        self.lastSeq = lastSeq
+        self.memberCount = memberCount
+        self.members = members
+        self.settings = settings
+        self.reading = reading
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList(
+            {
+                (
+                    $0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.lastSeq, $0.memberCount, $0.members,
+                    $0.settings, $0.reading
+                )
+            }, Self.init)
+    }
+}
+
+/// How far a member has read a conversation, and what is left.
+package struct ReadingState: Sendable, Equatable, WireRecord {
+    package var readSeq: UInt64
+    /// Messages, changes not counted.
+    package var unread: UInt64
+    /// Of these, those that mention the member.
+    package var mentions: UInt64
+    package var lastMessage: Message?
+    package init(readSeq: UInt64, unread: UInt64, mentions: UInt64, lastMessage: Message?) {
+        self.readSeq = readSeq
+        self.unread = unread
+        self.mentions = mentions
+        self.lastMessage = lastMessage
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.readSeq, $0.unread, $0.mentions, $0.lastMessage) }, Self.init)
+    }
+}
+
+extension MemberSettings: WireRecord, BinaryCodable {
+    package static var fields: some WireFields<Self> {
+        FieldList(
+            { ($0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.hiddenAbove, $0.hidden, $0.isGone) },
+            Self.init)
+    }
+}

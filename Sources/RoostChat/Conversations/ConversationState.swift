@@ -1,0 +1,179 @@
+internal import RoostModel
+internal import RoostProtocol
+
+/// One conversation in memory.
+package struct ConversationState: Sendable, Cacheable {
+    let id: ConversationID
+    let type: ConversationType
+    var name: String?
+    var avatar: String?
+    var ttl: UInt32
+    let createdAt: Int64
+    let creator: UserID
+    let parametersHash: UInt64
+    var lastSeq: UInt64
+    var lastSentAt: Int64
+    /// Counts messages, not changes.
+    var lastNumber: UInt64
+    var lastMessageAt: Int64
+    var retention: ConversationRetention
+    var members = MemberTable()
+    var cursors = CursorTable()
+    var pushMarks: [UserID: [PushMark]] = [:]
+
+    package init(_ row: ConversationRow) {
+        id = row.id
+        type = row.type
+        name = row.name
+        avatar = row.avatar
+        ttl = row.ttl
+        createdAt = row.createdAt
+        creator = row.creator
+        parametersHash = row.parametersHash
+        lastSeq = row.lastSeq
+        lastSentAt = row.lastSentAt
+        lastNumber = row.lastNumber
+        lastMessageAt = row.lastMessageAt
+        retention = row.retention
+    }
+
+    package mutating func restore(_ member: MemberRow) { members.restore(member) }
+
+    package mutating func restore(_ cursor: CursorAdvance) {
+        _ = cursors.advance(user: cursor.user, device: cursor.device, to: cursor.seq)
+    }
+
+    /// Returns the mark as it is now.
+    @discardableResult
+    package mutating func merge(_ mark: PushMark) -> PushMark {
+        let merged = pushMark(mark.target).merged(with: mark)
+        pushMarks[mark.target.user, default: []].removeAll { $0.target == mark.target }
+        pushMarks[mark.target.user]?.append(merged)
+        return merged
+    }
+
+    func pushMark(_ target: PushTarget) -> PushMark {
+        pushMarks[target.user]?.first { $0.target == target } ?? PushMark(target)
+    }
+
+    /// Former members count too.
+    func hasMember(among devices: [UserID: [DeviceID]]) -> Bool {
+        members.everCount < devices.count
+            ? members.everyone.contains { devices[$0] != nil } : devices.keys.contains(where: members.isCurrentOrFormer)
+    }
+
+    /// Removes their push marks too.
+    mutating func dropCursors(of devices: [UserID: [DeviceID]]) {
+        guard hasMember(among: devices) else { return }
+        for (user, own) in devices {
+            for device in own {
+                _ = cursors.remove(user: user, device: device)
+                pushMarks[user]?.removeAll { $0.target.device == device }
+            }
+        }
+    }
+
+    /// Without push marks, and without the other members and their cursors.
+    func view(for user: UserID) -> ConversationState {
+        var view = ConversationState(row)
+        if let member = members.row(of: user) { view.restore(member) }
+        for slot in cursors.slots(of: user) { _ = view.cursors.advance(user: user, device: slot.device, to: slot.seq) }
+        return view
+    }
+
+    var heapBytes: Int {
+        let texts = (name?.heapBytes ?? 0) + (avatar?.heapBytes ?? 0)
+        return texts + members.heapBytes + cursors.slots.count * 80 + pushMarks.count * 320
+    }
+
+    var row: ConversationRow {
+        ConversationRow(
+            id: id, type: type, name: name, avatar: avatar, ttl: ttl, createdAt: createdAt, creator: creator,
+            parametersHash: parametersHash, lastSeq: lastSeq, lastSentAt: lastSentAt, lastNumber: lastNumber,
+            lastMessageAt: lastMessageAt, retention: retention)
+    }
+
+    /// A direct or self conversation: its id is derived from its members, who never change.
+    var isDirect: Bool { type == .direct || type == .self }
+
+    /// When the last message was sent, or it was made.
+    var activeAt: Int64 { max(createdAt, lastMessageAt) }
+
+    /// Members that a snapshot shows: the rest comes in pages.
+    static let membersShown = 100
+
+    /// With the first members, and `viewer` among them.
+    func snapshot(for viewer: UserID?) -> ConversationSnapshot {
+        var shown = members.page(after: nil, limit: Self.membersShown)
+        if let viewer, let last = shown.last, last < viewer, members.isCurrent(viewer) {
+            shown[shown.count - 1] = viewer
+        }
+        var snapshot = snapshot(shown)
+        if let viewer { snapshot.settings = members.settings(of: viewer) }
+        return snapshot
+    }
+
+    func snapshot(_ shown: [UserID]) -> ConversationSnapshot {
+        ConversationSnapshot(
+            id: id, type: type, name: name, avatar: avatar, ttl: ttl, createdAt: createdAt, lastSeq: lastSeq,
+            memberCount: UInt32(clamping: members.count), members: shown.map(member))
+    }
+
+    func member(_ user: UserID) -> MemberSnapshot {
+        let role = members.role(of: user)
+        let mark = mark(of: user)
+        return MemberSnapshot(
+            user: user, role: role ?? .member, current: role != nil, delivered: mark.delivered, read: mark.read)
+    }
+
+    func mark(of user: UserID) -> MemberMark {
+        let slots = cursors.slots(of: user)
+        return MemberMark(
+            user: user, delivered: slots.map(\.seq).max() ?? 0,
+            read: slots.first { $0.device == .reader }?.seq ?? 0)
+    }
+
+    /// What the user may read above `after`, ascending, every range closed at the head. Nothing below the floor.
+    func readable(by user: UserID, after seq: UInt64) -> [SeqRange] {
+        members.visible(to: user).compactMap { range in
+            let after = max(range.after, seq, retention.floor)
+            let through = min(range.through ?? lastSeq, lastSeq)
+            return after < through ? SeqRange(after: after, through: through) : nil
+        }
+    }
+
+    /// True if the conversation holds nothing but messages from somebody whom the user has blocked.
+    func isHidden(from user: UserID) -> Bool {
+        members.settings(of: user).hiddenAbove != nil && lastReadable(by: user) == nil
+    }
+
+    /// The last seq that the user may read, including removed messages.
+    func lastReadable(by user: UserID) -> UInt64? {
+        for range in members.visible(to: user).reversed() {
+            let through = min(range.through ?? lastSeq, lastSeq)
+            if through > range.after { return through }
+        }
+        return nil
+    }
+
+    /// The first and the last above `seq` that the user could read before they were removed.
+    func lost(by user: UserID, after seq: UInt64) -> ClosedRange<UInt64>? {
+        guard seq < retention.floor else { return nil }
+        var lost: ClosedRange<UInt64>?
+        for range in members.visible(to: user) {
+            let first = max(range.after, seq) + 1
+            let last = min(range.through ?? .max, retention.floor)
+            if first <= last { lost = (lost?.lowerBound ?? first)...last }
+        }
+        return lost
+    }
+
+    /// The first above `seq` that the user may read.
+    func nextReadable(by user: UserID, after seq: UInt64) -> UInt64? {
+        for range in members.visible(to: user) {
+            let next = max(range.after, seq) + 1
+            if next <= min(range.through ?? lastSeq, lastSeq) { return next }
+        }
+        return nil
+    }
+}

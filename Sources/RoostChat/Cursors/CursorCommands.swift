@@ -1,0 +1,41 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+
+package struct CursorAdvance: Sendable, Equatable {
+    package var user: UserID
+    package var device: DeviceID
+    package var conversation: ConversationID
+    package var seq: UInt64
+    package init(user: UserID, device: DeviceID, conversation: ConversationID, seq: UInt64) {
+        self.user = user
+        self.device = device
+        self.conversation = conversation
+        self.seq = seq
+    }
+}
+
+extension CursorAdvance: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeID(user)
+        buffer.writeDevice(device)
+        buffer.writeID(conversation)
+        buffer.writeVarint(seq)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            user: try buffer.readID(), device: try buffer.readDevice(), conversation: try buffer.readID(),
+            seq: try buffer.readVarint())
+    }
+}
+
+/// Acknowledgements, coalesced; a cursor never goes back.
+package struct AdvanceCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var cursors: [CursorAdvance]
+    package init(_ cursors: [CursorAdvance]) { self.cursors = cursors }
+
+    static var tag: CommandTag { .advanceCursors }
+    var home: HomePartition { .given }
+    package static var fields: some WireFields<Self> { FieldList({ $0.cursors }, Self.init) }
+}

@@ -1,0 +1,74 @@
+package import RoostModel
+
+extension PartitionState {
+    /// Ignores advances that go backwards or beyond the head, and those of non-members. A cursor that is too low only
+    /// causes a redelivery; one that is too high would lose messages.
+    mutating func advanceCursors(_ advances: [CursorAdvance], into output: inout ApplyOutput) {
+        for advance in advances {
+            guard let position = position(of: advance.conversation),
+                advance.seq <= conversations[position].lastSeq,
+                conversations[position].members.isCurrentOrFormer(advance.user)
+            else { continue }
+            if conversations[position].cursors.advance(user: advance.user, device: advance.device, to: advance.seq) {
+                output.changes.append(.cursor(advance))
+            }
+        }
+    }
+
+    /// Nil if the device has never acknowledged anything there. Its start time applies then.
+    package func cursor(_ user: UserID, _ device: DeviceID, _ conversation: ConversationID) -> UInt64? {
+        viewing(conversation, as: user) { $0.cursors.seq(user: user, device: device) }
+    }
+
+    /// Sorted by user, then device.
+    package func cursors(of conversation: ConversationID) -> [CursorAdvance] {
+        guard let position = position(of: conversation) else { return [] }
+        return cursors(at: position)
+    }
+
+    /// Those of some users' devices.
+    package func cursors(of conversation: ConversationID, _ users: [UserID]) -> [CursorAdvance] {
+        guard let position = position(of: conversation) else { return [] }
+        return advances(users.flatMap { conversations[position].cursors.slots(of: $0) }, conversation)
+    }
+
+    func cursors(at position: Int) -> [CursorAdvance] {
+        advances(Array(conversations[position].cursors.slots), conversations[position].id)
+    }
+
+    private func advances(_ slots: [CursorTable.Slot], _ conversation: ConversationID) -> [CursorAdvance] {
+        let cursors = slots.map { slot in
+            CursorAdvance(user: slot.user, device: slot.device, conversation: conversation, seq: slot.seq)
+        }
+        return cursors.sorted { $0.user != $1.user ? $0.user < $1.user : $0.device < $1.device }
+    }
+
+    /// Conversations with something above the device's cursor that the user may read, or could before it was removed;
+    /// sorted by id. `initialCursor` tells where a device begins that never acknowledged; it is asked only where the user
+    /// could read anything at all.
+    package func unread(
+        user: UserID, device: DeviceID, initialCursor: (ConversationID) -> UInt64
+    ) -> [Unread] {
+        var unread: [Unread] = []
+        forEachConversation(of: user) { conversation in
+            guard let head = conversation.lastReadable(by: user) else { return }
+            let cursor = conversation.cursors.seq(user: user, device: device) ?? initialCursor(conversation.id)
+            guard cursor < head else { return }
+            unread.append(
+                Unread(
+                    conversation: conversation.id, cursor: cursor, head: head,
+                    lost: conversation.lost(by: user, after: cursor)))
+        }
+        return unread
+    }
+}
+
+/// A conversation in which a device is behind.
+package struct Unread: Sendable, Equatable {
+    package var conversation: ConversationID
+    package var cursor: UInt64
+    /// The last seq that the user may read, or could.
+    package var head: UInt64
+    /// The first and the last removed of what is above the cursor.
+    package var lost: ClosedRange<UInt64>?
+}

@@ -1,0 +1,2 @@
+enum DevicesFeature: Feature {
+}

@@ -1,0 +1,16 @@
+/// A part of the chat. It lives in the folder of its name, and lists there what it adds to a partition.
+protocol Feature: SendableMetatype {
+    static var reads: [any DeclaredRead.Type] { get }
+}
+
+extension Feature {
+    static var reads: [any DeclaredRead.Type] { [] }
+}
+
+enum Features {
+    static let all: [any Feature.Type] = [
+        AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self, CursorsFeature.self,
+        DevicesFeature.self, FilesFeature.self, KeysFeature.self, MessagesFeature.self, PushFeature.self,
+        ReportsFeature.self, RetentionFeature.self, SearchFeature.self, SyncFeature.self, WebhooksFeature.self,
+    ]
+}

@@ -1,0 +1,108 @@
+package import RoostModel
+
+/// The files of one partition, and how much of their daily allowance their owners have used.
+package struct FileTable: Sendable {
+    /// Sorted by id. Ids begin with the time, so new ones go to the end.
+    package private(set) var records: [FileRecord]
+    /// A token bucket per user: the time at which it is full again.
+    private var chargedUntil: [UserID: Int64]
+
+    init(_ records: [FileRecord] = []) {
+        self.records = records.sorted { $0.id < $1.id }
+        chargedUntil = Dictionary(records.map { ($0.owner, $0.chargedUntil) }, uniquingKeysWith: max)
+    }
+
+    package subscript(id: FileID) -> FileRecord? { position(of: id).map { records[$0] } }
+
+    package func page(after id: FileID?, limit: Int) -> [FileRecord] {
+        let first = id.map { id in records.lowerBound { $0.id <= id } } ?? 0
+        return Array(records[first...].prefix(limit))
+    }
+
+    private func position(of id: FileID) -> Int? {
+        let position = records.lowerBound { $0.id < id }
+        return position < records.count && records[position].id == id ? position : nil
+    }
+
+    /// Why the command would be refused at `now`; nil if it would not.
+    func refusal(of command: FileCommand, at now: Int64) -> Rejection? {
+        switch (command.step, self[command.file]) {
+        case (.announce(_, let owner, let cost), nil):
+            guard (0...FileRecord.day).contains(cost) else { return .invalid }
+            return max(chargedUntil[owner] ?? 0, now) &+ cost > now &+ FileRecord.day ? .rateLimited : nil
+        case (.announce, _), (.release, _), (.forget, _): return nil
+        case (_, nil): return .unknownFile
+        case (_, let record?) where record.stage == .removed: return .unknownFile
+        case (.receive(let digest), let record?):
+            return record.stage == .announced || record.digest == digest ? nil : .conflict
+        case (.store, let record?): return record.stage == .announced ? .invalid : nil
+        case (.use(let use), let record?):
+            guard record.stage == .stored else { return .unknownFile }
+            if record.uses.contains(where: use.isOfSameMessage) { return nil }
+            // Half of the places are kept for the owner.
+            let forwards = record.uses.count { $0.sender != record.owner }
+            let hasShare = use.sender == record.owner || forwards < FileRecord.maxUses / 2
+            return hasShare && record.uses.count < FileRecord.maxUses ? nil : .limitExceeded
+        }
+    }
+
+    /// - Parameter now: the log's time, which never goes back.
+    mutating func apply(
+        _ command: FileCommand, index: UInt64, at now: Int64, into output: inout ApplyOutput
+    ) -> CommandResult {
+        let refusal = refusal(of: command, at: now)
+        let position = position(of: command.file)
+        if case .announce(let attachment, let owner, let cost) = command.step {
+            if refusal == nil, position == nil {
+                let record = FileRecord(
+                    id: command.file, owner: owner, size: attachment.size, index: index, createdAt: now,
+                    chargedUntil: max(chargedUntil[owner] ?? 0, now) &+ cost)
+                chargedUntil[owner] = record.chargedUntil
+                records.insert(record, at: records.lowerBound { $0.id < record.id })
+                output.changes.append(.file(record))
+            } else {
+                // No record points to this entry, so no removal would ever strip it.
+                output.changes.append(.announcementStripped(index: index))
+            }
+        } else if refusal == nil, let position {
+            take(command.step, position, at: now, into: &output)
+        }
+        return refusal.map(CommandResult.rejected) ?? .done
+    }
+
+    private mutating func take(
+        _ step: FileCommand.Step, _ position: Int, at now: Int64, into output: inout ApplyOutput
+    ) {
+        var record = records[position]
+        switch step {
+        case .receive(let digest) where record.stage == .announced:
+            (record.stage, record.digest) = (.received, digest)
+        case .store: record.stage = .stored
+        case .use(var use):
+            use.claimedAt = now
+            record.uses.removeAll(where: use.isOfSameMessage)
+            record.uses.append(use)
+        case .release(let uses) where record.stage != .removed:
+            // A use that was claimed again in the meantime has another time, and stays.
+            record.uses.removeAll(where: uses.contains)
+            if record.uses.isEmpty {
+                record.stage = .removed
+                output.changes.append(.announcementStripped(index: record.index))
+            }
+        // The bucket is restored from the records, so one that still counts must stay.
+        case .forget where record.stage == .removed && record.chargedUntil <= now:
+            records.remove(at: position)
+            if chargedUntil[record.owner, default: 0] <= now { chargedUntil[record.owner] = nil }
+            return output.changes.append(.fileForgotten(record.id))
+        case .announce, .receive, .release, .forget: return
+        }
+        records[position] = record
+        output.changes.append(.file(record))
+    }
+}
+
+extension FileUse {
+    fileprivate func isOfSameMessage(as other: FileUse) -> Bool {
+        conversation == other.conversation && sender == other.sender && message == other.message
+    }
+}

@@ -1,0 +1,73 @@
+package import NIOCore
+package import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// What the cluster keeps of a key that an application's back end calls with.
+package struct APIKey: Sendable, Equatable, WireRecord {
+    /// Each includes those before it.
+    package enum Scope: UInt8, Sendable, Comparable, NamedCase, JSONReadable {
+        case read = 1
+        case write, admin
+
+        package static func < (a: Scope, b: Scope) -> Bool { a.rawValue < b.rawValue }
+    }
+
+    /// Keys of one cluster.
+    package static let capacity = 256
+
+    package var id: UUID128
+    package var name: String
+    package var scope: Scope
+    /// SHA-256 of the key. It has 256 random bits, so a slow hash would add nothing.
+    package var hash: ByteBuffer
+    /// Microseconds since 1970.
+    package var createdAt: Int64
+    /// Set once the key has been replaced.
+    package var expiresAt: Int64?
+
+    package init(id: UUID128, name: String, scope: Scope, hash: ByteBuffer, createdAt: Int64, expiresAt: Int64? = nil) {
+        self.id = id
+        self.name = name
+        self.scope = scope
+        self.hash = hash
+        self.createdAt = createdAt
+        self.expiresAt = expiresAt
+    }
+
+    package func isValid(at time: Int64) -> Bool { time < expiresAt ?? .max }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.id, $0.name, $0.scope, $0.hash, $0.createdAt, $0.expiresAt) }, Self.init)
+    }
+
+    /// The list as the tables have it.
+    package static func encode(list: [APIKey]) -> ByteBuffer {
+        var buffer = ByteBuffer()
+        list.encode(into: &buffer)
+        return buffer
+    }
+
+    package static func decode(list: inout ByteBuffer) throws(PeerCodecError) -> [APIKey] { try list.readWhole() }
+}
+
+extension APIKey.Scope: WireTag {}
+
+/// Creates a key, revokes one, or does both at once, which is a rotation.
+package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var added: APIKey?
+    package var ended: UUID128?
+    /// For how long the ended key still works.
+    package var graceSeconds: UInt32
+
+    package init(add added: APIKey? = nil, end ended: UUID128? = nil, graceSeconds: UInt32 = 0) {
+        self.added = added
+        self.ended = ended
+        self.graceSeconds = graceSeconds
+    }
+
+    static var tag: CommandTag { .changeAPIKeys }
+    static var needsIdentity: Bool { true }
+    var home: HomePartition { .first }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.added, $0.ended, $0.graceSeconds) }, Self.init) }
+}

@@ -1,0 +1,2 @@
+enum KeysFeature: Feature {
+}

@@ -1,0 +1,155 @@
+package import NIOCore
+public import RoostCore
+package import RoostModel
+
+extension Message: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeID(id)
+        buffer.writeID(conversation)
+        buffer.writeVarint(seq)
+        buffer.writeVarint(number)
+        buffer.writeID(sender)
+        buffer.writeDevice(originDevice)
+        buffer.writeText(type)
+        buffer.writeInteger(sentAt)
+        MessageParts(details: details, change: change, state: state).encode(into: &buffer)
+        buffer.writeBlob(content)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let id: MessageID = try buffer.readID()
+        let conversation: ConversationID = try buffer.readID()
+        let seq = try buffer.readVarint()
+        let number = try buffer.readVarint()
+        let sender: UserID = try buffer.readID()
+        let device = try buffer.readDevice()
+        let type = try buffer.readText("type", max: Message.maxType)
+        let sentAt: Int64 = try buffer.readFixed()
+        let parts = try MessageParts(reading: &buffer)
+        self.init(
+            id: id, conversation: conversation, seq: seq, number: number, sender: sender, originDevice: device,
+            type: type, content: try buffer.readBlob(), sentAt: sentAt, details: parts.details, state: parts.state,
+            change: parts.change)
+    }
+}
+
+/// The optional parts of a message. They take one byte if all are absent.
+struct MessageParts: WireValue {
+    var details: MessageDetails?
+    var change: MessageChange?
+    var state: MessageState?
+
+    init(details: MessageDetails? = nil, change: MessageChange? = nil, state: MessageState? = nil) {
+        self.details = details
+        self.change = change
+        self.state = state
+    }
+
+    func encode(into buffer: inout ByteBuffer) {
+        buffer.writeByte((details == nil ? 0 : 1) | (change == nil ? 0 : 2) | (state == nil ? 0 : 4))
+        details?.encode(into: &buffer)
+        change?.encode(into: &buffer)
+        state?.encode(into: &buffer)
+    }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let bits = try buffer.readBits("parts of a message", below: 8)
+        if bits & 1 != 0 { details = try MessageDetails(reading: &buffer) }
+        if bits & 2 != 0 { change = try MessageChange(reading: &buffer) }
+        if bits & 4 != 0 { state = try MessageState(reading: &buffer) }
+    }
+}
+
+extension MessageDetails: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.replyTo, $0.mentions, $0.isSilent, $0.meta, $0.ttl, $0.attachments) }, Self.init)
+    }
+
+    /// A stable hash of all fields.
+    package var hash: UInt64 {
+        var buffer = ByteBuffer()
+        encode(into: &buffer)
+        return StableHash.of(buffer.readableBytesView)
+    }
+}
+
+extension MessageChange: WireRecord, BinaryCodable {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.target, $0.author, $0.kind) }, Self.init) }
+}
+
+extension MessageChange.Kind: WireValue {
+    /// Stored on disk: never reuse a number.
+    package enum Tag: UInt8, Sendable {
+        case edit = 1
+        case delete = 2
+        case pin = 3
+        case reactions = 5
+        case hide = 6
+        case members = 7
+        case conversation = 8
+    }
+
+    /// Its number, and the version of the peer protocol that introduced it.
+    package var traits: (tag: Tag, since: UInt16) {
+        switch self {
+        case .edit: (.edit, 1)
+        case .delete: (.delete, 1)
+        case .pin: (.pin, 1)
+        case .reactions: (.reactions, 1)
+        case .hide: (.hide, 1)
+        case .members: (.members, 1)
+        case .conversation: (.conversation, 1)
+        }
+    }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeByte(traits.tag.rawValue)
+        switch self {
+        case .edit, .delete, .hide: break
+        case .pin(let isPinned): buffer.write(isPinned)
+        case .reactions(let change): buffer.write(change)
+        case .members(let change): buffer.write(change)
+        case .conversation(let name, let avatar): buffer.write(name, avatar)
+        }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("change", as: Tag.self) {
+        case .edit: self = .edit
+        case .delete: self = .delete
+        case .pin: self = .pin(try buffer.read())
+        case .reactions: self = .reactions(try buffer.read())
+        case .hide: self = .hide
+        case .members: self = .members(try buffer.read())
+        case .conversation:
+            self = .conversation(name: try buffer.readOptional("name"), avatar: try buffer.readOptional("avatar"))
+        }
+    }
+}
+
+extension MembersChange: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.added, $0.removed, $0.roles) }, Self.init) }
+}
+
+extension RoleChange: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.role) }, Self.init) }
+}
+
+extension ReactionChange: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.counts) }, Self.init) }
+}
+
+extension UserReactions: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.emoji) }, Self.init) }
+}
+
+extension ReactionCount: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.emoji, $0.count) }, Self.init) }
+
+}
+
+extension MessageState: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.editedAt, $0.isDeleted, $0.isPinned, $0.reactions, $0.ownReactions) }, Self.init)
+    }
+}

@@ -1,0 +1,85 @@
+package import RoostModel
+
+/// Changes to messages. The leader decides them (`refusal`), one at a time per message, because that needs the stored
+/// message. Applying only records the decision.
+extension PartitionState {
+    mutating func apply(
+        _ change: MessageChange, _ command: SendCommand, hash: UInt64, index: UInt64, stamp: Int64,
+        into output: inout ApplyOutput
+    ) -> CommandResult {
+        guard let position = position(of: command.conversation), change.target <= conversations[position].lastSeq else {
+            return .rejected(.noConversation(command.conversation))
+        }
+        if change.kind == .hide {
+            if let answer = hide(change.target, from: command.sender, at: position, into: &output) { return answer }
+            return append(command, to: position, hash: hash, index: index, stamp: stamp, into: &output)
+        }
+        let result = append(command, to: position, hash: hash, index: index, stamp: stamp, into: &output)
+        if case .sent(_, let seq, _) = result, !limits.planted.contains(.changesForgotten) {
+            output.changes.append(
+                .changed(
+                    ChangeRow(
+                        conversation: command.conversation, seq: seq, change: change,
+                        mentions: command.details?.mentions ?? [])))
+        }
+        return result
+    }
+
+    /// Gives a change of members, name or avatar the next seq. The log entry says only what was asked for, so the
+    /// effect is stored in a row of its own.
+    mutating func announce(
+        _ kind: MessageChange.Kind, by actor: UserID, at position: Int, stamp: Int64, into output: inout ApplyOutput
+    ) {
+        let previousSentAt = conversations[position].lastSentAt
+        let (seq, sentAt) = takeSeq(at: position, stamp: stamp)
+        let row = conversations[position].row
+        let change = MessageChange(target: seq, author: actor, kind: kind)
+        let event = Message(change, of: row.id, number: row.lastNumber, sentAt: sentAt)
+        // Filed under a sender who does not exist, so no send is ever mistaken for a repetition of the event.
+        pending.insert(
+            .init(conversation: row.id, sender: .everybody, id: event.id),
+            .init(index: appliedIndex, seq: seq, sentAt: sentAt, contentHash: 0))
+        output.changes += [
+            .conversation(row),
+            .message(
+                MessageRow(
+                    conversation: row.id, seq: seq, index: appliedIndex, sentAt: sentAt, id: event.id, sender: actor,
+                    contentHash: 0, number: row.lastNumber, target: seq, lastMessageAt: row.lastMessageAt)),
+            .changed(ChangeRow(conversation: row.id, seq: seq, change: change)),
+        ]
+        output.committed.append(CommittedMessage(index: appliedIndex, message: event, previousSentAt: previousSentAt))
+    }
+
+    /// Why the sender may not make the change; nil: they may.
+    /// - Parameter message: as it is now; nil if there is none of that seq.
+    package func refusal(of command: SendCommand, _ change: MessageChange, of message: Message?) -> Rejection? {
+        guard let position = position(of: command.conversation) else {
+            return .noConversation(command.conversation)
+        }
+        let conversation = conversations[position]
+        // Its sender need not be a member any more.
+        if command.isExpiry { return message == nil || message?.state?.isDeleted == true ? .unknownMessage : nil }
+        guard let role = conversation.members.role(of: command.sender) else { return .notMember }
+        guard let message, message.change == nil, message.state?.isDeleted != true || change.kind == .hide,
+            conversation.members.canRead(command.sender, change.target)
+        else { return .unknownMessage }
+        // A blocked user must not reach the other through edits or reactions either.
+        if conversation.isDirect, change.kind != .hide,
+            conversation.members.isShown(change.target, toWhoBlocked: command.sender)
+        {
+            return .notAllowed
+        }
+        let isAuthor = message.sender == command.sender
+        return change.kind.isAllowed(for: role, in: conversation.type, isAuthor: isAuthor) ? nil : .notAllowed
+    }
+
+    /// The original answer to a change that is being retried.
+    package func answer(toRepeated command: SendCommand, known: some KnownMessages) -> CommandResult? {
+        if let change = command.change, change.kind == .hide,
+            hidden(by: command.sender, in: command.conversation).contains(change.target)
+        {
+            return .done
+        }
+        return answer(toKnown: command, hash: ContentHash.of(command), before: .max, known: known)
+    }
+}

@@ -1,0 +1,179 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+package import RoostProtocol
+
+/// A send's position among its session's sends to one conversation.
+package struct SendOrder: Sendable, Equatable {
+    package var session: SessionID
+    /// Grows when a pipeline was given up: shuts out stragglers of the run before.
+    package var run: UInt32
+    /// 1, 2, 3 … within (session, conversation).
+    package var counter: UInt64
+    /// All counters below are answered.
+    package var base: UInt64
+    package init(session: SessionID, run: UInt32, counter: UInt64, base: UInt64) {
+        self.session = session
+        self.run = run
+        self.counter = counter
+        self.base = base
+    }
+
+    /// For commands that need no order.
+    package static let none = SendOrder(session: SessionID(0), run: 0, counter: 0, base: 0)
+}
+
+package struct SendCommand: Sendable, Equatable {
+    package var conversation: ConversationID
+    /// Set for `direct` and `self`: the conversation is made with the message if it does not exist.
+    package var peer: UserID?
+    package var sender: UserID
+    package var device: DeviceID
+    package var id: MessageID
+    package var type: String
+    /// One JSON value, as the sender wrote it.
+    package var content: ByteBuffer
+    package var order: SendOrder
+    @OutOfLine package var details: MessageDetails?
+    /// Set if this changes another message. Changes are not part of the send order.
+    @OutOfLine package var change: MessageChange?
+    /// The `ContentHash` of type and content, once they are stripped.
+    package var removedHash: UInt64?
+    /// Set where `before_send` replaced the content, until that is removed: the `ContentHash` of what the client sent.
+    package var originalHash: UInt64?
+    /// Set by `roost import`: when it was first sent. Such a send has no order, and its sender need not be a member.
+    package var importedTime: Int64?
+    package init(
+        conversation: ConversationID, peer: UserID?, sender: UserID, device: DeviceID, id: MessageID, type: String,
+        content: ByteBuffer, order: SendOrder, details: MessageDetails? = nil, change: MessageChange? = nil,
+        removedHash: UInt64? = nil
+    ) {
+        self.conversation = conversation
+        self.peer = peer
+        self.sender = sender
+        self.device = device
+        self.id = id
+        self.type = type
+        self.content = content
+        self.order = order
+        self.details = details
+        self.change = change
+        self.removedHash = removedHash
+    }
+
+    /// A change that comes from no session. All devices of the sender are told.
+    package init(
+        _ kind: MessageChange.Kind, of seq: UInt64, in conversation: ConversationID, by user: UserID, id: MessageID
+    ) {
+        self.init(
+            conversation: conversation, peer: nil, sender: user, device: .reader, id: id, type: "",
+            content: ByteBuffer(), order: .none, change: MessageChange(target: seq, author: user, kind: kind))
+    }
+
+    /// The server deletes the message, because its time is up or its sender's account was deleted.
+    package var isExpiry: Bool { device == .reader && change?.kind == .delete }
+}
+
+extension SendCommand: StoredCommand {
+    static var tag: CommandTag { .send }
+    var home: HomePartition { .of(conversation) }
+    /// Limits apply if the send may create its conversation.
+    var isLimited: Bool { peer != nil }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeID(conversation)
+        buffer.writeOptional(peer)
+        buffer.writeID(sender)
+        buffer.writeDevice(device)
+        buffer.writeID(id)
+        if removedHash == nil { buffer.writeText(type) }
+        buffer.writeInteger(order.session.value)
+        buffer.writeVarint(order.run)
+        buffer.writeVarint(order.counter)
+        buffer.writeVarint(order.base)
+        MessageParts(details: details, change: change).encode(into: &buffer)
+        if let removedHash { buffer.writeInteger(removedHash) } else { buffer.writeBlob(content) }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        try self.init(reading: &buffer, stripped: false)
+    }
+
+    /// The same fields without type and content, and the hash of those.
+    init(readingStripped buffer: inout some WireSource) throws(PeerCodecError) {
+        try self.init(reading: &buffer, stripped: true)
+    }
+
+    private init(reading buffer: inout some WireSource, stripped: Bool) throws(PeerCodecError) {
+        let conversation: ConversationID = try buffer.readID()
+        let peer = try buffer.readOptional("peer", of: UserID.self)
+        let sender: UserID = try buffer.readID()
+        let device = try buffer.readDevice()
+        let id: MessageID = try buffer.readID()
+        let type = stripped ? "" : try buffer.readText("type", max: Message.maxType)
+        let order = SendOrder(
+            session: SessionID(try buffer.readFixed()), run: try buffer.readVarint(as: UInt32.self, "run"),
+            counter: try buffer.readVarint(), base: try buffer.readVarint())
+        let parts = try MessageParts(reading: &buffer)
+        guard parts.state == nil else { throw .invalid("state") }
+        let hash: UInt64? = stripped ? try buffer.readFixed() : nil
+        // Sharing storage is fine here: an entry or proposal owns its buffer, which is mostly content.
+        self.init(
+            conversation: conversation, peer: peer, sender: sender, device: device, id: id, type: type,
+            content: stripped ? ByteBuffer() : try buffer.readSharedBlob(), order: order, details: parts.details,
+            change: parts.change, removedHash: hash)
+    }
+}
+
+extension Command {
+    /// The command with `hash` in place of type and content. It replays with the same result. Nil if there is nothing
+    /// to remove.
+    package func stripped(hash: UInt64) -> Command? {
+        if case .file(let command) = self { return command.stripped.map(Command.file) }
+        guard case .send(var send) = self, send.removedHash == nil else { return nil }
+        send.type = ""
+        send.content = ByteBuffer()
+        let kept = MessageDetails(replyTo: send.details?.replyTo, ttl: send.details?.ttl)
+        send.details = send.change == nil && !kept.isEmpty ? kept : nil
+        if case .reactions = send.change?.kind { send.change?.kind = .reactions(ReactionChange(users: [])) }
+        send.removedHash = hash
+        send.originalHash = nil
+        return .send(send)
+    }
+}
+
+extension ClientChange {
+    /// The event to propose. The leader fills in what depends on the stored message.
+    package func command(id: MessageID, from user: UserID, on device: DeviceID) -> SendCommand {
+        let change: MessageChange.Kind =
+            switch kind {
+            case .edit: .edit
+            case .delete: .delete
+            case .react(let emoji): .reactions(ReactionChange(users: [UserReactions(user: user, emoji: emoji)]))
+            case .pin(let isPinned): .pin(isPinned)
+            }
+        var command = SendCommand(change, of: target, in: conversation, by: user, id: id)
+        command.device = device
+        if case .edit(let type, let content) = kind {
+            (command.type, command.content) = (type, content)
+            command.details = mentions.map { MessageDetails(mentions: $0) }
+        }
+        return command
+    }
+}
+
+/// A message or an edit that is not in the log yet, and so has no seq and no time.
+extension SendCommand: JSONRecord {
+    package func writeFields(to json: inout JSONText) {
+        json.field("id", id)
+        json.field("conversation_id", conversation)
+        json.field("sender_id", sender)
+        if let change {
+            json.field("kind", "edit")
+            json.field("target", change.target)
+        }
+        json.field("type", type)
+        json.field("content", content)
+        details?.writeFields(to: &json)
+    }
+}

@@ -1,0 +1,39 @@
+internal import RoostCore
+
+// The engine's messages as frames of the peer protocol.
+
+extension SwimMessage: FrameBody {
+    static var tag: UInt8 { 0x10 }
+    var frame: PeerFrame { .swim(self) }
+}
+
+extension PresenceMessage: FrameBody {
+    static var tag: UInt8 { 0x11 }
+    static var mayBeRelayed: Bool { true }
+    var frame: PeerFrame { .presence(self) }
+}
+
+extension FoundingMessage: FrameBody {
+    static var tag: UInt8 { 0x12 }
+    var frame: PeerFrame { .founding(self) }
+}
+
+extension RingMessage: FrameBody {
+    static var tag: UInt8 { 0x19 }
+    var frame: PeerFrame { .ring(self) }
+}
+
+extension RepairMessage: FrameBody {
+    static var tag: UInt8 { 0x18 }
+    var frame: PeerFrame { .repair(self) }
+    var parts: [PeerFrame] {
+        guard case .rows(let partition, let rows) = self else { return [] }
+        return rows.halves.map { Self.rows(partition: partition, rows: $0).frame }
+    }
+}
+
+extension RaftEnvelope: FrameItem {
+    static var tag: UInt8 { 0x20 }
+    static var mayBeRelayed: Bool { false }
+    static func frame(_ items: [Self]) -> PeerFrame { .raft(items) }
+}

@@ -1,0 +1,8 @@
+public import RoostCore
+internal import RoostModel
+
+extension AccountRole: WireTag {}
+extension ConversationType: WireTag {}
+extension MemberRole: WireTag {}
+extension MembershipAction: WireTag {}
+extension Rejection: WireTag {}

@@ -1,0 +1,5 @@
+enum PushFeature: Feature {
+    static let reads: [any DeclaredRead.Type] = [
+        PushSetupRead.self, PushRecipientsRead.self, ActiveDevicesRead.self, BadgesRead.self,
+    ]
+}

@@ -1,0 +1,77 @@
+internal import NIOCore
+package import RoostCore
+internal import RoostModel
+
+/// Nil until the partition has been given a key.
+package struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {
+    package init() {}
+
+    package typealias Answer = PushSetup?
+    static var tag: UInt8 { 104 }
+    var home: HomePartition { .given }
+    package var request: ReadRequest { .pushSetup(self) }
+}
+
+/// Those among some users of the partition who have subscribed to push.
+package struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var users: [UserID]
+    package init(among users: [UserID]) { self.users = users }
+
+    package typealias Answer = [PushRecipient]
+    static var tag: UInt8 { 105 }
+    var home: HomePartition { .given }
+    package var request: ReadRequest { .pushRecipients(self) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+}
+
+package struct PushRecipient: Sendable, Equatable, WireRecord {
+    package struct Device: Sendable, Equatable {
+        package var id: DeviceID
+        package var subscription: PushSubscription
+        package init(_ id: DeviceID, _ subscription: PushSubscription) {
+            self.id = id
+            self.subscription = subscription
+        }
+    }
+
+    package var user: UserID
+    package var blocked: [UserID]
+    package var devices: [Device]
+    package init(user: UserID, blocked: [UserID], devices: [Device]) {
+        self.user = user
+        self.blocked = blocked
+        self.devices = devices
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.blocked, $0.devices) }, Self.init) }
+}
+
+extension PushRecipient.Device: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.subscription) }, Self.init) }
+}
+
+/// The devices that these users have used lately at the node that is asked. The node answers, not a partition.
+package struct ActiveDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var users: [UserID]
+    package init(of users: [UserID]) { self.users = users }
+
+    /// In the order of `users`.
+    package typealias Answer = [[DeviceID]]
+    static var tag: UInt8 { 106 }
+    var home: HomePartition { .given }
+    package var request: ReadRequest { .activeDevices(self) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+}
+
+/// How many unread messages these users have in the partition's conversations, muted ones not counted.
+package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var users: [UserID]
+    package init(of users: [UserID]) { self.users = users }
+
+    /// In the order of `users`.
+    package typealias Answer = [UInt64]
+    static var tag: UInt8 { 107 }
+    var home: HomePartition { .given }
+    package var request: ReadRequest { .badges(self) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+}

@@ -1,0 +1,2 @@
+enum ReportsFeature: Feature {
+}

@@ -1,0 +1,110 @@
+package import RoostModel
+
+/// Retention removes the content of old messages first, and their ids later. Both steps are log entries. No decision
+/// depends on removed data, so replaying a stripped log gives the same state.
+extension PartitionState {
+    mutating func raiseFloors(_ raises: [FloorRaise], at stamp: Int64, into output: inout ApplyOutput) {
+        for raise in raises {
+            guard let position = position(of: raise.conversation) else { continue }
+            let floor = conversations[position].retention.floor
+            let seq = min(raise.seq, conversations[position].lastSeq)
+            guard seq > floor else { continue }
+            conversations[position].retention.floor = seq
+            if conversations[position].retention.markSeq == 0 {
+                conversations[position].retention.markSeq = seq
+                conversations[position].retention.markAt = stamp
+            }
+            output.changes.append(.conversation(conversations[position].row))
+            output.changes.append(.stripped(conversation: raise.conversation, SeqRange(after: floor, through: seq)))
+        }
+    }
+
+    /// The newest message of a conversation keeps its row, which tells the last seq.
+    mutating func raiseIDFloors(_ raises: [FloorRaise], at stamp: Int64, into output: inout ApplyOutput) {
+        for raise in raises {
+            guard let position = position(of: raise.conversation) else { continue }
+            var retention = conversations[position].retention
+            let before = retention.idFloor
+            let seq = min(raise.seq, retention.floor, conversations[position].lastSeq &- 1)
+            guard seq > before else { continue }
+            retention.idFloor = seq
+            if seq >= min(retention.markSeq, conversations[position].lastSeq &- 1) {
+                // Ids of messages removed since the mark start their waiting period now.
+                let more = retention.floor > retention.markSeq
+                retention.markSeq = more ? retention.floor : 0
+                retention.markAt = more ? stamp : 0
+            }
+            conversations[position].retention = retention
+            output.changes.append(.conversation(conversations[position].row))
+            output.changes.append(
+                .idsForgotten(conversation: raise.conversation, SeqRange(after: before, through: seq)))
+        }
+    }
+
+    /// Nothing up to this seq is known by its id any more.
+    func idFloor(of conversation: ConversationID) -> UInt64 {
+        position(of: conversation).map { conversations[$0].retention.idFloor } ?? 0
+    }
+
+    /// The first and the last between `after` and `before` that the user could read before they were removed.
+    package func lost(
+        by user: UserID, in conversation: ConversationID, after: UInt64, before: UInt64?
+    ) -> ClosedRange<UInt64>? {
+        guard let position = position(of: conversation),
+            let lost = conversations[position].lost(by: user, after: after)
+        else { return nil }
+        guard let before else { return lost }
+        return lost.lowerBound < before ? lost.lowerBound...min(lost.upperBound, before - 1) : nil
+    }
+
+    // MARK: What the leader proposes
+
+    /// - Parameter user: whose view of the conversation may answer.
+    package func retention(of conversation: ConversationID, for user: UserID? = nil) -> ConversationRetention {
+        viewing(conversation, as: user) { $0.retention } ?? ConversationRetention()
+    }
+
+    /// The ids that were kept long enough: of messages removed at `cutoff` or before. At most `limit` messages.
+    package static func forgettableIDs(in conversations: [ConversationRow], removedBefore cutoff: Int64, limit: UInt64)
+        -> [FloorRaise]
+    {
+        var left = limit
+        var raises: [FloorRaise] = []
+        for conversation in conversations where left > 0 {
+            let retention = conversation.retention
+            guard retention.markSeq > 0, retention.markAt <= cutoff else { continue }
+            let last = min(retention.markSeq, conversation.lastSeq &- 1)
+            let seq = min(last, retention.idFloor + left)
+            guard seq > retention.idFloor else { continue }
+            left -= seq - retention.idFloor
+            raises.append(FloorRaise(conversation: conversation.id, seq: seq))
+        }
+        return raises
+    }
+
+    /// Those who could read something above the floor up to `seq`; sorted.
+    package func readers(of conversation: ConversationID, aboveFloorThrough seq: UInt64) -> [UserID] {
+        guard let position = position(of: conversation) else { return [] }
+        let conversation = conversations[position]
+        return conversation.members.everyone.filter { user in
+            conversation.nextReadable(by: user, after: conversation.retention.floor).map { $0 <= seq } ?? false
+        }
+    }
+
+    /// How far the floor may rise towards `seq`: what a known device of a reader has not acknowledged stays. `start` tells
+    /// where a device begins that never acknowledged anything there.
+    package func clearedFloor(
+        of conversation: ConversationID, towards seq: UInt64, devices: [DeviceRecord],
+        start: (DeviceRecord) -> UInt64
+    ) -> UInt64 {
+        guard let position = position(of: conversation) else { return 0 }
+        let conversation = conversations[position]
+        var cleared = min(seq, conversation.lastSeq)
+        for device in devices where conversation.members.isCurrentOrFormer(device.user) {
+            let cursor = self.cursor(device.user, device.device, conversation.id) ?? start(device)
+            let next = conversation.nextReadable(by: device.user, after: max(cursor, conversation.retention.floor))
+            if let next, next <= cleared { cleared = next - 1 }
+        }
+        return max(cleared, conversation.retention.floor)
+    }
+}

@@ -1,0 +1,2 @@
+enum RetentionFeature: Feature {
+}

@@ -1,0 +1,3 @@
+enum SearchFeature: Feature {
+    static let reads: [any DeclaredRead.Type] = [SearchRead.self]
+}

@@ -1,0 +1,52 @@
+package import RoostCore
+package import RoostModel
+package import RoostProtocol
+
+/// The effects of applying a batch of entries, in order.
+package struct ApplyOutput: Sendable {
+    /// Rows to write, in order; a later row of the same key replaces an earlier one (see `coalesced`).
+    package var changes: [StateChange] = []
+    /// One for each command applied.
+    package var results: [(index: UInt64, result: CommandResult)] = []
+    /// New messages, to be delivered.
+    package var committed: [CommittedMessage] = []
+    /// Cursors were advanced by acknowledgements or read marks, not just by sending.
+    package var hasReceipts = false
+    /// Conversations whose members or name changed, and the users to notify.
+    package var news: [(conversation: ConversationID, users: [UserID])] = []
+    /// Users whose name or avatar changed.
+    package var profiles: [Person] = []
+    /// Users whose sessions and tokens end.
+    package var revoked: [UserID] = []
+    /// Users with newly revoked tokens.
+    package var tokensRevoked: [UserRevocations] = []
+    package var signingKeysChanged = false
+    /// The ring, where it changed.
+    package var ring: Ring?
+    /// Removed devices, whose cursors in other partitions can be dropped.
+    package var forgotten: [DeviceSighting] = []
+
+    package init() {}
+
+    /// Empties it for the next batch and keeps the memory that every message needs.
+    package mutating func clear() {
+        changes.removeAll(keepingCapacity: true)
+        results.removeAll(keepingCapacity: true)
+        committed.removeAll(keepingCapacity: true)
+        hasReceipts = false
+        news = []
+        profiles = []
+        revoked = []
+        tokensRevoked = []
+        signingKeysChanged = false
+        ring = nil
+        forgotten = []
+    }
+}
+
+package struct CommittedMessage: Sendable, Equatable {
+    package var index: UInt64
+    package var message: Message
+    /// When the one before it in the conversation was sent; 0 if it is the first.
+    package var previousSentAt: Int64
+}

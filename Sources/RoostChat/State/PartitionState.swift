@@ -1,0 +1,187 @@
+package import RoostCore
+package import RoostModel
+
+/// The state machine of one partition: accounts, conversations, members, cursors. Every replica applies the log's
+/// entries in order and decides each alike, from the state and the entry alone: no clock, no randomness, no order of a
+/// hash table. Message bodies are in the log, not here.
+///
+/// What the caller owes it:
+/// 1. Entries come once each, ascending by index, and only when committed; those without a command go to `pass`.
+/// 2. `changes` are written together with `appliedIndex`, in order; after that, `stateDurable`.
+/// 3. A `KnownMessages` knows at least the rows up to the last `stateDurable` index, and up to the restored index.
+/// 4. The same holds for the `StateSource`, which has no rows of entries that this state has not applied.
+///
+/// Copies share their caches, so only one of them may be used after a change.
+package struct PartitionState {
+    package let partition: PartitionID
+    /// From this node's configuration. Limits recorded in an entry take precedence.
+    package private(set) var limits: StateLimits
+    package internal(set) var appliedIndex: UInt64
+    /// The term of the last entry applied; 0 after restoring until there is one.
+    package internal(set) var appliedTerm: UInt64 = 0
+    /// The newest HLC stamp in the log up to `appliedIndex`, in microseconds.
+    package internal(set) var lastStamp: Int64
+
+    /// Nil if everything is in memory.
+    let source: (any StateSource)?
+    let users = RowCache<UserID, AccountState>()
+    let conversations = RowCache<ConversationID, ConversationState>()
+    let memberships = RowCache<UserID, Memberships>()
+    let quotas = RowCache<UserID, Quota>()
+    /// The tables have the rows of all entries up to this one.
+    var durableIndex: UInt64
+    /// The last entry whose effect may be in the tables only.
+    var forgottenIndex: UInt64 = 0
+    /// Conversations with new members whom the tables lack, and the entry that added the last one.
+    var unwrittenJoins: [ConversationID: UInt64] = [:]
+    /// Removed devices whose cursors the tables still have, ascending by index.
+    var unwrittenDrops: [(index: UInt64, devices: [UserID: [DeviceID]])] = []
+
+    package internal(set) var accountCount = 0
+    package internal(set) var conversationCount = 0
+    /// Deleted accounts whose conversations are not cleaned up yet.
+    package internal(set) var cleanups: [UserID: AccountCleanup] = [:]
+    /// Sorted by id.
+    var keys: [SigningKey] = []
+    /// Of partition 0; the oldest first.
+    package internal(set) var apiKeys: [APIKey] = []
+    /// Of partition 0; nil until it is founded.
+    package internal(set) var ring: Ring?
+    /// Of all users, whether they have conversations here or not.
+    var hidingReceipts: Set<UserID> = []
+    /// The oldest first.
+    package internal(set) var reports: [MessageReport] = []
+    package internal(set) var files = FileTable()
+    /// When the newest message here was sent: every later one is sent later.
+    package internal(set) var lastSentAt: Int64 = 0
+    package internal(set) var pushSetup: PushSetup?
+    var sendOrders = SendOrderTable()
+    var calls = AnsweredCalls()
+    var feeds: [String: FeedCursor] = [:]
+    var pending = PendingMessages()
+
+    /// With a `source`, the snapshot's accounts and conversations are not needed.
+    package init(
+        partition: PartitionID, limits: StateLimits, restoring snapshot: StateSnapshot = .init(),
+        source: (any StateSource)? = nil
+    ) {
+        self.source = source
+        durableIndex = snapshot.appliedIndex
+        self.partition = partition
+        self.limits = limits
+        appliedIndex = snapshot.appliedIndex
+        lastStamp = snapshot.lastStamp
+        restore(snapshot)
+    }
+
+    /// Decides the entry at `index`. An entry at or below `appliedIndex` is passed over without a result.
+    package mutating func apply(
+        index: UInt64, term: UInt64, _ stamped: StampedCommand, known: some KnownMessages,
+        into output: inout ApplyOutput
+    ) {
+        guard index > appliedIndex else { return }
+        pass(index: index, term: term)
+        lastStamp = max(lastStamp, stamped.stamp)
+        expireSendOrders(into: &output)
+        let own = limits
+        defer { limits = own }
+        if let given = stamped.limits { limits = own.with(given) }
+        if let call = stamped.call, let answer = answer(toCalled: call, stamped.command) {
+            return output.results.append((index, answer))
+        }
+        let result = decide(stamped.command, index: index, stamp: stamped.stamp, known: known, into: &output)
+        if let call = stamped.call { noteAnswer(result, to: call, index: index, into: &output) }
+        output.results.append((index, result))
+    }
+
+    private mutating func decide(
+        _ command: Command, index: UInt64, stamp: Int64, known: some KnownMessages, into output: inout ApplyOutput
+    ) -> CommandResult {
+        switch command {
+        case .send(let command): return send(command, index: index, stamp: stamp, known: known, into: &output)
+        case .createAccount(let record): return createAccount(record, into: &output)
+        case .changeAccount(let command): return changeAccount(command, into: &output)
+        case .hideReceipts(let command): hideReceipts(command, into: &output)
+        case .revokeTokens(let command): return revokeTokens(command, at: stamp, into: &output)
+        case .registerDevice(let command): return registerDevice(command, at: stamp, into: &output)
+        case .seeDevices(let command): seeDevices(command.devices, at: stamp, into: &output)
+        case .forgetDevices(let command): forgetDevices(command.devices, into: &output)
+        case .dropCursors(let command): dropCursors(of: command.devices, into: &output)
+        case .setUpPush(let setup): setUpPush(setup, into: &output)
+        case .subscribePush(let command): return subscribePush(command, at: stamp, into: &output)
+        case .unsubscribePush(let command): unsubscribePush(command, into: &output)
+        case .advancePushMarks(let command): advancePushMarks(command.marks, into: &output)
+        case .createConversation(let command): return createConversation(command, stamp: stamp, into: &output)
+        case .importConversation(let command): return importConversation(command, into: &output)
+        case .changeMembers(let command): return changeMembers(command, at: stamp, into: &output)
+        case .changeConversation(let command): return changeConversation(command, at: stamp, into: &output)
+        case .setMemberSettings(let command): return setMemberSettings(command, into: &output)
+        case .setBlocked(let command): return setBlocked(command, at: stamp, into: &output)
+        case .reportMessage(let report): return reportMessage(report, at: stamp, into: &output)
+        case .closeReports(let command): closeReports(command, into: &output)
+        case .file(let command): return files.apply(command, index: index, at: lastStamp, into: &output)
+        case .advanceCursors(let command):
+            advanceCursors(command.cursors, into: &output)
+            output.hasReceipts = true
+        case .advanceFeed(let command): advanceFeed(command, into: &output)
+        case .pauseFeed(let command): pauseFeed(command, into: &output)
+        case .raiseFloors(let command): raiseFloors(command.raises, at: stamp, into: &output)
+        case .raiseIDFloors(let command): raiseIDFloors(command.raises, at: stamp, into: &output)
+        case .addSigningKey(let key): return addSigningKey(key, into: &output)
+        case .activateSigningKey(let command): return activateSigningKey(command.id, at: stamp, into: &output)
+        case .removeSigningKey(let command): return removeSigningKey(command.id, into: &output)
+        case .changeAPIKeys(let command): return changeAPIKeys(command, at: stamp, into: &output)
+        case .foundRing(let ring): return foundRing(ring, into: &output)
+        case .changeRing(let change): return changeRing(change, into: &output)
+        case .later: break
+        }
+        return .done
+    }
+
+    /// Notes an entry that carries no command: a term's first entry, a configuration.
+    package mutating func pass(index: UInt64, term: UInt64) {
+        guard index > appliedIndex else { return }
+        appliedIndex = index
+        appliedTerm = term
+        (users.index, conversations.index, quotas.index) = (index, index, index)
+    }
+
+    /// The leader's early check against the applied state. Returns the answer if no entry is needed, otherwise nil. A
+    /// refusal is valid only as of `appliedIndex`: an unapplied entry may be an earlier attempt of the same command, so
+    /// the caller should append while there are any. `now` is the entry's would-be stamp, in microseconds.
+    package func rejection(
+        of command: Command, call: CallIdentity? = nil, known: some KnownMessages, at now: Int64? = nil
+    ) -> CommandResult? {
+        if let call { return answer(toCalled: call, command) ?? refusal(ofCalled: command, at: now) }
+        return switch command {
+        case .send(let command): answer(to: command, known: known)
+        case .createAccount(let record): answer(toCreating: record)
+        case .changeAccount(let command): refusal(ofUnknown: command.user)
+        case .revokeTokens(let command): refusal(ofUnknown: command.user)
+        case .registerDevice(let command): refusal(ofRegistering: command, at: now ?? lastStamp)
+        case .createConversation(let command): answer(toCreating: command)
+        case .changeMembers(let command): answer(to: command)
+        case .addSigningKey(let key): answer(toAdding: key)
+        case .changeRing(let change): answer(toChanging: change)
+        case .file(let command): files.refusal(of: command, at: max(now ?? 0, lastStamp)).map(CommandResult.rejected)
+        // Other commands are decided only when applied.
+        default: nil
+        }
+    }
+
+    /// Whether messages of these conversations, or of any, are not in the tables yet.
+    package func hasPendingMessages(in conversations: [ConversationID]?) -> Bool {
+        guard let conversations else { return pending.count > 0 }
+        return pending.contains(where: Set(conversations).contains)
+    }
+
+    /// Emptied by `stateDurable`; the caller bounds it by not applying too far ahead of writing.
+    package var pendingMessageCount: Int { pending.count }
+
+    private mutating func expireSendOrders(into output: inout ApplyOutput) {
+        guard appliedIndex > limits.sendOrderLifetime else { return }
+        while let row = sendOrders.expire(before: appliedIndex - limits.sendOrderLifetime) {
+            output.changes.append(.sendOrderExpired(session: row.session, conversation: row.conversation))
+        }
+    }
+}

@@ -1,0 +1,270 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+
+/// A session as a leader needs it. `slot` numbers it on its node, for the node's epoch.
+package struct SubscribedSession: Sendable, Equatable, WireRecord {
+    package var slot: UInt32
+    package var session: SessionID
+    package var generation: Generation
+    package var user: UserID
+    package var device: DeviceID
+    /// Messages sent before are not for this device; HLC microseconds.
+    package var startAt: Int64
+    /// It wants to be told what others are doing.
+    package var signals: Bool
+    package init(
+        slot: UInt32, session: SessionID, generation: Generation, user: UserID, device: DeviceID, startAt: Int64,
+        signals: Bool = false
+    ) {
+        self.slot = slot
+        self.session = session
+        self.generation = generation
+        self.user = user
+        self.device = device
+        self.startAt = startAt
+        self.signals = signals
+    }
+
+    /// What the session adds (by exclusive or) to the digest of its node's subscriptions.
+    package var digest: UInt64 { SubscriptionEnd(slot: slot, session: session).digest }
+
+    package static var fields: some WireFields<Self> {
+        FieldList(
+            { ($0.slot, $0.session, $0.generation, $0.user, $0.device, $0.startAt, $0.signals) }, Self.init)
+    }
+}
+
+/// "Stream to these sessions what the partitions you lead commit, and tell what they have unread."
+package struct OpenRequest: FrameBody, Sendable, Equatable, WireRecord {
+    /// Comes back in the reply.
+    package var id: UInt64
+    package var partitions: [PartitionID]
+    package var sessions: [SubscribedSession]
+    /// The list of sessions is complete: all others are unsubscribed, and the stream restarts.
+    package var reset: Bool
+    package init(id: UInt64, partitions: [PartitionID], sessions: [SubscribedSession], reset: Bool) {
+        self.id = id
+        self.partitions = partitions
+        self.sessions = sessions
+        self.reset = reset
+    }
+
+    static var tag: UInt8 { 0x40 }
+    static var mayBeRelayed: Bool { true }
+    var frame: PeerFrame { .open(self) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.id, $0.partitions, $0.sessions, $0.reset) }, Self.init)
+    }
+}
+
+/// A conversation with something unread for a session, as of the reply's index.
+package struct UnreadConversation: Sendable, Equatable {
+    package var slot: UInt32
+    package var conversation: ConversationID
+    package var cursor: UInt64
+    package var head: UInt64
+    /// What the device might have read above its cursor if the retention had not removed it: first and last seq.
+    package var lost: ClosedRange<UInt64>?
+    package init(
+        slot: UInt32, conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>? = nil
+    ) {
+        self.slot = slot
+        self.conversation = conversation
+        self.cursor = cursor
+        self.head = head
+        self.lost = lost
+    }
+}
+
+extension UnreadConversation: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.write(slot, conversation, cursor, head)
+        buffer.writeLost(lost)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            slot: try UInt32(reading: &buffer), conversation: try buffer.readID(), cursor: try buffer.readVarint(),
+            head: try buffer.readVarint(), lost: try buffer.readLost())
+    }
+}
+
+/// One partition's answer to an open; an empty `unread` counts.
+package struct OpenReply: FrameItem, Sendable, Equatable, WireRecord {
+    package enum Outcome: Sendable, Equatable {
+        /// As of `index`; what is committed after it comes by the stream of `term`, whose last position is `position`.
+        case opened(term: UInt64, position: UInt64, index: UInt64, unread: [UnreadConversation])
+        case notLeader(NodeID?)
+    }
+    package var id: UInt64
+    package var partition: PartitionID
+    package var slots: [UInt32]
+    package var outcome: Outcome
+    package init(id: UInt64, partition: PartitionID, slots: [UInt32], outcome: Outcome) {
+        self.id = id
+        self.partition = partition
+        self.slots = slots
+        self.outcome = outcome
+    }
+
+    static var tag: UInt8 { 0x41 }
+    static func frame(_ items: [Self]) -> PeerFrame { .opened(items) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.id, $0.partition, $0.slots, $0.outcome) }, Self.init)
+    }
+}
+
+extension OpenReply.Outcome: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .opened(let term, let position, let index, let unread):
+            buffer.write(AnswerTag.answered, term, position, index, unread)
+        case .notLeader(let hint): buffer.write(AnswerTag.notLeader, hint)
+        }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("outcome", as: AnswerTag.self) {
+        case .answered:
+            self = try .opened(
+                term: buffer.read(), position: buffer.read(), index: buffer.read(), unread: buffer.read())
+        case .notLeader: self = .notLeader(try buffer.read())
+        }
+    }
+}
+
+/// A session is gone from its node.
+package struct SubscriptionEnd: FrameItem, Sendable, Equatable, WireRecord {
+    package var slot: UInt32
+    package var session: SessionID
+    package init(slot: UInt32, session: SessionID) {
+        self.slot = slot
+        self.session = session
+    }
+
+    /// See `SubscribedSession.digest`.
+    package var digest: UInt64 { StableHash.mix(UInt64(slot) ^ StableHash.mix(session.value)) }
+
+    static var tag: UInt8 { 0x42 }
+    static func frame(_ items: [Self]) -> PeerFrame { .unsubscribe(items) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.slot, $0.session) }, Self.init) }
+}
+
+/// Whom a message is for: a session, and that device's cursor in the conversation as the leader knows it.
+package struct DeliverTarget: Sendable, Equatable {
+    package var slot: UInt32
+    package var cursor: UInt64
+    package init(slot: UInt32, cursor: UInt64) {
+        self.slot = slot
+        self.cursor = cursor
+    }
+}
+
+extension DeliverTarget: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeVarint(slot)
+        buffer.writeVarint(cursor)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(slot: try UInt32(reading: &buffer), cursor: try buffer.readVarint())
+    }
+}
+
+package struct DeliverItem: Sendable, Equatable {
+    package var index: UInt64
+    package var message: Message
+    package var targets: [DeliverTarget]
+    package init(index: UInt64, message: Message, targets: [DeliverTarget]) {
+        self.index = index
+        self.message = message
+        self.targets = targets
+    }
+}
+
+extension DeliverItem: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeVarint(index)
+        message.encode(into: &buffer)
+        buffer.writeArray(targets)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            index: try buffer.readVarint(), message: try Message(reading: &buffer), targets: try buffer.readArray())
+    }
+}
+
+/// One step of the stream (partition, node) in a leader's term: positions are 1, 2, 3 … without gaps.
+package struct DeliverBatch: Sendable, Equatable {
+    package var partition: PartitionID
+    package var term: UInt64
+    package var position: UInt64
+    package var items: [DeliverItem]
+    package init(partition: PartitionID, term: UInt64, position: UInt64, items: [DeliverItem]) {
+        self.partition = partition
+        self.term = term
+        self.position = position
+        self.items = items
+    }
+}
+
+extension DeliverBatch: FrameItem {
+    static var tag: UInt8 { 0x43 }
+    static func frame(_ items: [Self]) -> PeerFrame { .deliver(items) }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        partition.encode(into: &buffer)
+        buffer.writeVarint(term)
+        buffer.writeVarint(position)
+        buffer.writeArray(items)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            partition: try PartitionID(reading: &buffer), term: try buffer.readVarint(),
+            position: try buffer.readVarint(), items: try buffer.readArray())
+    }
+}
+
+/// About once a second, for idle partitions too: a difference means open again.
+package struct StreamStatus: Sendable, Equatable {
+    package var partition: PartitionID
+    package var term: UInt64
+    package var position: UInt64
+    /// Exclusive or of the digests of the node's subscribed sessions.
+    package var digest: UInt64
+    package init(partition: PartitionID, term: UInt64, position: UInt64, digest: UInt64) {
+        self.partition = partition
+        self.term = term
+        self.position = position
+        self.digest = digest
+    }
+}
+
+extension StreamStatus: FrameItem {
+    static var tag: UInt8 { 0x44 }
+    static func frame(_ items: [Self]) -> PeerFrame { .streamStatus(items) }
+
+    package func encode(into buffer: inout ByteBuffer) { buffer.write(partition, term, position, WireWord(digest)) }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            partition: try PartitionID(reading: &buffer), term: try buffer.readVarint(),
+            position: try buffer.readVarint(), digest: try buffer.readFixed())
+    }
+}
+
+package struct AckBatch: FrameItem, Sendable, Equatable, WireRecord {
+    package var partition: PartitionID
+    package var cursors: [CursorAdvance]
+    package init(partition: PartitionID, cursors: [CursorAdvance]) {
+        self.partition = partition
+        self.cursors = cursors
+    }
+
+    static var tag: UInt8 { 0x45 }
+    static func frame(_ items: [Self]) -> PeerFrame { .acks(items) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.partition, $0.cursors) }, Self.init) }
+}

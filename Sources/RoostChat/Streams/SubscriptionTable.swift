@@ -1,0 +1,120 @@
+package import RoostCore
+internal import RoostModel
+
+/// Whom the partitions that a node leads stream to. Every session subscribes to every partition, so a session is stored
+/// once, with a bit for each. Subscriptions last for one term: a new leader begins empty, and the nodes open again.
+package struct SubscriptionTable: Sendable {
+    /// From one partition to one node.
+    package struct Stream: Sendable {
+        package var position: UInt64 = 0
+        package var digest: UInt64 = 0
+    }
+
+    /// A session as delivery needs it.
+    package struct Subscriber: Sendable {
+        package var node: NodeID
+        package var slot: UInt32
+        package var signals: Bool
+        package var device: DeviceID
+        package var startAt: Int64
+        fileprivate var digest: UInt64
+        fileprivate var partitions = PartitionSet()
+    }
+
+    /// The subscribers of one partition. Do not keep it: the table would be copied at its next change.
+    package struct View: Sendable {
+        fileprivate let partition: PartitionID
+        fileprivate let byUser: [UserID: [Subscriber]]
+
+        /// True if no partition has a subscriber.
+        package var isEmpty: Bool { byUser.isEmpty }
+
+        package func subscribers(of user: UserID) -> [Subscriber] {
+            guard let all = byUser[user] else { return [] }
+            return all.allSatisfy { $0.partitions[partition] } ? all : all.filter { $0.partitions[partition] }
+        }
+    }
+
+    private var streams: [NodeID: [PartitionID: Stream]] = [:]
+    private var usersBySlot: [NodeID: [UInt32: UserID]] = [:]
+    private var byUser: [UserID: [Subscriber]] = [:]
+
+    package init() {}
+
+    package subscript(partition: PartitionID) -> View { View(partition: partition, byUser: byUser) }
+
+    package func stream(of partition: PartitionID, to node: NodeID) -> Stream? { streams[node]?[partition] }
+
+    /// The next position of a stream.
+    package mutating func advance(_ partition: PartitionID, to node: NodeID) -> UInt64 {
+        streams[node]?[partition]?.position += 1
+        return streams[node]?[partition]?.position ?? 0
+    }
+
+    package mutating func open(_ partition: PartitionID, to node: NodeID, sessions: [SubscribedSession], reset: Bool) {
+        if reset { end(partition, to: node) }
+        var added: UInt64 = 0
+        for session in sessions {
+            let digest = session.digest
+            let place =
+                byUser[session.user]?.firstIndex { $0.digest == digest && $0.node == node } ?? add(session, at: node)
+            guard byUser[session.user]?[place].partitions[partition] == false else { continue }
+            byUser[session.user]?[place].partitions[partition] = true
+            added ^= digest
+        }
+        streams[node, default: [:]][partition, default: Stream()].digest ^= added
+    }
+
+    /// Ends a session's subscriptions to all partitions, unless its slot stands for another session by now.
+    package mutating func close(_ end: SubscriptionEnd, at node: NodeID) {
+        guard let (user, place) = find(end.slot, at: node), byUser[user]?[place].digest == end.digest else { return }
+        remove(end.slot, at: node)
+    }
+
+    /// The node is out of reach, and must open all its streams again.
+    package mutating func end(node: NodeID) {
+        streams[node] = nil
+        for (slot, _) in usersBySlot[node] ?? [:] { remove(slot, at: node) }
+        usersBySlot[node] = nil
+    }
+
+    /// The partition's term is over.
+    package mutating func end(_ partition: PartitionID) {
+        for node in Array(streams.keys) { end(partition, to: node) }
+    }
+
+    private mutating func end(_ partition: PartitionID, to node: NodeID) {
+        guard streams[node]?.removeValue(forKey: partition) != nil else { return }
+        for (slot, user) in usersBySlot[node] ?? [:] {
+            guard let place = byUser[user]?.firstIndex(where: { $0.slot == slot && $0.node == node }) else { continue }
+            byUser[user]?[place].partitions[partition] = false
+            if byUser[user]?[place].partitions.isEmpty == true { remove(slot, at: node) }
+        }
+    }
+
+    private func find(_ slot: UInt32, at node: NodeID) -> (user: UserID, place: Int)? {
+        guard let user = usersBySlot[node]?[slot] else { return nil }
+        return byUser[user]?.firstIndex { $0.slot == slot && $0.node == node }.map { (user, $0) }
+    }
+
+    /// Returns its place among the user's sessions.
+    private mutating func add(_ session: SubscribedSession, at node: NodeID) -> Int {
+        remove(session.slot, at: node)
+        usersBySlot[node, default: [:]][session.slot] = session.user
+        let place = byUser[session.user]?.count ?? 0
+        byUser[session.user, default: []].append(
+            Subscriber(
+                node: node, slot: session.slot, signals: session.signals, device: session.device,
+                startAt: session.startAt, digest: session.digest))
+        return place
+    }
+
+    private mutating func remove(_ slot: UInt32, at node: NodeID) {
+        guard let (user, place) = find(slot, at: node), let gone = byUser[user]?.remove(at: place) else { return }
+        if byUser[user]?.isEmpty == true { byUser[user] = nil }
+        usersBySlot[node]?[slot] = nil
+        guard !gone.partitions.isEmpty, var ofNode = streams.removeValue(forKey: node) else { return }
+        for partition in ofNode.keys.filter({ gone.partitions[$0] }) { ofNode[partition]?.digest ^= gone.digest }
+        streams[node] = ofNode
+    }
+}

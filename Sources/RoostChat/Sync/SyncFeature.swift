@@ -1,0 +1,3 @@
+enum SyncFeature: Feature {
+    static let reads: [any DeclaredRead.Type] = [SyncRequest.self]
+}

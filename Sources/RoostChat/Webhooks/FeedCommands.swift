@@ -1,0 +1,38 @@
+internal import NIOCore
+package import RoostCore
+internal import RoostModel
+
+/// Moves the cursor of a feed: a named reader of a partition's log, such as a webhook. A cursor never goes back.
+package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var name: String
+    /// The feed is done with all entries up to here. Nil starts a new feed at this very entry.
+    package var index: UInt64?
+    package var partition: PartitionID
+    package init(_ name: String, to index: UInt64?, in partition: PartitionID) {
+        self.name = name
+        self.index = index
+        self.partition = partition
+    }
+
+    static var tag: CommandTag { .advanceFeed }
+    var home: HomePartition { .at(partition) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.index, $0.partition) }, Self.init) }
+}
+
+/// Pauses or resumes a feed. Its cursor stays where it is.
+package struct PauseFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var name: String
+    /// Why it is paused, for operators. Nil resumes it.
+    package var reason: String?
+    package var partition: PartitionID
+    package init(_ name: String, because reason: String?, in partition: PartitionID) {
+        self.name = name
+        self.reason = reason
+        self.partition = partition
+    }
+
+    static var tag: CommandTag { .pauseFeed }
+    static var needsIdentity: Bool { true }
+    var home: HomePartition { .at(partition) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.reason, $0.partition) }, Self.init) }
+}

@@ -1,0 +1,130 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+/// The next events of a partition's log.
+package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    /// An index of the log. Nil asks only where the log ends.
+    package var after: UInt64?
+    /// The caller will ask again soon, so "nothing new" needs no proof of leadership, which would wake an idle group.
+    package var isPolling: Bool
+    package init(after: UInt64?, isPolling: Bool = false) {
+        self.after = after
+        self.isPolling = isPolling
+    }
+
+    package typealias Answer = EventsAnswer
+    static var tag: UInt8 { 96 }
+    var home: HomePartition { .given }
+    package var request: ReadRequest { .events(self) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.isPolling) }, Self.init) }
+}
+
+package struct EventsAnswer: Sendable, Equatable, WireRecord {
+    package var events: [WebhookEvent]
+    /// The index to continue after.
+    package var through: UInt64
+    package var hasMore: Bool
+    package init(events: [WebhookEvent] = [], through: UInt64, hasMore: Bool = false) {
+        self.events = events
+        self.through = through
+        self.hasMore = hasMore
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.events, $0.through, $0.hasMore) }, Self.init) }
+}
+
+/// An event as an application's server gets it.
+package struct WebhookEvent: Sendable, Equatable, WireRecord {
+    /// The same whenever the event is sent again.
+    package var id: String
+    package var type: String
+    /// Microseconds since 1970.
+    package var time: Int64
+    /// One JSON value.
+    package var data: ByteBuffer
+    package init(id: String, type: String, time: Int64, data: ByteBuffer) {
+        self.id = id
+        self.type = type
+        self.time = time
+        self.data = data
+    }
+
+    package var json: ByteBuffer {
+        var text = JSONText(capacity: data.readableBytes + 128)
+        text.object {
+            $0.field("id", id)
+            $0.field("type", type)
+            $0.field("timestamp", Timestamps.rfc3339(time))
+            $0.field("data", data)
+        }
+        return text.bytes
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.type, $0.time, $0.data) }, Self.init) }
+}
+
+/// How the feeds that a partition's leader runs are doing.
+package struct FeedsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
+    package init() {}
+
+    package typealias Answer = [FeedStatus]
+    static var tag: UInt8 { 97 }
+    var home: HomePartition { .given }
+    package var request: ReadRequest { .feeds(self) }
+}
+
+package struct FeedStatus: Sendable, Equatable, WireRecord {
+    package var name: String
+    /// Log entries between the feed and the newest event.
+    package var lag: UInt64
+    package var pauseReason: String?
+    /// Why the last attempt failed, if it did.
+    package var error: String?
+    package init(name: String, lag: UInt64, pauseReason: String?, error: String?) {
+        self.name = name
+        self.lag = lag
+        self.pauseReason = pauseReason
+        self.error = error
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.name, $0.lag, $0.pauseReason, $0.error) }, Self.init)
+    }
+}
+
+/// Asked before the `before_send` hook is: is the outcome of this send settled already, and where does it go?
+package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var send: SendCommand
+    package init(_ send: SendCommand) {
+        self.send = send
+        // A decoded send shares the buffer that the socket read, and this read outlives its turn.
+        self.send.content = ByteBuffer(buffer: send.content)
+    }
+
+    package typealias Answer = SendPreview
+    static var tag: UInt8 { 98 }
+    var home: HomePartition { .of(send.conversation) }
+    package var request: ReadRequest { .sendPreview(self) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }
+}
+
+package struct SendPreview: Sendable, Equatable, WireRecord {
+    /// Set if the send repeats an accepted one, or would be refused.
+    package var result: CommandResult?
+    package var type: ConversationType
+    package var name: String?
+    /// The other member of a direct conversation.
+    package var peer: UserID?
+    package init(result: CommandResult?, type: ConversationType, name: String?, peer: UserID?) {
+        self.result = result
+        self.type = type
+        self.name = name
+        self.peer = peer
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.result, $0.type, $0.name, $0.peer) }, Self.init)
+    }
+}

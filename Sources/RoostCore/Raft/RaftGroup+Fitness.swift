@@ -1,0 +1,69 @@
+/// Keeps leadership away from peers with a full disk or an incomplete log or state. Raft's safety does not depend on
+/// it.
+extension RaftGroup {
+    /// The term of an entry, or nil beyond the end of the log. Index and term identify an entry.
+    package func term(at index: UInt64) -> UInt64? { log.term(at: index) }
+
+    /// The disk is full. A leader transfers leadership. If no peer can take over, it stays leader to serve reads, but
+    /// accepts no entries.
+    mutating func storageFilled(_ now: UInt64, _ actions: inout [Action]) {
+        isStorageFull = true
+        if role == .leader {
+            rouse(now)
+            handOver(now, &actions)
+        } else if role != .follower {
+            becomeFollower(term: term, leader: nil, now, &actions)
+        }
+    }
+
+    mutating func setFitness(_ isFit: Bool, _ now: UInt64, _ actions: inout [Action]) {
+        guard isUnfit == isFit else { return }
+        isUnfit = !isFit
+        skippedElections = 0
+        if isUnfit, role == .leader {
+            rouse(now)
+            handOver(now, &actions)
+        }
+    }
+
+    mutating func setUnfit(_ nodes: [NodeID], _ now: UInt64, _ actions: inout [Action]) {
+        unfitNodes = nodes
+        if role == .leader, isStorageFull || isUnfit {
+            rouse(now)
+            handOver(now, &actions)
+        }
+    }
+
+    /// Asks the best peer to campaign, at most once per election timeout. If that keeps failing, a leader with a full
+    /// disk steps down, provided that a fit peer exists.
+    mutating func handOver(_ now: UInt64, _ actions: inout [Action]) {
+        guard role == .leader, isStorageFull || isUnfit, transfer == nil, let target = bestTransferTarget else {
+            handOvers = 0
+            return
+        }
+        guard now >= handOverAt else { return }
+        handOvers += 1
+        handOverAt = now + options.electionTimeout
+        if isStorageFull {
+            // Its own log may have no room for what the transfer waits for.
+            guard handOvers <= 2 else {
+                handOvers = 0
+                return becomeFollower(term: term, leader: nil, now, &actions)
+            }
+            actions.append(.send(.timeoutNow(term: term), to: target))
+        } else {
+            startTransfer(to: target, now, &actions)
+        }
+    }
+
+    /// Whether to let the others campaign first. Somebody must, so it waits a few times only.
+    mutating func letsOthersCampaign() -> Bool {
+        guard isUnfit, skippedElections < 4, peers.contains(where: { isFit($0) }) else { return false }
+        skippedElections += 1
+        return true
+    }
+
+    func isFit(_ peer: RaftProgress) -> Bool {
+        peer.isVoter && peer.isReachable && !unfitNodes.contains(peer.peer.node)
+    }
+}

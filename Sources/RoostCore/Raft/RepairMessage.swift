@@ -1,0 +1,71 @@
+package import NIOCore
+
+/// Repairs between replicas, and reports on a node's storage health.
+package enum RepairMessage: Sendable, Equatable {
+    /// Entries of the log whose rows are damaged at the sender. Any replica that knows them to be committed answers.
+    case ask(partition: PartitionID, indices: [UInt64])
+    /// The requested rows that are intact here, in order.
+    case rows(partition: PartitionID, rows: [RepairRow])
+    /// The sender should not lead these partitions, or any while its disk is full. `unfilled` counts its missing
+    /// replicas, so that operators do not remove another disk. Sent on each new link and each change.
+    case unfit(isFull: Bool, partitions: [PartitionID], unfilled: UInt32)
+    /// From the leader of `term`: the store has lost entries that it confirmed, up to `confirmed`, and must stop.
+    case regressed(partition: PartitionID, term: UInt64, store: StoreID, confirmed: UInt64)
+}
+
+extension RepairMessage: WireValue {
+
+    private enum Tag: UInt8, WireTag {
+        case ask = 1
+        case rows = 2
+        case unfit = 3
+        case regressed = 4
+    }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .ask(let partition, let indices): buffer.write(Tag.ask, partition, indices)
+        case .rows(let partition, let rows): buffer.write(Tag.rows, partition, rows)
+        case .unfit(let isFull, let partitions, let unfilled):
+            buffer.write(Tag.unfit, isFull, partitions, unfilled)
+        case .regressed(let partition, let term, let store, let confirmed):
+            buffer.write(Tag.regressed, partition, term, store, confirmed)
+        }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("repair message", as: Tag.self) {
+        case .ask: self = .ask(partition: try buffer.read(), indices: try buffer.read())
+        case .rows: self = .rows(partition: try buffer.read(), rows: try buffer.readArray())
+        case .unfit:
+            self = .unfit(
+                isFull: try buffer.readFlag("full"), partitions: try buffer.readArray(),
+                unfilled: try buffer.readVarint(as: UInt32.self, "unfilled"))
+        case .regressed:
+            self = .regressed(
+                partition: try buffer.read(), term: try buffer.readVarint(),
+                store: try buffer.read(), confirmed: try buffer.readVarint())
+        }
+    }
+}
+
+/// An entry with a CRC-32C over its partition, index, term, kind and payload.
+package struct RepairRow: Sendable, Equatable {
+    package var entry: RaftEntry
+    package var checksum: UInt32
+    package init(entry: RaftEntry, checksum: UInt32) {
+        self.entry = entry
+        self.checksum = checksum
+    }
+}
+
+extension RepairRow: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        entry.encode(into: &buffer)
+        buffer.writeInteger(checksum)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(entry: try RaftEntry(reading: &buffer), checksum: try buffer.readFixed())
+    }
+}

@@ -1,0 +1,112 @@
+package import NIOCore
+
+/// The cluster's member list. Changes are entries of partition 0, so its versions have one order. It states the goal:
+/// each partition's Raft configuration says where replicas really are, and follows the ring.
+package struct Ring: Sendable, Equatable {
+    /// 1 as founded, then one more with each change.
+    package var version: UInt64
+    /// Sorted by node. Removed members stay listed, so that they can be told of their removal.
+    package var members: [RingMember]
+    package init(version: UInt64, members: [RingMember]) {
+        self.version = version
+        self.members = members.sorted { $0.node < $1.node }
+    }
+}
+
+extension Ring: WireValue, BinaryCodable {
+
+    package func encode(into buffer: inout ByteBuffer) { buffer.write(version, members) }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let version = try buffer.readVarint()
+        let members: [RingMember] = try buffer.readArray()
+        for (a, b) in zip(members, members.dropFirst()) where a.node >= b.node { throw .invalid("order of members") }
+        self.init(version: version, members: members)
+    }
+}
+
+package struct RingMember: Sendable, Equatable {
+    package enum State: UInt8, Sendable, Hashable, CaseIterable {
+        case active = 0
+        /// It gives its replicas away, and goes when it has none left.
+        case leaving = 1
+        /// It left, or was taken out; whatever comes from it is refused.
+        case removed = 2
+        package var name: String { "\(self)" }
+    }
+    package var node: NodeID
+    /// A name or an address, without port.
+    package var host: String
+    package var peerPort: UInt16
+    /// 0 if they are not known.
+    package var clientPort: UInt16
+    package var adminPort: UInt16
+    package var state: State
+    /// The highest version of the peer protocol that its build speaks.
+    package var speaks: UInt16
+    /// The version in which its state changed last.
+    package var since: UInt64
+    /// The version in which it last announced a new address, or 0. That address overrides `cluster.json`.
+    package var moved: UInt64
+    /// What fails together with it, such as a rack. Empty: its host.
+    package var zone = ""
+    package init(
+        node: NodeID, host: String, peerPort: UInt16, clientPort: UInt16, adminPort: UInt16, state: State = .active,
+        speaks: UInt16 = 1, since: UInt64 = 1, moved: UInt64 = 0
+    ) {
+        self.node = node
+        self.host = host
+        self.peerPort = peerPort
+        self.clientPort = clientPort
+        self.adminPort = adminPort
+        self.state = state
+        self.speaks = speaks
+        self.since = since
+        self.moved = moved
+    }
+    package var effectiveZone: String { zone.isEmpty ? host : zone }
+    package var isReachable: Bool { !node.name.isEmpty && !host.isEmpty && peerPort > 0 }
+    package var peerAddress: String { host.contains(":") ? "[\(host)]:\(peerPort)" : "\(host):\(peerPort)" }
+}
+
+extension RingMember: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.write(node, host)
+        buffer.writeInteger(peerPort)
+        buffer.writeInteger(clientPort)
+        buffer.writeInteger(adminPort)
+        buffer.writeByte(state.rawValue)
+        buffer.writeVarint(speaks)
+        buffer.write(since, moved, zone)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            node: try buffer.readNode(), host: try buffer.readText("host", max: WireBounds.name),
+            peerPort: try buffer.readFixed(), clientPort: try buffer.readFixed(), adminPort: try buffer.readFixed(),
+            state: try buffer.readTag("member state"), speaks: try buffer.readVarint(as: UInt16.self, "version"),
+            since: try buffer.readVarint(), moved: try buffer.readVarint())
+        zone = try buffer.readText("zone", max: WireBounds.name)
+    }
+}
+
+extension Ring {
+    /// Members that are not removed.
+    package static let maxMembers = 128
+    /// Removed ones that are remembered; then the oldest are forgotten.
+    package static let maxRemoved = 192
+
+    package subscript(node: NodeID) -> RingMember? { members.first { $0.node == node } }
+    /// Those that should hold replicas.
+    package var active: [NodeID] { members.filter { $0.state == .active }.map(\.node) }
+    /// Members that are active or leaving.
+    package var present: [RingMember] { members.filter { $0.state != .removed } }
+    /// The highest protocol version that all members speak. Nothing newer is proposed or sent. It never decreases,
+    /// because logs may already contain entries of that version.
+    package var speaks: UInt16 { present.map(\.speaks).min() ?? 1 }
+    package var zones: [NodeID: String] {
+        members.reduce(into: [:]) { $0[$1.node] = $1.effectiveZone }
+    }
+    package var removed: [NodeID] { members.filter { $0.state == .removed }.map(\.node) }
+
+}

@@ -1,0 +1,37 @@
+/// What a member has set for themselves in a conversation.
+package struct MemberSettings: Sendable, Hashable {
+    /// Nothing of it is pushed until then, microseconds since 1970; 0: it is not muted.
+    package var mutedUntil: Int64
+    package var isArchived: Bool
+    package var isPinned: Bool
+    /// The member has cleared the messages up to this seq from their view.
+    package var clearedTo: UInt64
+    /// They have the other of a direct conversation blocked: messages above this seq are not shown to them.
+    package var hiddenAbove: UInt64?
+    /// Seqs of the messages that they have deleted for themselves; sorted.
+    package var hidden: [UInt64]
+    /// Their account is deleted. Nobody leaves a direct conversation, so this closes it instead.
+    package var isGone: Bool
+    package init(
+        mutedUntil: Int64 = 0, isArchived: Bool = false, isPinned: Bool = false, clearedTo: UInt64 = 0,
+        hiddenAbove: UInt64? = nil, hidden: [UInt64] = [], isGone: Bool = false
+    ) {
+        self.mutedUntil = mutedUntil
+        self.isArchived = isArchived
+        self.isPinned = isPinned
+        self.clearedTo = clearedTo
+        self.hiddenAbove = hiddenAbove
+        self.hidden = hidden
+        self.isGone = isGone
+    }
+
+}
+
+extension MemberSettings {
+    package func writeFields(to json: inout JSONText) {
+        json.field("muted_until", microseconds: mutedUntil > 0 ? mutedUntil : nil)
+        json.field("archived", isArchived)
+        json.field("pinned", isPinned)
+        json.field("cleared_to", clearedTo)
+    }
+}

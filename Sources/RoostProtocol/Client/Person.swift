@@ -1,0 +1,28 @@
+package import RoostModel
+
+/// A user as everybody sees them.
+package struct Person: Sendable, Equatable {
+    package var user: UserID
+    package var username: String
+    package var name: String?
+    package var avatar: String?
+    package var isDeleted: Bool
+    package init(user: UserID, username: String, name: String? = nil, avatar: String? = nil, isDeleted: Bool = false) {
+        self.user = user
+        self.username = username
+        self.name = name
+        self.avatar = avatar
+        self.isDeleted = isDeleted
+    }
+
+}
+
+extension Person: JSONRecord {
+    package func writeFields(to json: inout JSONText) {
+        json.field("user_id", user.description)
+        json.field("username", username)
+        json.field("name", name)
+        json.field("avatar", avatar)
+        if isDeleted { json.field("deleted", true) }
+    }
+}

@@ -1,8 +1,0 @@
-/// A command from a future version, with which simulations test the version gate.
-public struct LaterCommand: Sendable, Equatable, StoredCommand, WireEmpty {
-    public init() {}
-
-    static var tag: CommandTag { .later }
-    static var since: UInt16 { PeerFrameCodec.later }
-    var home: HomePartition { .given }
-}

@@ -1,0 +1,60 @@
+import NIOCore
+import RoostModel
+
+@testable import RoostChat
+@testable import RoostCore
+@testable import RoostProtocol
+
+/// An operation that has samples for round trips and the fuzzer.
+protocol SampledOperation: ClientOperation {
+    static func sample(using source: inout SampleSource) -> Self
+}
+
+extension ClientChange: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self {
+        let kinds: [Kind] = [
+            .edit(type: source.word(), content: source.json()), .delete, .react([]), .react(["👍"]),
+            .pin(source.sample()),
+        ]
+        return Self(id: source.sample(), conversation: source.sample(), target: source.seq(), kind: source.pick(kinds))
+    }
+}
+
+extension ClientSend: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self {
+        let details = MessageDetails(
+            replyTo: source.seq(), mentions: source.sample(), isSilent: source.sample(), ttl: 60,
+            attachments: [Attachment(file: source.sample())])
+        return Self(
+            id: source.sample(), conversation: source.sample(), toUser: source.word(), type: source.word(),
+            content: source.json(), details: source.sample() ? details : nil)
+    }
+}
+
+extension ClientSubscription: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { Self(id: source.sample(), users: source.sample()) }
+}
+
+extension ClientAck: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
+}
+
+extension ClientRead: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { Self(source.sample(), seq: source.seq()) }
+}
+
+extension ClientFocus: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
+}
+
+extension ClientPing: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { Self() }
+}
+
+extension ClientSignal: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { source.sample() }
+}
+
+extension ClientToken: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { Self(id: source.sample(), token: source.word()) }
+}
