@@ -52,16 +52,16 @@ import Testing
                     "Sources/RoostServer/HTTP/HTTPExchangeHandler.swift", "Task {",
                     because: "one a connection at most; its socket is not read until it has answered"),
                 Allowed(
-                    "Sources/RoostServer/API/WebSocketAdmission.swift", "Task {",
+                    "Sources/RoostServer/WebSocket/WebSocketAdmission.swift", "Task {",
                     because: "one a session at most; its end is an event of the session"),
                 Allowed(
                     "Sources/RoostServer/SignIn/IdentityProvider.swift", "Task {",
                     because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostServer/ServerAPI/APIKeyCache.swift", "Task {",
+                    "Sources/RoostServer/Keys/APIKeyCache.swift", "Task {",
                     because: "one read at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostServer/Admin/NodeStatus.swift", "Task {",
+                    "Sources/RoostServer/Cluster/NodeStatus.swift", "Task {",
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(
                     "Sources/RoostServer/Files/FileStore.swift", "Task {",
