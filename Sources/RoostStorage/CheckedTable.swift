@@ -4,17 +4,39 @@ internal import RoostCore
 import RoostModel
 
 /// The tables beside the log, whose rows end with a CRC-32C of the other columns, in the order given here. The primary key
-/// comes first.
+/// comes first. The numbers seed the checksums, so they never change.
 enum CheckedTable: UInt64, CaseIterable, Sendable {
     case facts = 1
-    case hardState, applied, accounts, devices, signingKeys, apiKeys
-    case conversationKeys, conversations, members, cursors, messages, messageChanges, reactions, mentions,
-        expiring
-    case pushMarks
-    case messageIDs
-    case calls, commits, feeds
-    case ring, names, reports, receiptsHidden, files, pushSetup
-    case sendOrders, memberships, quotas, totals
+    case hardState = 2
+    case applied = 3
+    case accounts = 4
+    case devices = 5
+    case signingKeys = 6
+    case apiKeys = 7
+    case conversationKeys = 8
+    case conversations = 9
+    case members = 10
+    case cursors = 11
+    case messages = 12
+    case messageChanges = 13
+    case reactions = 14
+    case mentions = 15
+    case expiring = 16
+    case pushMarks = 17
+    case messageIDs = 18
+    case calls = 19
+    case commits = 20
+    case feeds = 21
+    case ring = 22
+    case names = 23
+    case reports = 24
+    case receiptsHidden = 25
+    case files = 26
+    case pushSetup = 27
+    case sendOrders = 28
+    case memberships = 29
+    case quotas = 30
+    case totals = 31
 
     var name: String { layout.name }
     var columns: [String] { layout.columns }
