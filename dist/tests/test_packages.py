@@ -67,6 +67,12 @@ class PackageTest(DeployTest):
         self.assertIn("See you at the Café", self.shell("roost ws --user strasse"))
         self.wait_for("roost call --user strasse --endpoint '/api/search?q=CAFE' | grep 'See you'")
 
+    def use_the_lab(self):
+        self.assertIn("0 failed", self.shell("roost simulate --seeds 1-2 --virtual-seconds 10"))
+        # A fault from each module that the lab compiles for itself. The status is 1 if one has no effect.
+        self.shell("roost simulate --planted --rule dead-shown,id-forgotten,accept-before-commit")
+        self.assertIn("USAGE: roost torture", self.shell("roost help torture"))
+
     def test_tarball(self):
         self.boot_debian()
         self.shell("""
@@ -83,7 +89,9 @@ class PackageTest(DeployTest):
         self.send_a_message()
         self.expect_the_message()
         self.shell("roost certs init --ca ca; roost certs issue --ca ca --id node-1 --out tls")
-        self.shell("roost simulate --seed 1 --virtual-seconds 10")
+        self.use_the_lab()
+        symbols = self.shell("zcat /packages/*.debug.gz | grep -aoE 'RoostNode|RoostSimulation|RoostLab' | sort -u")
+        self.assertEqual(symbols, "RoostNode\n")
 
     def test_debian_package(self):
         self.boot_debian()
@@ -92,6 +100,7 @@ class PackageTest(DeployTest):
         process = self.shell("systemctl show -P MainPID roost").strip()
         self.assertEqual(self.shell(f"stat -c %U /proc/{process}"), "roost\n")
         self.send_a_message()
+        self.use_the_lab()
 
         self.shell("""
             roost status
@@ -144,4 +153,5 @@ class PackageTest(DeployTest):
             self.assertRegex(self.shell("cat /proc/1/status"), r"Uid:\s10001")
             self.assertIn("Read-only", self.shell("touch /etc/x", status=1))
             step()
+            self.shell("roost simulate --seeds 1-2 --virtual-seconds 3")
             self.assertEqual(self.stop(), 0)
