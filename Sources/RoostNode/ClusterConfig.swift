@@ -1,5 +1,6 @@
 internal import RoostChat
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 
 /// The contents of `cluster.json`, with every setting's default. Sizes are in bytes.
 package struct ClusterConfig: Sendable, Equatable {

@@ -1,4 +1,6 @@
-package import RoostModel
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
 import RoostNode
 
 /// One seed: a cluster, its users and its faults; then everything is healed, and has to come right.
@@ -25,7 +27,7 @@ package struct SimulationRun {
     private let watch: LogWatch
     private let history: HistoryWatch
     private let workload: Workload
-    private let hook: HookWatch?
+    private let features: [any FeatureWatch]
     private var breaches: [Breach] = []
     private var nextCheck: UInt64 = 0
     private var availability: AvailabilityWatch
@@ -43,7 +45,9 @@ package struct SimulationRun {
         plan = FaultPlan.draw(options.scenario, allowed: options.allowed, using: &generator)
         let planted = options.planted
         let plan = self.plan
-        let hasHook = seed % 4 == 0 || !planted.isDisjoint(with: [.feedCursorAhead, .retentionIgnoresFeeds])
+        let watches = SimulatedFeatures.watches.filter { watch in
+            watch.isPart(of: seed) || watch.rules.contains { planted.contains($0.fault) }
+        }
         cluster = try SimulationCluster(
             seed: generator.next(), nodes: nodes, replication: min(nodes, replication), partitions: partitions
         ) {
@@ -55,7 +59,7 @@ package struct SimulationRun {
             }
             if let expiry = plan.deviceExpiry { $0.limits.deviceExpirySeconds = expiry }
             $0.planted = planted
-            if hasHook { $0.hooks = [HookWatch.hook] }
+            for watch in watches { watch.switchOn(in: &$0) }
         }
         cluster.trace = trace
         watch = LogWatch(cluster: cluster)
@@ -64,7 +68,9 @@ package struct SimulationRun {
         workload = Workload(
             cluster: cluster, watch: watch, history: history, seed: generator.next(),
             scenario: options.scenario)
-        hook = hasHook ? HookWatch(cluster: cluster, changes: workload.changes, history: history, seed: seed) : nil
+        features = watches.map { [cluster, workload, history] in
+            $0.init(cluster: cluster, changes: workload.changes, history: history, seed: seed)
+        }
         availability = AvailabilityWatch(cluster: cluster, isLoud: plan.isLoud)
         if plan.durability.retentionSeconds > 0 {
             let clocksJump = plan.kinds.contains { $0.kind == .clockJump }
@@ -136,7 +142,7 @@ package struct SimulationRun {
     private mutating func settle() {
         let checker = SimulationChecker(cluster, workload.devices, mayExpire: plan.deviceExpiry != nil)
         for device in workload.devices { device.hurry() }
-        hook?.isHealed = true
+        for feature in features { feature.heal() }
         becomesWhole()
         if breaches.isEmpty { breaches += checker.settle(milliseconds: 120_000) }
         if breaches.isEmpty { answersAgain() }
@@ -144,7 +150,7 @@ package struct SimulationRun {
         if breaches.isEmpty { losesTheLast(checker) }
         if breaches.isEmpty { meetsAgain(checker) }
         if breaches.isEmpty { breaches += workload.breachesOfChanges() }
-        if breaches.isEmpty { reachesTheHook() }
+        if breaches.isEmpty { reachesTheFeatures() }
         if breaches.isEmpty { comesToRest() }
         if breaches.isEmpty { forgetsNothing() }
         workload.verifyAccounts()
@@ -191,10 +197,11 @@ package struct SimulationRun {
         breaches += checker.settle(milliseconds: 20_000)
     }
 
-    private mutating func reachesTheHook() {
-        guard let hook else { return }
-        for _ in 0..<60 where !hook.missing(of: workload.devices).isEmpty { cluster.run(milliseconds: 1_000) }
-        breaches += hook.missing(of: workload.devices)
+    private mutating func reachesTheFeatures() {
+        for feature in features {
+            for _ in 0..<60 where !feature.missing(of: workload.devices).isEmpty { cluster.run(milliseconds: 1_000) }
+            breaches += feature.missing(of: workload.devices)
+        }
     }
 
     private mutating func comesToRest() {

@@ -18,8 +18,8 @@ import Testing
             "spam": #"{"action":"reject","detail":"no spam"}"#, "darn": #"{"action":"replace","content":"****"}"#,
             "torn": #"{"action":"accept""#, "empty": #"{"action":"replace"}"#,
         ]
-        world.cluster.webhooks.latency = 1_000_000...400_000_000
-        world.cluster.webhooks.answer = { call in
+        world.cluster.features.webhooks.latency = 1_000_000...400_000_000
+        world.cluster.features.webhooks.answer = { call in
             let message = JSONBody.raw("message", in: call.events[0].data)
             let text = message.flatMap { JSONBody.raw("content", in: $0) }.flatMap(JSONBody.text) ?? ""
             let body = ByteBuffer(string: answers[text] ?? #"{"action":"accept"}"#)
@@ -66,7 +66,7 @@ import Testing
         }
         let first = try send("darn", id: 1)
         #expect(try send("spam", id: 2) == .rejected(.rejectedByHook))
-        world.cluster.webhooks.answer = { _ in
+        world.cluster.features.webhooks.answer = { _ in
             Issue.record("the hook is asked")
             return nil
         }

@@ -74,7 +74,7 @@ import Testing
 
     @Test func beforeSendSeesTheFilesAndDecides() throws {
         let world = try World(seed: 4) { $0.beforeSend = BeforeSendConfig(endpoint: WebhookEndpoint(url: "http://a")) }
-        world.cluster.webhooks.answer = { call in
+        world.cluster.features.webhooks.answer = { call in
             let isCat = String(buffer: call.events[0].data).contains("whiskers")
             let verdict = isCat ? #"{"action":"reject"}"# : #"{"action":"replace","content":2}"#
             return WebhookResponse(status: 200, body: ByteBuffer(string: verdict))

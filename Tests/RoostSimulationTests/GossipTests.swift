@@ -45,9 +45,9 @@ import Testing
         for nodes in [10, 60] {
             var cluster = GossipCluster(GossipOptions(nodes: nodes, seed: 5))
             cluster.settle()
-            _ = cluster.run(for: 20_000_000_000)
+            cluster.run(for: 20_000_000_000)
             let before = cluster.traffic
-            _ = cluster.run(for: 60_000_000_000)
+            cluster.run(for: 60_000_000_000)
             let sent = cluster.traffic
             bytes.append(Double((sent - before).bytes) / Double(nodes) / 60)
         }
@@ -81,12 +81,12 @@ import Testing
             var devices = GossipDevices(nodes: 6, each: 4)
             for _ in 0..<50 {
                 devices.change(cluster.pick(), in: &cluster)
-                _ = cluster.run(for: 50_000_000)
+                cluster.run(for: 50_000_000)
             }
             cluster.kill(2)
-            _ = cluster.run(for: 8_000_000_000)
+            cluster.run(for: 8_000_000_000)
             cluster.restart(2)
-            _ = cluster.run(for: 8_000_000_000)
+            cluster.run(for: 8_000_000_000)
             #expect(cluster.agrees && cluster.isComplete)
             return (cluster.traffic, cluster.checkInvariants())
         }
@@ -123,13 +123,13 @@ import Testing
         var cluster = GossipCluster(options)
         cluster.settle()
         cluster.make(shape)
-        _ = cluster.run(for: cutFor)
+        cluster.run(for: cutFor)
         cluster.heal()
         let start = cluster.now
         let agreed = cluster.runUntilAgreed(for: 60_000_000_000)
         #expect(agreed, "\(shape), \(options.nodes) nodes, seed \(options.seed)")
         let taken = cluster.now - start
-        _ = cluster.run(for: 5_000_000_000)
+        cluster.run(for: 5_000_000_000)
         #expect(cluster.agrees && cluster.isComplete)
         #expect(cluster.checkInvariants().isEmpty)
         return taken
@@ -152,6 +152,20 @@ import Testing
             let taken = heal(shape, options, cutFor: 20_000_000_000)
             #expect(
                 taken <= options.redial + 2 * options.timing.probePeriod + 100_000_000, "\(shape), \(nodes), \(seed)")
+        }
+    }
+}
+
+extension GossipCluster {
+    /// Whether all running nodes see each other as alive in their current epochs.
+    fileprivate var agrees: Bool {
+        nodes.indices.allSatisfy { index in
+            !nodes[index].isUp
+                || nodes.indices.allSatisfy { other in
+                    guard nodes[other].isUp else { return true }
+                    let held = nodes[index].swim.state(of: GossipNode.id(other))
+                    return held?.status == .alive && held?.epoch == nodes[other].swim.own.epoch
+                }
         }
     }
 }

@@ -27,7 +27,7 @@ import Testing
             group = try world.conversation(.group, "ada", "bob")
             ada = try world.device("ada", "phone")
             world.run(3_000)
-            world.cluster.webhooks.answer = { [unowned self] call in
+            world.cluster.features.webhooks.answer = { [unowned self] call in
                 calls.append(call)
                 if status == 200 { taken += call.events }
                 return WebhookResponse(status: status)

@@ -26,10 +26,10 @@ import Testing
             in: SourceTree.sources,
             except: [
                 Allowed(
-                    "Sources/RoostSimulation/SimulationExecutor.swift", "precondition(running",
+                    "Sources/RoostSimulation/Cluster/SimulationExecutor.swift", "precondition(running",
                     because: "a simulation entered from another thread is a broken test, not a run"),
                 Allowed(
-                    "Sources/RoostSimulation/SimulationExecutor.swift", "precondition(stepsOfInstant",
+                    "Sources/RoostSimulation/Cluster/SimulationExecutor.swift", "precondition(stepsOfInstant",
                     because: "a run that goes in circles would never end; its seed is told as failed"),
             ])
     }
@@ -79,7 +79,7 @@ import Testing
                     "Sources/RoostClient/Session/RoostSession.swift", "Task {",
                     because: "one login, and one question after a reconnect, at a time; each ends in an event"),
                 Allowed(
-                    "Sources/RoostSimulation/SimulationCluster.swift", "Task(executorPreference:",
+                    "Sources/RoostSimulation/Cluster/SimulationCluster+Running.swift", "Task(executorPreference:",
                     because: "runs on the simulation's own executor"),
             ])
     }

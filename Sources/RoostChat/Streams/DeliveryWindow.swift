@@ -1,4 +1,5 @@
 import DequeModule
+package import RoostCore
 package import RoostModel
 
 /// Decides what a session gets next: nothing twice, nothing out of order, and at most a window unacknowledged. It is

@@ -1,4 +1,5 @@
-package import RoostModel
+package import RoostCore
+internal import RoostModel
 
 /// One partition's stream as the receiving node sees it: proves that nothing was left out, or asks to open again.
 package struct StreamReceiver: Sendable {

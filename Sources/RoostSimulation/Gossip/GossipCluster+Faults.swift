@@ -1,3 +1,4 @@
+import HeapModule
 internal import RoostCore
 import RoostModel
 
@@ -5,17 +6,13 @@ import RoostModel
 extension GossipCluster {
     // MARK: Links
 
-    func linkEvent(_ index: Int, sees other: Int) -> Swim.Event {
-        let state = nodes[other].swim.own
-        return .linkUp(state.node, epoch: state.epoch, address: state.address)
-    }
-
     /// This end has shaken hands.
     mutating func linkUp(_ index: Int, _ other: Int) {
         guard nodes[index].isUp, nodes[other].isUp, !isLinked[pair(index, other)] else { return }
         isLinked[pair(index, other)] = true
         nodes[index].presence.linkUp(GossipNode.id(other))
-        feed(linkEvent(index, sees: other), to: index)
+        let state = nodes[other].swim.own
+        feed(.linkUp(state.node, epoch: state.epoch, address: state.address), to: index)
     }
 
     mutating func changeLink(_ index: Int, _ other: Int, isUp: Bool) {
@@ -31,7 +28,7 @@ extension GossipCluster {
             if !isCut, nodes[other].isUp, nodes[other].stall != nil {
                 // The node is stalled. It is dialled again when it resumes.
                 let at = max(now, nodes[other].stalledUntil) + random(1_000_000...options.redial)
-                schedule(.link(Int32(index), Int32(other), isUp: true), at: at)
+                schedule(.link(index, other, isUp: true), at: at)
             }
             if nodes[index].isUp { feed(.linkDown(GossipNode.id(other)), to: index) }
         }
@@ -44,7 +41,7 @@ extension GossipCluster {
         guard tearsLinks else { return }
         for (end, other) in [(from, to), (to, from)] {
             schedule(
-                .link(Int32(end), Int32(other), isUp: false), at: now + options.linkSilence + random(0...1_000_000_000))
+                .link(end, other, isUp: false), at: now + options.linkSilence + random(0...1_000_000_000))
         }
     }
 
@@ -60,7 +57,7 @@ extension GossipCluster {
                     isLinked[pair(end, other)] = false
                     feed(.linkDown(GossipNode.id(other)), to: end)
                 }
-                schedule(.link(Int32(from), Int32(to), isUp: true), at: now + random(1_000_000...options.redial))
+                schedule(.link(from, to, isUp: true), at: now + random(1_000_000...options.redial))
             }
         }
     }
@@ -74,14 +71,13 @@ extension GossipCluster {
             isLinked[pair(index, other)] = false
             let delay =
                 frozen ? options.linkSilence + random(0...1_000_000_000) : random(options.delay)
-            schedule(.link(Int32(other), Int32(index), isUp: false), at: now + delay)
+            schedule(.link(other, index, isUp: false), at: now + delay)
         }
     }
 
     /// Restarts a node with empty state. It links to all others within one redial.
     mutating func restart(_ index: Int) {
         let epoch = nodes[index].swim.own.epoch + 1
-        let sent = nodes[index].sent
         for other in nodes.indices where other != index {
             isLinked[pair(index, other)] = false
             if isLinked[pair(other, index)] {
@@ -92,11 +88,10 @@ extension GossipCluster {
         watch.forgot(
             held: nodes[index].swim.allMembers.count { $0.status == .alive && $0.node != GossipNode.id(index) })
         nodes[index] = makeNode(index, epoch: epoch)
-        nodes[index].sent = sent
         watch.restarted(index)
         setTimer(index)
         for other in nodes.indices where other != index && nodes[other].isUp {
-            schedule(.link(Int32(index), Int32(other), isUp: true), at: now + random(1_000_000...options.redial / 4))
+            schedule(.link(index, other, isUp: true), at: now + random(1_000_000...options.redial / 4))
         }
     }
 
@@ -108,19 +103,11 @@ extension GossipCluster {
         feed(.epochRaised(epoch), to: index)
     }
 
-    /// Holds a node up for as long as `lengths` gives in turns, with pauses of the same lengths between.
-    mutating func stallAgain(_ index: Int, at: UInt64) { schedule(.stall(Int32(index)), at: at) }
-
-    /// Stalls a process once.
-    mutating func stallOnce(_ index: Int, for duration: UInt64) {
-        hold(index, .process, for: duration)
-    }
-
-    private mutating func hold(_ index: Int, _ stall: GossipNode.Stall, for duration: UInt64) {
+    mutating func hold(_ index: Int, _ stall: GossipNode.Stall, for duration: UInt64) {
         nodes[index].stall = stall
         nodes[index].stalledUntil = now + duration
         // Runs before the events that waited for the stall to end.
-        queue.push(GossipQueue.Item(at: now + duration, order: 0, event: .stall(Int32(index))))
+        queue.insert(Item(at: now + duration, order: 0, event: .stall(index)))
     }
 
     mutating func changeStall(_ index: Int) {
@@ -128,7 +115,7 @@ extension GossipCluster {
         nodes[index].stall = nil
         guard nodes[index].isUp, let plan = watch.stalls else { return }
         let length = plan.lengths[Int(random(0...UInt64(plan.lengths.count - 1)))]
-        guard !ends else { return schedule(.stall(Int32(index)), at: now + length) }
+        guard !ends else { return schedule(.stall(index), at: now + length) }
         hold(index, plan.stopsTimers ? .process : .messages, for: length)
     }
 
@@ -138,26 +125,8 @@ extension GossipCluster {
         nodes[index].swim.state(of: GossipNode.id(other))?.status
     }
 
-    func isUp(_ index: Int) -> Bool { nodes[index].isUp }
-
-    /// Whether all running nodes see each other as alive in their current epochs.
-    var agrees: Bool {
-        nodes.indices.allSatisfy { index in
-            !nodes[index].isUp
-                || nodes.indices.allSatisfy { other in
-                    guard nodes[other].isUp else { return true }
-                    let held = nodes[index].swim.state(of: GossipNode.id(other))
-                    return held?.status == .alive && held?.epoch == nodes[other].swim.own.epoch
-                }
-        }
-    }
-
     /// Whether every running node has the complete presence of the others.
-    var isComplete: Bool {
-        nodes.indices.allSatisfy { index in
-            !nodes[index].isUp || knowsAll(index)
-        }
-    }
+    var isComplete: Bool { nodes.indices.allSatisfy { !nodes[$0].isUp || knowsAll($0) } }
 
     func knowsAll(_ index: Int) -> Bool {
         nodes.indices.allSatisfy { other in
@@ -170,9 +139,5 @@ extension GossipCluster {
 
     func checkInvariants() -> [String] {
         failures + nodes.flatMap { $0.swim.checkInvariants() + $0.presence.checkInvariants() }
-    }
-
-    var traffic: GossipTraffic {
-        nodes.reduce(into: GossipTraffic()) { $0 += $1.sent }
     }
 }

@@ -1,3 +1,4 @@
+import HeapModule
 import NIOCore
 internal import RoostChat
 internal import RoostCore
@@ -6,12 +7,31 @@ import RoostModel
 /// Runs only the production membership and presence machines, for many nodes, in virtual time. It drives them as
 /// `Node+Membership` does. The seed determines the run.
 struct GossipCluster {
+    enum Event {
+        indirect case arrival(PeerFrame, from: Int, to: Int)
+        case timer(Int)
+        case link(Int, Int, isUp: Bool)
+        /// A node stalls or resumes.
+        case stall(Int)
+    }
+
+    /// Ordered by time, then by insertion.
+    struct Item: Comparable {
+        var at: UInt64
+        var order: UInt64
+        var event: Event
+
+        static func < (a: Item, b: Item) -> Bool { (a.at, a.order) < (b.at, b.order) }
+        static func == (a: Item, b: Item) -> Bool { (a.at, a.order) == (b.at, b.order) }
+    }
+
     let options: GossipOptions
     var now: UInt64 = 1_000_000_000
     var watch: GossipWatch
     var nodes: [GossipNode] = []
-    var queue = EventHeap<GossipQueue.Item>()
-    var messages = GossipMessages()
+    var queue = Heap<Item>()
+    /// What all nodes have sent.
+    private(set) var traffic = GossipTraffic()
     var generator: SeededGenerator
     /// Indexed by (from, to): whether the sender sees the link as up, and whether messages get through.
     var isLinked: [Bool]
@@ -55,40 +75,38 @@ struct GossipCluster {
     @inline(__always)
     func pair(_ from: Int, _ to: Int) -> Int { from * options.nodes + to }
 
+    func others(_ node: Int) -> [Int] { nodes.indices.filter { $0 != node } }
+
     mutating func random(_ range: ClosedRange<UInt64>) -> UInt64 { UInt64.random(in: range, using: &generator) }
 
     // MARK: Time
 
-    mutating func schedule(_ event: GossipQueue.Event, at: UInt64) {
+    mutating func schedule(_ event: Event, at: UInt64) {
         order += 1
-        queue.push(GossipQueue.Item(at: at, order: order, event: event))
+        queue.insert(Item(at: at, order: order, event: event))
     }
 
-    /// Runs for a time, or until a call is due that the scenario asked for: returns its number.
-    mutating func run(for duration: UInt64) -> Int32? { run(until: now + duration) }
+    mutating func run(for duration: UInt64) { run(until: now + duration) }
 
-    mutating func run(until end: UInt64) -> Int32? {
-        while let item = queue.first, item.at <= end {
-            _ = queue.pop()
+    mutating func run(until end: UInt64) {
+        while let next = queue.min?.at, next <= end, let item = queue.popMin() {
             now = max(now, item.at)
             switch item.event {
-            case .arrival(let from, let to, let slot): arrive(item, from: Int(from), to: Int(to), slot: slot)
-            case .timer(let node): fire(item, Int(node))
-            case .link(let node, let other, let isUp): changeLink(Int(node), Int(other), isUp: isUp)
-            case .stall(let node): changeStall(Int(node))
-            case .call(let number): return number
+            case .arrival(let frame, let from, let to): arrive(item, frame, from: from, to: to)
+            case .timer(let node): fire(item, node)
+            case .link(let node, let other, let isUp): changeLink(node, other, isUp: isUp)
+            case .stall(let node): changeStall(node)
             }
         }
         now = max(now, end)
-        return nil
     }
 
-    private mutating func fire(_ item: GossipQueue.Item, _ index: Int) {
+    private mutating func fire(_ item: Item, _ index: Int) {
         guard nodes[index].isUp, nodes[index].timer == item.at else { return }
         if nodes[index].stall == .process {
             let end = nodes[index].stalledUntil
             nodes[index].timer = end
-            schedule(.timer(Int32(index)), at: end)
+            schedule(.timer(index), at: end)
             return
         }
         nodes[index].timer = .max
@@ -103,7 +121,7 @@ struct GossipCluster {
         let due = max(now, nodes[index].deadline)
         guard due < nodes[index].timer else { return }
         nodes[index].timer = due
-        schedule(.timer(Int32(index)), at: due)
+        schedule(.timer(index), at: due)
     }
 
     // MARK: Machines
@@ -120,7 +138,7 @@ struct GossipCluster {
             switch action {
             case .send(var message, let to):
                 message.digests = nodes[index].presence.digests(for: message.body)
-                send(message, from: index, to: GossipNode.index(of: to))
+                send(.swim(message), from: index, to: [GossipNode.index(of: to)])
             case .statusChanged(let old, let new):
                 watch.statusChanged(old: old, new: new, at: index, now: now)
                 let wall = Int64(now / 1_000)
@@ -128,7 +146,7 @@ struct GossipCluster {
             case .digests(let digests, let from):
                 let now = now
                 withPresence(of: index) { $0.compare(digests, from: from, now: now, into: &$1) }
-            case .refuted: watch.refutations += 1
+            case .refuted: break
             case .conflictingSelf: failures.append("node \(index) met another life of itself")
             }
         }
@@ -140,14 +158,8 @@ struct GossipCluster {
     ) {
         presenceActions.removeAll(keepingCapacity: true)
         body(&nodes[index].presence, &presenceActions)
-        for action in presenceActions {
-            if case .send(let message, let to) = action {
-                let receiver = GossipNode.index(of: to)
-                let bytes = measure(.presence(message))
-                let slot = messages.put(.presence(message))
-                dispatch(slot, bytes: bytes, isSwim: false, from: index, to: receiver)
-                messages.dropIfUnsent(slot)
-            }
+        for case .send(let message, let to) in presenceActions {
+            send(.presence(message), from: index, to: [GossipNode.index(of: to)])
         }
     }
 
@@ -159,23 +171,11 @@ struct GossipCluster {
 
     // MARK: Messages
 
-    private mutating func send(_ message: SwimMessage, from: Int, to: Int) {
-        let bytes = measure(.swim(message))
-        let slot = messages.put(.swim(message))
-        dispatch(slot, bytes: bytes, isSwim: true, from: from, to: to)
-        messages.dropIfUnsent(slot)
-    }
-
     private mutating func broadcast(_ message: PresenceMessage, from: Int) {
-        let bytes = measure(.presence(message))
         if case .delta(_, _, let first, let last, _) = message, last > first {
             watch.flushed(from, version: last, now: now)
         }
-        let slot = messages.put(.presence(message))
-        for to in nodes.indices where to != from {
-            dispatch(slot, bytes: bytes, isSwim: false, from: from, to: to)
-        }
-        messages.dropIfUnsent(slot)
+        send(.presence(message), from: from, to: others(from))
     }
 
     /// The frame's size in the real codec.
@@ -194,41 +194,36 @@ struct GossipCluster {
         return bytes
     }
 
-    private mutating func dispatch(_ slot: Int32, bytes: Int, isSwim: Bool, from: Int, to: Int) {
-        let pair = pair(from, to)
-        guard isLinked[pair] else { return }
-        if isSwim {
-            nodes[from].sent.swimFrames += 1
-            nodes[from].sent.swimBytes += UInt64(bytes)
-        } else {
-            nodes[from].sent.presenceFrames += 1
-            nodes[from].sent.presenceBytes += UInt64(bytes)
+    private mutating func send(_ frame: PeerFrame, from: Int, to receivers: [Int]) {
+        let bytes = UInt64(measure(frame))
+        for to in receivers where isLinked[pair(from, to)] {
+            let pair = pair(from, to)
+            traffic.frames += 1
+            traffic.bytes += bytes
+            if case .swim = frame { traffic.swimBytes += bytes }
+            guard !isCut[pair] else { continue }
+            if options.lossPerMillion > 0, random(0...999_999) < options.lossPerMillion { continue }
+            var departure = now
+            if nodes[from].stall == .messages { departure = max(now, nodes[from].stalledUntil) }
+            lastArrival[pair] = max(departure + random(options.delay), lastArrival[pair] + 1)
+            schedule(.arrival(frame, from: from, to: to), at: lastArrival[pair])
         }
-        guard !isCut[pair] else { return }
-        if options.lossPerMillion > 0, random(0...999_999) < options.lossPerMillion { return }
-        var departure = now
-        if nodes[from].stall == .messages { departure = max(now, nodes[from].stalledUntil) }
-        let arrival = max(departure + random(options.delay), lastArrival[pair] + 1)
-        lastArrival[pair] = arrival
-        messages.addReceiver(slot)
-        nodes[to].bytesReceived += UInt64(bytes)
-        schedule(.arrival(from: Int32(from), to: Int32(to), slot: slot), at: arrival)
     }
 
-    private mutating func arrive(_ item: GossipQueue.Item, from: Int, to: Int, slot: Int32) {
+    private mutating func arrive(_ item: Item, _ frame: PeerFrame, from: Int, to: Int) {
         if nodes[to].stall != nil {
             // In the order in which it came.
-            queue.push(GossipQueue.Item(at: nodes[to].stalledUntil, order: item.order, event: item.event))
+            queue.insert(Item(at: nodes[to].stalledUntil, order: item.order, event: item.event))
             return
         }
-        guard let message = messages.take(slot), nodes[to].isUp, isLinked[pair(to, from)] else { return }
-        switch message {
-        case .swim(let message): feed(.received(message, from: GossipNode.id(from)), to: to)
-        case .presence(let message):
-            let now = now
-            withPresence(of: to) { $0.receive(message, from: GossipNode.id(from), now: now, into: &$1) }
+        guard nodes[to].isUp, isLinked[pair(to, from)] else { return }
+        let (sender, now) = (GossipNode.id(from), now)
+        if case .swim(let message) = frame {
+            feed(.received(message, from: sender), to: to)
+        } else if case .presence(let message) = frame {
+            withPresence(of: to) { $0.receive(message, from: sender, now: now, into: &$1) }
             if case .request = message { return }
-            watch.heard(nodes[to].presence.version(of: GossipNode.id(from)), of: from, at: to, now: now)
+            watch.heard(nodes[to].presence.version(of: sender), of: from, at: to, now: now)
         }
     }
 }

@@ -1,7 +1,7 @@
 internal import RoostCore
 import RoostModel
 
-/// A node's machines, and what they cost.
+/// A node's machines.
 struct GossipNode {
     /// What holds a node up.
     enum Stall {
@@ -18,8 +18,6 @@ struct GossipNode {
     var timer = UInt64.max
     var stall: Stall?
     var stalledUntil: UInt64 = 0
-    var sent = GossipTraffic()
-    var bytesReceived: UInt64 = 0
 
     static func id(_ index: Int) -> NodeID {
         let digits = String(index)
@@ -27,7 +25,7 @@ struct GossipNode {
     }
 
     /// An address of realistic length.
-    static func address(_ index: Int) -> String { "10.0.\(index / 250).\(index % 250):7001" }
+    static func address(_ index: Int) -> String { "10.0.0.\(index):7001" }
 
     static func index(of node: NodeID) -> Int {
         var value = 0
@@ -46,26 +44,13 @@ struct GossipNode {
     var deadline: UInt64 { min(swim.nextDeadline ?? .max, presence.nextDeadline ?? .max) }
 }
 
-/// What a node sends, in frames and in bytes of its links, lengths included.
+/// What nodes send, in frames and in bytes of their links, lengths included.
 struct GossipTraffic: Sendable, Equatable {
-    var swimFrames: UInt64 = 0
+    var frames: UInt64 = 0
+    var bytes: UInt64 = 0
     var swimBytes: UInt64 = 0
-    var presenceFrames: UInt64 = 0
-    var presenceBytes: UInt64 = 0
-
-    var bytes: UInt64 { swimBytes + presenceBytes }
-    var frames: UInt64 { swimFrames + presenceFrames }
 
     static func - (a: GossipTraffic, b: GossipTraffic) -> GossipTraffic {
-        GossipTraffic(
-            swimFrames: a.swimFrames - b.swimFrames, swimBytes: a.swimBytes - b.swimBytes,
-            presenceFrames: a.presenceFrames - b.presenceFrames, presenceBytes: a.presenceBytes - b.presenceBytes)
-    }
-
-    static func += (a: inout GossipTraffic, b: GossipTraffic) {
-        a.swimFrames += b.swimFrames
-        a.swimBytes += b.swimBytes
-        a.presenceFrames += b.presenceFrames
-        a.presenceBytes += b.presenceBytes
+        GossipTraffic(frames: a.frames - b.frames, bytes: a.bytes - b.bytes, swimBytes: a.swimBytes - b.swimBytes)
     }
 }

@@ -29,10 +29,14 @@ package struct GossipReport: Sendable {
 
     /// p50, p99 and the highest of some times.
     mutating func add(_ key: String, _ text: String, times: [UInt64]) {
-        let spread = Percentiles(times)
-        add(key + "_p50", text + ", p50", Double(spread.p50) / 1e6, "ms")
-        add(key + "_p99", text + ", p99", Double(spread.p99) / 1e6, "ms")
-        add(key + "_max", text + ", highest of \(spread.count)", Double(spread.highest) / 1e6, "ms")
+        let sorted = times.sorted()
+        for (name, words, share) in [
+            ("p50", "p50", 0.5), ("p99", "p99", 0.99), ("max", "highest of \(times.count)", 1),
+        ] {
+            // The lowest time that at least this share of all does not exceed; 0 if there are none.
+            let time = sorted.prefix(Int((Double(times.count) * share).rounded(.up))).last ?? 0
+            add("\(key)_\(name)", "\(text), \(words)", time.milliseconds, "ms")
+        }
     }
 
     package func value(_ key: String) -> Double? { figures.first { $0.key == key }?.value }
@@ -57,7 +61,6 @@ package enum GossipScenario: String, Sendable, CaseIterable {
         package var cuts: Int?
         /// Without faults but loss, in search of false deaths; idle; under changes.
         package var quietSeconds: UInt64 = 300
-        package var changesPerSecond: UInt64 = 1_000
         package init() {}
     }
 
@@ -90,7 +93,7 @@ extension GossipCluster {
         let start = now
         runUntilAgreed(for: 120_000_000_000)
         let taken = now - start
-        _ = run(for: 2_000_000_000)
+        run(for: 2_000_000_000)
         return taken
     }
 
@@ -98,7 +101,7 @@ extension GossipCluster {
     @discardableResult
     mutating func runUntilAgreed(for duration: UInt64) -> Bool {
         let end = now + duration
-        while watch.disagreements > 0, now < end { _ = run(for: 1_000_000) }
+        while watch.disagreements > 0, now < end { run(for: 1_000_000) }
         return watch.disagreements == 0
     }
 

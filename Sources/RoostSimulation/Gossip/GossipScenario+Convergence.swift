@@ -29,9 +29,14 @@ extension GossipCluster {
         watch.presenceTimes = []
         for _ in 0..<samples {
             devices.change(pick(), in: &self)
-            _ = run(for: 250_000_000 + random(0...100_000_000))
+            run(for: 250_000_000 + random(0...100_000_000))
         }
-        for _ in 0..<60 where watch.openChanges > 0 { _ = run(for: 1_000_000_000) }
+        return presenceTimes()
+    }
+
+    /// Waits for the changes of devices that are under way, and returns how long all took.
+    mutating func presenceTimes() -> [UInt64] {
+        for _ in 0..<60 where watch.openChanges > 0 { run(for: 1_000_000_000) }
         // What never came counts as if it had come now.
         return watch.presenceTimes + Array(repeating: 60_000_000_000, count: watch.openChanges)
     }
@@ -44,9 +49,9 @@ extension GossipCluster {
             watch.lookFor(node, epoch: nodes[node].swim.own.epoch + 1, status: .alive)
             raiseEpoch(node)
             let end = now + 60_000_000_000
-            while watch.learnt.count < options.nodes - 1, now < end { _ = run(for: 1_000_000) }
+            while watch.learnt.count < options.nodes - 1, now < end { run(for: 1_000_000) }
             times.append((watch.learnt.last ?? end) - start)
-            _ = run(for: 1_000_000_000)
+            run(for: 1_000_000_000)
         }
         return times
     }
@@ -56,12 +61,12 @@ extension GossipCluster {
         var times: [UInt64] = []
         for _ in 0..<samples {
             make(shape)
-            _ = run(for: 20_000_000_000 + random(0...10_000_000_000))
+            run(for: 20_000_000_000 + random(0...10_000_000_000))
             heal()
             let start = now
             runUntilAgreed(for: 120_000_000_000)
             times.append(now - start)
-            _ = run(for: 10_000_000_000)
+            run(for: 10_000_000_000)
         }
         return times
     }

@@ -27,18 +27,18 @@ extension GossipCluster {
         var times: [(first: UInt64, last: UInt64)] = []
         for _ in 0..<samples {
             let node = pick()
-            _ = run(for: random(0...options.timing.probePeriod))
+            run(for: random(0...options.timing.probePeriod))
             watch.setDown(node, true)
             watch.lookFor(node, status: .dead)
             let start = now
             kill(node, frozen: frozen)
             let end = now + 120_000_000_000
-            while watch.learnt.count < options.nodes - 1, now < end { _ = run(for: 1_000_000) }
+            while watch.learnt.count < options.nodes - 1, now < end { run(for: 1_000_000) }
             times.append(((watch.learnt.first ?? end) - start, (watch.learnt.last ?? end) - start))
             watch.setDown(node, false)
             restart(node)
             runUntilAgreed(for: 60_000_000_000)
-            _ = run(for: 1_000_000_000)
+            run(for: 1_000_000_000)
         }
         return times
     }
@@ -48,7 +48,7 @@ extension GossipCluster {
     ) {
         let before = watch.falseDeaths.count
         let healthy = options.nodes - watch.unhealthy.count
-        _ = run(for: seconds * 1_000_000_000)
+        run(for: seconds * 1_000_000_000)
         let deaths = watch.falseDeaths[before...]
         let days = Double(healthy) * Double(seconds) / 86_400
         report.add("\(key)_days", "\(text): healthy node-days", days, "")
@@ -69,13 +69,13 @@ extension GossipCluster {
         let count = max(1, options.nodes / 10)
         for index in 0..<count {
             watch.unhealthy.insert(index)
-            stallAgain(index, at: now + random(0...1_000_000_000))
+            schedule(.stall(index), at: now + random(0...1_000_000_000))
         }
     }
 
     private mutating func endStalls() {
         watch.stalls = nil
-        _ = run(for: 40_000_000_000)
+        run(for: 40_000_000_000)
         runUntilAgreed(for: 120_000_000_000)
         watch.unhealthy = []
     }

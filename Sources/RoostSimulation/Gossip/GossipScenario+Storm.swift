@@ -2,50 +2,37 @@ internal import RoostCore
 import RoostModel
 
 extension GossipCluster {
+    private static let changesPerSecond: UInt64 = 1_000
+
     mutating func storm(_ effort: GossipScenario.Effort, into report: inout GossipReport) {
-        _ = run(for: 20_000_000_000)
-        let idle = measure(seconds: effort.quietSeconds) { cluster, seconds in
-            _ = cluster.run(for: seconds * 1_000_000_000)
-        }
+        run(for: 20_000_000_000)
+        var before = traffic
+        run(for: effort.quietSeconds * 1_000_000_000)
+        let idle = traffic - before
         report.add("idle", "idle", idle, nodes: options.nodes, seconds: effort.quietSeconds)
         var devices = GossipDevices(nodes: options.nodes, each: max(2, 4_000 / options.nodes))
         let seconds = min(effort.quietSeconds, 20)
         watch.presenceTimes = []
-        let busy = measure(seconds: seconds) { cluster, seconds in
-            cluster.change(&devices, perSecond: effort.changesPerSecond, seconds: seconds)
+        before = traffic
+        for _ in 0..<(Self.changesPerSecond * seconds) {
+            devices.change(pick(), in: &self)
+            run(for: 1_000_000_000 / Self.changesPerSecond)
         }
-        report.add("busy", "\(effort.changesPerSecond) changes/s", busy, nodes: options.nodes, seconds: seconds)
-        for _ in 0..<60 where watch.openChanges > 0 { _ = run(for: 1_000_000_000) }
-        let times = watch.presenceTimes + Array(repeating: 60_000_000_000, count: watch.openChanges)
-        report.add("busy_presence", "such a change is known everywhere", times: times)
+        report.add(
+            "busy", "\(Self.changesPerSecond) changes/s", traffic - before, nodes: options.nodes, seconds: seconds)
+        report.add("busy_presence", "such a change is known everywhere", times: presenceTimes())
         guard options.nodes > 1 else { return }
         join(idlePerSecond: idle, idleSeconds: effort.quietSeconds, into: &report)
-    }
-
-    private mutating func measure(
-        seconds: UInt64, _ body: (inout GossipCluster, UInt64) -> Void
-    ) -> GossipTraffic {
-        let before = traffic
-        body(&self, seconds)
-        return traffic - before
-    }
-
-    private mutating func change(_ devices: inout GossipDevices, perSecond: UInt64, seconds: UInt64) {
-        let step = 1_000_000_000 / max(1, perSecond)
-        for _ in 0..<(perSecond * seconds) {
-            devices.change(pick(), in: &self)
-            _ = run(for: step)
-        }
     }
 
     /// A node restarts with no state.
     private mutating func join(idlePerSecond idle: GossipTraffic, idleSeconds: UInt64, into report: inout GossipReport)
     {
-        _ = run(for: 5_000_000_000)
+        run(for: 5_000_000_000)
         let node = pick()
         kill(node)
         watch.setDown(node, true)
-        _ = run(for: 20_000_000_000)
+        run(for: 20_000_000_000)
         let start = now
         let before = traffic
         watch.setDown(node, false)
@@ -53,7 +40,7 @@ extension GossipCluster {
         restart(node)
         var knowsAllAt: UInt64?
         while now < start + 10_000_000_000 {
-            _ = run(for: 5_000_000)
+            run(for: 5_000_000)
             if knowsAllAt == nil, watch.disagreements == 0, knowsAll(node) { knowsAllAt = now }
         }
         let spent = Double((traffic - before).bytes)

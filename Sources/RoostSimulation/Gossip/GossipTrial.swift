@@ -87,10 +87,12 @@ struct GossipTrial {
         let start = cluster.now
         // With more loss probes and rumours take their time.
         let bound = cluster.options.lossPerMillion <= 10_000 ? Self.mourning : 2 * Self.knowing
-        while !others(node).allSatisfy({ cluster.status(of: node, at: $0) == .dead }), cluster.now < start + bound {
+        while !cluster.others(node).allSatisfy({ cluster.status(of: node, at: $0) == .dead }),
+            cluster.now < start + bound
+        {
             churn(for: 100_000_000, except: node)
         }
-        for index in others(node) {
+        for index in cluster.others(node) {
             let id = GossipNode.id(node)
             if cluster.status(of: node, at: index) != .dead {
                 broken.append("n\(node) is down for \((cluster.now - start) / 1_000_000) ms, and not so to n\(index)")
@@ -109,7 +111,7 @@ struct GossipTrial {
         churn(for: 300_000_000, except: node)
         end(node, frozen: false)
         churn(for: seconds(3, 12), except: node)
-        for index in others(node) where cluster.status(of: node, at: index) != .left {
+        for index in cluster.others(node) where cluster.status(of: node, at: index) != .left {
             let status = cluster.status(of: node, at: index).map { "\($0)" } ?? "unknown"
             broken.append("n\(node) said goodbye, and is \(status) to n\(index)")
         }
@@ -121,7 +123,7 @@ struct GossipTrial {
     private mutating func stall() -> String {
         let node = cluster.pick()
         cluster.watch.unhealthy.insert(node)
-        cluster.stallOnce(node, for: seconds(1, 15))
+        cluster.hold(node, .process, for: seconds(1, 15))
         while cluster.nodes[node].stall != nil { churn(for: 100_000_000, except: node) }
         return "stood still"
     }
@@ -136,8 +138,6 @@ struct GossipTrial {
         cluster.restart(node)
     }
 
-    private func others(_ node: Int) -> [Int] { cluster.nodes.indices.filter { $0 != node } }
-
     // MARK: After each
 
     private mutating func settle(_ round: String) {
@@ -151,7 +151,7 @@ struct GossipTrial {
         judge()
         cluster.watch.unhealthy = []
         let end = cluster.now + Self.knowing
-        while !cluster.hasSamePresence, cluster.now < end { _ = cluster.run(for: 100_000_000) }
+        while !cluster.hasSamePresence, cluster.now < end { cluster.run(for: 100_000_000) }
         if !cluster.hasSamePresence { broken.append("\(round): \(cluster.difference)") }
         broken += cluster.checkInvariants().map { "\(round): \($0)" }
         cluster.failures = []
@@ -159,7 +159,7 @@ struct GossipTrial {
 
     private var disagreement: String {
         for index in cluster.nodes.indices {
-            for other in others(index) where cluster.status(of: other, at: index) != .alive {
+            for other in cluster.others(index) where cluster.status(of: other, at: index) != .alive {
                 let status = cluster.status(of: other, at: index).map { "\($0)" } ?? "unknown"
                 return "n\(other) is \(status) to n\(index)"
             }
@@ -184,8 +184,8 @@ struct GossipTrial {
         let end = cluster.now + duration
         while cluster.now < end {
             let node = cluster.pick()
-            if node != skipped, cluster.isUp(node) { cluster.flip(node, device: draw(24)) }
-            _ = cluster.run(until: min(end, cluster.now + 20_000_000))
+            if node != skipped, cluster.nodes[node].isUp { cluster.flip(node, device: draw(24)) }
+            cluster.run(until: min(end, cluster.now + 20_000_000))
         }
     }
 
@@ -255,46 +255,5 @@ extension GossipTrial {
         report.failures = trial.broken
         report.virtualSeconds = Double(trial.cluster.now - start) / 1e9
         return report
-    }
-}
-
-/// A rule of membership or presence that can be broken on purpose.
-package struct GossipRule: Sendable {
-    /// As the command line names it.
-    package var name: String
-    /// What the rule says.
-    package var rule: String
-    var fault: PlantedFaults
-
-    private init(_ name: String, _ fault: PlantedFaults, _ rule: String) {
-        self.name = name
-        self.rule = rule
-        self.fault = fault
-    }
-
-    package static let all: [GossipRule] = [
-        GossipRule("denial-not-raised", .denialNotRaised, "a node that denies its death raises its incarnation"),
-        GossipRule("incarnation-ignored", .incarnationIgnored, "a newer incarnation beats an older one"),
-        GossipRule("deaths-not-spread", .deathsNotSpread, "suspicions and deaths are told to all"),
-        GossipRule("left-forgotten", .leftForgotten, "a node that said goodbye is not dead"),
-        GossipRule("death-on-trust", .deathOnTrust, "nobody takes a death on trust"),
-        GossipRule("deaf-judges", .deafJudges, "a node that hears nobody judges nobody"),
-        GossipRule("life-ignored", .lifeIgnored, "a higher epoch beats any rumour about a lower one"),
-        GossipRule(
-            "presence-gap-ignored", .presenceGapIgnored, "a delta is applied only if it continues the known version"),
-        GossipRule("snapshot-torn", .snapshotTorn, "a snapshot is swapped in when it is complete"),
-        GossipRule("digests-ignored", .digestsIgnored, "a node that is behind asks the owner"),
-        GossipRule("dead-shown", .deadShown, "devices on a dead node are not shown"),
-        GossipRule("part-outlives-life", .partOutlivesLife, "a node's presence entries end with its epoch"),
-    ]
-
-    /// What is broken in a run with this seed, and `nodes` nodes of which one message in a hundred is lost.
-    package static func run(_ rule: GossipRule?, seed: UInt64, nodes: Int, rounds: Int) -> [String] {
-        var options = GossipOptions(nodes: nodes, seed: seed, lossPerCent: 1)
-        if let rule {
-            options.timing.planted = rule.fault
-            options.limits.planted = rule.fault
-        }
-        return GossipTrial.report(options, rounds: rounds).failures
     }
 }

@@ -12,7 +12,6 @@ struct GossipWatch {
 
     /// A running node was declared dead.
     struct FalseDeath: Sendable {
-        var at: UInt64
         var observer: Int
         var victim: Int
         /// No other node considered it dead at the time.
@@ -37,7 +36,6 @@ struct GossipWatch {
     private var mourners: [Int]
     /// Pairs in which one node does not see the other as alive.
     private(set) var disagreements: Int
-    var refutations = 0
 
     /// The member being watched, and the status that all should learn.
     private var subject: (node: Int, epoch: Epoch?, status: MemberStatus)?
@@ -80,8 +78,7 @@ struct GossipWatch {
         if (old?.status == .alive) != (new.status == .alive) { disagreements += new.status == .alive ? -1 : 1 }
         if new.status == .dead, old?.status != .dead {
             if !down.contains(node), !unhealthy.contains(node) {
-                falseDeaths.append(
-                    FalseDeath(at: now, observer: observer, victim: node, isFirst: mourners[node] == 0))
+                falseDeaths.append(FalseDeath(observer: observer, victim: node, isFirst: mourners[node] == 0))
             }
             mourners[node] += 1
         } else if old?.status == .dead, new.status != .dead {

@@ -2,7 +2,7 @@ package import Logging
 import NIOCore
 internal import RoostChat
 package import RoostCore
-package import RoostModel
+internal import RoostModel
 package import RoostNode
 package import RoostStorage
 
@@ -19,25 +19,9 @@ package final class SimulationCluster: @unchecked Sendable {
         package var failure: String?
     }
 
-    /// What outlives a process.
-    private struct Machine {
-        var disk: SQLiteStore
-        /// The most recently replaced disk.
-        var former: SQLiteStore?
-        var behaviour = DiskBehaviour()
-        /// Of the monotonic clock, in parts per million.
-        var drift = 0
-        /// Of the wall clock, in microseconds.
-        var wallOffset: Int64 = 0
-        /// It lost a database that was damaged: it founds nothing any more.
-        var hasSetAside = false
-        /// Determines its port numbers.
-        var number = 0
-    }
-
     package let executor: SimulationExecutor
     package let network: SimulationNetwork
-    package let webhooks: SimulationWebhooks
+    package let features: SimulatedFeatures
     /// As founded.
     package let configuration: ClusterConfig
     /// The nodes that are there or will be again, in the order of their founding and joining.
@@ -49,13 +33,11 @@ package final class SimulationCluster: @unchecked Sendable {
     var deedsUnderWay = 0
     /// How many nodes there ever were.
     package private(set) var nodesEver: Int
-    private var machines: [NodeID: Machine] = [:]
+    private var machines: [NodeID: SimulationMachine] = [:]
     private var sessions: [NodeID: [SimulationSession]] = [:]
     package private(set) var running: [NodeID: Running] = [:]
     /// Each node's store id; nil if its disk is blank or will be set aside.
     package private(set) var stores: [NodeID: StoreID] = [:]
-    /// Lost their disk since they last started.
-    private var isBlank: Set<NodeID> = []
     /// The reasons for unexpected exits.
     package private(set) var failures: [String] = []
     /// Nodes with a damaged table. One that hits it during a write exits, and rebuilds at its next start.
@@ -83,7 +65,7 @@ package final class SimulationCluster: @unchecked Sendable {
     ) throws {
         executor = SimulationExecutor(seed: seed)
         network = SimulationNetwork(executor: executor)
-        webhooks = SimulationWebhooks(executor: executor)
+        features = SimulatedFeatures(executor: executor)
         self.logger = logger
         let list = (1...nodes).map { Self.node(NodeID("node-\($0)"), number: $0) }
         var configuration = ClusterConfig(
@@ -94,7 +76,7 @@ package final class SimulationCluster: @unchecked Sendable {
         self.configuration = configuration
         nodeIDs = list.map(\.id)
         nodesEver = nodes
-        for node in list { machines[node.id] = Machine(disk: try Self.blankDisk(executor)) }
+        for node in list { machines[node.id] = try SimulationMachine(executor: executor) }
     }
 
     private static func node(_ id: NodeID, number: Int) -> ClusterConfig.Node {
@@ -117,11 +99,7 @@ package final class SimulationCluster: @unchecked Sendable {
 
     package func start(_ id: NodeID) throws {
         guard running[id] == nil, var machine = machines[id] else { return }
-        if machine.disk.condemned != nil {
-            machine.disk = try Self.blankDisk(executor)
-            machine.hasSetAside = true
-            machines[id] = machine
-        }
+        try machine.replaceCondemnedDisk()
         let gate = SimulationGate(executor: executor)
         let clock = SimulationClock(
             executor: executor, gate: gate, drift: machine.drift, wallOffset: machine.wallOffset)
@@ -129,21 +107,15 @@ package final class SimulationCluster: @unchecked Sendable {
         storage.change(machine.behaviour)
         storage.onSynced = { [weak self] in self?.onSynced?(id, $0) }
         let seed = executor.generator.next()
-        let stored = try machine.disk.loadFacts()
-        var facts =
-            stored ?? NodeFacts(store: StoreID(executor.generator.next()), epoch: 0, joinsOnly: machine.hasSetAside)
-        if stored == nil || !configuration.planted.contains(.epochIgnored) {
-            facts.epoch = max(facts.epoch + 1, UInt64(max(0, clock.wall() / 1_000_000)))
-        }
-        try machine.disk.saveFacts(facts)
+        let (facts, isBlank) = try machine.beginLife(at: clock.wall(), planted: configuration.planted)
+        machines[id] = machine
         stores[id] = facts.store
         note("\(id) starts, store \(facts.store), epoch \(facts.epoch)")
-        let wasBlank = isBlank.remove(id) != nil
-        onStart?(id, facts.store, wasBlank || stored == nil)
+        onStart?(id, facts.store, isBlank)
         let secrets = SecretBytes(seed: seed)
         let context = NodeContext(
             configuration: configuration(of: id), id: id, clock: clock, transport: network.transport(of: id),
-            storage: storage, webhooks: SimulationWebhooks.Sender(server: webhooks, node: id, clock: clock),
+            storage: storage, webhooks: SimulationWebhooks.Sender(server: features.webhooks, node: id, clock: clock),
             logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
             secretBytes: { secrets.take($0) }, executor: executor)
         let node = Node(
@@ -196,26 +168,16 @@ package final class SimulationCluster: @unchecked Sendable {
     package func wipe(_ id: NodeID) throws {
         kill(id)
         note("\(id) loses its disk")
-        let disk = try Self.blankDisk(executor)
-        if configuration.planted.contains(.wipedVotes), let facts = try machines[id]?.disk.loadFacts() {
-            try disk.saveFacts(facts)
-        }
-        let former = machines[id]?.disk
-        machines[id]?.former = former
-        machines[id]?.disk = disk
+        try machines[id]?.wipe(planted: configuration.planted)
         stores[id] = nil
-        isBlank.insert(id)
     }
 
     /// The disk that was replaced last is put back, and the present one kept; false if there is none, or nothing on it.
     package func exchangeDisk(_ id: NodeID) throws -> Bool {
-        guard let machine = machines[id], let former = machine.former, former.condemned == nil, !isBlank.contains(id),
-            try former.loadFacts() != nil
-        else { return false }
+        guard try machines[id]?.hasOtherDisk() == true else { return false }
         kill(id)
         note("\(id) gets its other disk")
-        machines[id]?.former = machine.disk.condemned == nil ? machine.disk : nil
-        machines[id]?.disk = former
+        machines[id]?.exchangeDisk()
         try start(id)
         return true
     }
@@ -226,7 +188,7 @@ package final class SimulationCluster: @unchecked Sendable {
     func prepareToJoin(_ id: NodeID) throws -> Bool {
         guard !nodeIDs.contains(id), joining.insert(id).inserted else { return false }
         nodesEver += 1
-        machines[id] = Machine(disk: try Self.blankDisk(executor), number: nodesEver)
+        machines[id] = try SimulationMachine(executor: executor, number: nodesEver)
         return true
     }
 
@@ -236,10 +198,7 @@ package final class SimulationCluster: @unchecked Sendable {
     func joined(_ id: NodeID, _ grant: JoinGrant) throws {
         joining.remove(id)
         nodeIDs.append(id)
-        try machines[id]?.disk.saveFacts(
-            NodeFacts(
-                store: StoreID(executor.generator.next()), epoch: 0, founded: grant.record, ring: grant.ring))
-        isBlank.insert(id)
+        try machines[id]?.join(with: grant)
         try start(id)
     }
 
@@ -257,12 +216,6 @@ package final class SimulationCluster: @unchecked Sendable {
         nodeIDs.removeAll { $0 == id }
         machines[id] = nil
         onGone?(id)
-    }
-
-    private static func blankDisk(_ executor: SimulationExecutor) throws -> SQLiteStore {
-        var options = SQLiteStore.Options()
-        options.wall = { SimulationClock.begin + Int64(executor.now / 1_000) }
-        return try SQLiteStore(inMemory: options)
     }
 
     /// As `roost recover --unsafe --from`, on nodes that do not run.
@@ -334,102 +287,6 @@ package final class SimulationCluster: @unchecked Sendable {
         session.node = node
     }
 
-    // MARK: Running
-
-    package func note(_ line: @autoclosure () -> String) { trace?("\(executor.stamp) \(line())") }
-
-    /// Runs virtual time on, in milliseconds, until the condition holds; says whether it did.
-    @discardableResult
-    package func run(milliseconds: UInt64, until condition: () -> Bool = { false }) -> Bool {
-        if condition() { return true }
-        return executor.run(until: executor.now + milliseconds * 1_000_000, while: { !condition() })
-    }
-
-    /// Runs an asynchronous body as a task of the simulation and waits for its end, at most `milliseconds`.
-    package func await<T: Sendable>(
-        milliseconds: UInt64 = 30_000, _ body: @escaping @Sendable () async -> T
-    ) -> T? {
-        let box = Box<T>()
-        spawn(body) { box.value = $0 }
-        run(milliseconds: milliseconds) { box.value != nil }
-        return box.value
-    }
-
-    /// Runs an asynchronous body as a task of the simulation, then `end` as an event of it.
-    package func spawn<T: Sendable>(
-        _ body: @escaping @Sendable () async -> T, then end: @escaping @Sendable (T) -> Void
-    ) {
-        executor.perform {
-            // Its executor is the simulation's: no thread of the runtime takes part.
-            _ = Task(executorPreference: executor) { end(await body()) }
-        }
-    }
-
-    /// Calls a node as a client's request would. Waits while the process is paused, and never answers if it ends first.
-    package func ask<T: Sendable>(
-        _ id: NodeID, _ body: @escaping @Sendable (Node) async -> T, then end: @escaping @Sendable (T) -> Void
-    ) {
-        guard let life = running[id] else { return }
-        let node = life.node
-        life.gate.pass { [self] in
-            spawn {
-                await body(node)
-            } then: { [self] result in
-                if running[id]?.node === node { end(result) }
-            }
-        }
-    }
-
-    package func onNode<T: Sendable>(_ id: NodeID, _ body: @Sendable (isolated Node) -> T) -> T? {
-        guard let life = running[id] else { return nil }
-        var result: T?
-        executor.perform { result = life.node.assumeIsolated { body($0) } }
-        return result
-    }
-
-    /// Every node that runs serves.
-    package var isServing: Bool {
-        nodeIDs.allSatisfy { id in onNode(id) { $0.isServing } ?? true }
-    }
-
-    /// What must hold at any moment.
-    package func checkInvariants() -> [Breach] {
-        var found = nodeIDs.flatMap { id in onNode(id) { $0.checkInvariants() } ?? [] }.map { Breach(.invariant, $0) }
-        found += failures.map { Breach(.selfHealing, "it ended: \($0)") }
-        if network.undecodable > 0 { found.append(Breach(.invariant, "frames that could not be decoded")) }
-        return found
-    }
-
-    /// Where replicas of a partition differ. To be asked once nothing is under way.
-    package func differences() -> [String] {
-        var first: [PartitionID: (node: NodeID, state: StateSnapshot)] = [:]
-        var found: [String] = []
-        for id in nodeIDs {
-            let states = onNode(id) { $0.snapshots() } ?? [:]
-            for (partition, state) in states.sorted(by: { $0.key < $1.key }) {
-                if let other = first[partition] {
-                    if other.state != state { found.append("partition \(partition): \(other.node) and \(id) differ") }
-                } else {
-                    first[partition] = (id, state)
-                }
-            }
-        }
-        return found
-    }
-
-    /// The node that leads a partition, as it sees itself.
-    package func leader(of partition: PartitionID) -> NodeID? {
-        nodeIDs.first { id in onNode(id) { $0.leads(partition) } ?? false }
-    }
-
-    package func partition(of conversation: ConversationID) -> PartitionID {
-        PartitionID(of: conversation.uuid, count: configuration.partitions)
-    }
-}
-
-private final class Box<T: Sendable>: @unchecked Sendable {
-    // Unchecked: touched by the simulation's one thread only.
-    var value: T?
 }
 
 private final class SecretBytes: @unchecked Sendable {

@@ -5,16 +5,24 @@ import RoostNode
 import RoostProtocol
 
 /// An unreliable endpoint of a webhook. It compares what it gets with what clients were told.
-final class HookWatch {
-    static var hook: HookConfig {
+final class HookWatch: FeatureWatch {
+    static let rules = [
+        PlantedRule(
+            "feed-cursor-ahead", .feedCursorAhead, .crashes, "a webhook's cursor moves when its endpoint has answered"),
+        PlantedRule("retention-ignores-feeds", .retentionIgnoresFeeds, .mixed, "retention waits for webhooks"),
+    ]
+
+    static func isPart(of seed: UInt64) -> Bool { seed % 4 == 0 }
+
+    static func switchOn(in configuration: inout ClusterConfig) {
         var hook = HookConfig(name: "watch", endpoint: WebhookEndpoint(url: "http://app"))
         hook.timeoutMilliseconds = 2_000
         // Longer than any jump of the clocks.
         hook.holdSeconds = 1 << 32
-        return hook
+        configuration.hooks = [hook]
     }
 
-    var isHealed = false
+    private var isHealed = false
     /// In some runs it takes nothing until the faults end, which is longer than retention would wait.
     private let isDown: Bool
     private let changes: ChangeWatch
@@ -31,8 +39,10 @@ final class HookWatch {
         self.history = history
         generator = SeededGenerator(seed: seed)
         isDown = seed % 3 == 0
-        cluster.webhooks.answer = { [weak self] in self?.answer($0) }
+        cluster.features.webhooks.answer = { [weak self] in self?.answer($0) }
     }
+
+    func heal() { isHealed = true }
 
     private func answer(_ call: SimulationWebhooks.Call) -> WebhookResponse? {
         let roll = isHealed ? 9 : isDown ? 0 : Int.random(in: 0...9, using: &generator)
@@ -69,4 +79,9 @@ final class HookWatch {
             .sorted { ($0.conversation, $0.seq) < ($1.conversation, $1.seq) }.prefix(3)
             .map { Breach(.webhooks, "\($0.conversation): \($0.seq) never reaches the webhook") }
     }
+}
+
+extension Promise {
+    /// A webhook gets every accepted message, in order, and under the same id if it comes again.
+    static let webhooks = Self(rawValue: "webhooks")
 }

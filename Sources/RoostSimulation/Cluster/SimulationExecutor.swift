@@ -1,3 +1,4 @@
+import HeapModule
 package import RoostModel
 
 /// One thread, virtual time, everything by the seed: jobs of actors and tasks, timers, and whatever else is scheduled.
@@ -7,21 +8,22 @@ package import RoostModel
 package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked Sendable {
     // Unchecked: everything runs on the thread that calls `run`, which reports any job enqueued from another thread.
 
-    private struct Event: HeapItem {
+    private struct Event: Comparable {
         var time: UInt64
         var tie: UInt64
         var sequence: UInt64
         var body: @Sendable () -> Void
         var timer: SimulationTimer?
 
-        func precedes(_ other: Event) -> Bool { (time, tie, sequence) < (other.time, other.tie, other.sequence) }
+        static func < (a: Event, b: Event) -> Bool { (a.time, a.tie, a.sequence) < (b.time, b.tie, b.sequence) }
+        static func == (a: Event, b: Event) -> Bool { a.sequence == b.sequence }
     }
 
     /// Virtual nanoseconds since the run began.
     package private(set) var now: UInt64 = 0
     package var generator: SeededGenerator
     private var ready: [UnownedJob] = []
-    private var events = EventHeap<Event>()
+    private var events = Heap<Event>()
     private var sequence: UInt64 = 0
     private var running = false
     /// Steps since time went on.
@@ -59,7 +61,7 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
         sequence += 1
         let event = Event(
             time: now + delay, tie: generator.next(), sequence: sequence, body: body, timer: timer)
-        events.push(event)
+        events.insert(event)
         return timer
     }
 
@@ -81,7 +83,7 @@ package final class SimulationExecutor: SerialExecutor, TaskExecutor, @unchecked
                 job.runSynchronously(isolatedTo: asUnownedSerialExecutor(), taskExecutor: asUnownedTaskExecutor())
                 continue
             }
-            guard let next = events.first, next.time <= deadline, let event = events.pop() else {
+            guard let next = events.min?.time, next <= deadline, let event = events.popMin() else {
                 now = max(now, deadline)
                 stepsOfInstant = 0
                 return false

@@ -1,4 +1,7 @@
-package import RoostModel
+internal import RoostChat
+package import RoostCore
+internal import RoostModel
+internal import RoostNode
 
 /// A rule that can be broken on purpose, and the scenario that exposes it.
 package struct PlantedRule: Sendable {
@@ -18,7 +21,7 @@ package struct PlantedRule: Sendable {
         options.allowed.formUnion(needs)
     }
 
-    private init(
+    init(
         _ name: String, _ fault: PlantedFaults, _ scenario: Scenario, _ rule: String, nodes: String = "3",
         seconds: UInt64 = 60, needs: Set<FaultPlan.Kind> = []
     ) {
@@ -31,7 +34,9 @@ package struct PlantedRule: Sendable {
         self.needs = needs
     }
 
-    package static let all: [PlantedRule] = [
+    package static let all = general + SimulatedFeatures.watches.flatMap { $0.rules }
+
+    private static let general: [PlantedRule] = [
         PlantedRule("accept-before-commit", .acceptBeforeCommit, .mixed, "accepted means committed"),
         PlantedRule("majority-off-by-one", .majorityOffByOne, .mixed, "committed means synced on a majority"),
         PlantedRule("vote-not-synced", .voteNotSynced, .crashes, "a vote is synced before it is sent"),
@@ -65,9 +70,6 @@ package struct PlantedRule: Sendable {
         PlantedRule("subscribes-late", .subscribesLate, .mixed, "first subscribe, then prove leadership, then answer"),
         PlantedRule("window-ignored", .windowIgnored, .mixed, "the window limits unacknowledged messages"),
         PlantedRule("writes-twice", .writesTwice, .mixed, "only the next readable seq is written"),
-        PlantedRule(
-            "feed-cursor-ahead", .feedCursorAhead, .crashes, "a webhook's cursor moves when its endpoint has answered"),
-        PlantedRule("retention-ignores-feeds", .retentionIgnoresFeeds, .mixed, "retention waits for webhooks"),
         PlantedRule(
             "status-ignored", .statusIgnored, .connections, "a leader reports its streams, also for idle partitions"),
         PlantedRule(

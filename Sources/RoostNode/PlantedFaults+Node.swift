@@ -1,0 +1,41 @@
+package import RoostCore
+
+extension PlantedFaults {
+    // The log.
+    /// A leader answers a send when it is appended.
+    package static let acceptBeforeCommit = Self(bit: 0)
+    /// A node that believes it leads refuses commands from its applied state, without confirming leadership.
+    package static let refusesUnproven = Self(bit: 9)
+    /// A leader answers changes of members and accounts when they are appended.
+    package static let answersUncommitted = Self(bit: 32)
+    /// A failed sync is taken for a good one.
+    package static let ignoresFailedSync = Self(bit: 10)
+    /// The applied index is written one too high.
+    package static let appliedAhead = Self(bit: 11)
+
+    // Messages.
+    /// Messages are old by the clock of the node that leads, right or wrong.
+    package static let floorByLocalClock = Self(bit: 31)
+
+    // Changes of messages, and what is read.
+    /// Read marks end with the process.
+    package static let marksNotStored = Self(bit: 35)
+    /// Reactions are added to those that the user had.
+    package static let reactionsAdded = Self(bit: 36)
+
+    // Deliveries.
+    /// A session is subscribed some time after its open was answered.
+    package static let subscribesLate = Self(bit: 19)
+    /// What a leader says of its stream once a second is not looked at.
+    package static let statusIgnored = Self(bit: 22)
+
+    // Nodes.
+    /// A node that lost its disk keeps its store id, and votes.
+    package static let wipedVotes = Self(bit: 23)
+    /// A node comes back with the epoch it had.
+    package static let epochIgnored = Self(bit: 24)
+    /// A session that ended is not withdrawn from the presence table.
+    package static let presenceNotWithdrawn = Self(bit: 27)
+    /// A call that is not answered is not sent again.
+    package static let callsNeverRetried = Self(bit: 28)
+}

@@ -1,0 +1,17 @@
+import RoostNode
+
+/// The checker of one feature. `SimulatedFeatures` lists them.
+protocol FeatureWatch: AnyObject {
+    /// A run that breaks one of these has the feature, whatever its seed.
+    static var rules: [PlantedRule] { get }
+    /// Whether the run of this seed has the feature.
+    static func isPart(of seed: UInt64) -> Bool
+    static func switchOn(in configuration: inout ClusterConfig)
+
+    /// What it sees broken on the way it tells `history`.
+    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64)
+    /// The faults are over.
+    func heal()
+    /// What the feature still owes. It has a minute for that at the end of a run.
+    func missing(of devices: [SimulationDevice]) -> [Breach]
+}

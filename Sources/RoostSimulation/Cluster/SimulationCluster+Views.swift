@@ -1,0 +1,64 @@
+internal import RoostChat
+package import RoostCore
+package import RoostModel
+import RoostNode
+import RoostStorage
+
+/// What checkers and tests ask of all nodes together.
+extension SimulationCluster {
+    /// Every node that runs serves.
+    package var isServing: Bool {
+        nodeIDs.allSatisfy { id in onNode(id) { $0.isServing } ?? true }
+    }
+
+    /// What must hold at any moment.
+    package func checkInvariants() -> [Breach] {
+        var found = nodeIDs.flatMap { id in onNode(id) { $0.checkInvariants() } ?? [] }.map { Breach(.invariant, $0) }
+        found += failures.map { Breach(.selfHealing, "it ended: \($0)") }
+        if network.undecodable > 0 { found.append(Breach(.invariant, "frames that could not be decoded")) }
+        return found
+    }
+
+    /// Where replicas of a partition differ. To be asked once nothing is under way.
+    package func differences() -> [String] {
+        var first: [PartitionID: (node: NodeID, state: StateSnapshot)] = [:]
+        var found: [String] = []
+        for id in nodeIDs {
+            let states = onNode(id) { $0.snapshots() } ?? [:]
+            for (partition, state) in states.sorted(by: { $0.key < $1.key }) {
+                if let other = first[partition] {
+                    if other.state != state { found.append("partition \(partition): \(other.node) and \(id) differ") }
+                } else {
+                    first[partition] = (id, state)
+                }
+            }
+        }
+        return found
+    }
+
+    /// The node that leads a partition, as it sees itself.
+    package func leader(of partition: PartitionID) -> NodeID? {
+        nodeIDs.first { id in onNode(id) { $0.leads(partition) } ?? false }
+    }
+
+    package func partition(of conversation: ConversationID) -> PartitionID {
+        PartitionID(of: conversation.uuid, count: configuration.partitions)
+    }
+
+    /// Everything sent to conversations, as their leaders have it.
+    func logs() -> [ConversationID: [Node.LedMessage]] {
+        nodeIDs.reduce(into: [:]) { logs, id in
+            logs.merge(onNode(id) { $0.ledMessages() } ?? [:]) { $1 }
+        }
+    }
+
+    /// For each running replica, the seqs whose content is on its disk.
+    package func storedSeqs(of conversation: ConversationID) -> [[UInt64]] {
+        nodeIDs.compactMap { running[$0] }.map { life in
+            let found = try? life.storage.database.messages(
+                partition: partition(of: conversation), conversation: conversation, after: 0, before: .max,
+                descending: false, skip: 0, limit: 1 << 20, maxBytes: .max)
+            return (found ?? []).map(\.message.seq)
+        }
+    }
+}
