@@ -1,9 +1,11 @@
 /// A part of the chat. It lives in the folder of its name, and lists there what it adds to a partition.
 protocol Feature: SendableMetatype {
+    static var commands: [any StoredCommand.Type] { get }
     static var reads: [any DeclaredRead.Type] { get }
 }
 
 extension Feature {
+    static var commands: [any StoredCommand.Type] { [] }
     static var reads: [any DeclaredRead.Type] { [] }
 }
 
@@ -13,4 +15,6 @@ enum Features {
         DevicesFeature.self, FilesFeature.self, KeysFeature.self, MessagesFeature.self, PushFeature.self,
         ReportsFeature.self, RetentionFeature.self, SearchFeature.self, SyncFeature.self, WebhooksFeature.self,
     ]
+
+    static var commands: [any StoredCommand.Type] { all.flatMap { $0.commands } }
 }

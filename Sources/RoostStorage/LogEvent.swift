@@ -44,32 +44,18 @@ extension Command {
     /// Whether feeds have a reason to read the entry. Cursors are no such reason, so an idle cluster stays idle.
     package var mayBeEvent: Bool { extendedConversation != nil || eventWithoutSeq != nil }
 
-    /// The conversation in which it may take a seq.
-    var extendedConversation: ConversationID? {
-        switch self {
-        case .send(let command): command.conversation
-        case .changeMembers(let command): command.conversation
-        case .changeConversation(let command): command.conversation
-        default: nil
-        }
-    }
-
     var eventWithoutSeq: LogEvent.Kind? {
-        switch self {
-        case .send(let send): return send.peer.map { Self.opening(send.conversation, by: send.sender, with: $0) }
-        case .setBlocked(let command):
-            return command.opens ? Self.opening(command.conversation, by: command.other, with: command.user) : nil
-        case .createConversation(let command): return .createConversation(command)
-        case .createAccount(let record): return .createAccount(record.user, createdAt: record.createdAt)
-        case .changeAccount(let command):
-            switch command.change {
-            case .profile: return .changeProfile(command.user)
-            case .deleted: return .deleteAccount(command.user)
-            default: return nil
-            }
-        case .reportMessage(let report): return .report(report)
-        default: return nil
+        if let send = sending { return send.peer.map { Self.opening(send.conversation, by: send.sender, with: $0) } }
+        if let command = self.as(SetBlockedCommand.self), command.opens {
+            return Self.opening(command.conversation, by: command.other, with: command.user)
         }
+        if let command = self.as(CreateConversationCommand.self) { return .createConversation(command) }
+        if let record = self.as(AccountRecord.self) { return .createAccount(record.user, createdAt: record.createdAt) }
+        if let command = self.as(ChangeAccountCommand.self) {
+            if case .profile = command.change { return .changeProfile(command.user) }
+            if case .deleted = command.change { return .deleteAccount(command.user) }
+        }
+        return self.as(MessageReport.self).map(LogEvent.Kind.report)
     }
 
     private static func opening(_ id: ConversationID, by user: UserID, with peer: UserID) -> LogEvent.Kind {

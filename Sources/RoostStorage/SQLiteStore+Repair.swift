@@ -27,7 +27,7 @@ extension SQLiteStore {
         guard distrusted.reason(partition) == nil, let applied = try Self.applied(partition, db),
             index <= UInt64(bitPattern: applied.index)
         else { return false }
-        if case .file(let announcement) = command {
+        if let announcement = command.as(FileCommand.self) {
             let record = try Self.record(of: announcement.file, partition, db)
             return record?.index != index || record?.stage == .removed
         }

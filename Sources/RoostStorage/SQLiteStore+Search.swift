@@ -141,7 +141,7 @@ extension SQLiteStore {
         by entry: RaftEntry, _ partition: PartitionID, _ seqs: inout EntrySeqs, _ db: Database
     ) throws -> [SearchIndex.Change] {
         guard let command = entry.stamped?.command else { return [] }
-        if case .raiseFloors(let command) = command {
+        if let command = command.as(RaiseFloorsCommand.self) {
             return try command.raises.compactMap { raise in
                 try keys.key(ConversationKey(partition: partition, id: raise.conversation), db).map {
                     SearchIndex.change(0...raise.seq, in: $0)

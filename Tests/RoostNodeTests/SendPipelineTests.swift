@@ -112,7 +112,7 @@ extension SendPipelineTests {
         _ partition: PartitionID, deadline: UInt64 = 100, remade: (@Sendable (Command) -> Command?)? = nil
     ) -> CallTable.Call {
         var buffer = ByteBuffer()
-        ProposedCommand(.advanceCursors(.init([]))).encode(into: &buffer)
+        ProposedCommand(Command(AdvanceCursorsCommand([]))).encode(into: &buffer)
         return CallTable.Call(partition: partition, body: .propose(buffer), deadline: deadline, remade: remade) { _ in }
     }
 
@@ -173,7 +173,7 @@ extension SendPipelineTests {
 
     @Test func outOfOrderIsMadeAnewAFewTimes() throws {
         var table = CallTable(epoch: 1)
-        let again = Command.changeAccount(.init(UserID(foldedUsername: "ada"), .disabled(true)))
+        let again = Command(ChangeAccountCommand(UserID(foldedUsername: "ada"), .disabled(true)))
         let id = table.add(call(0, remade: { _ in again }))
         table.sent(id, at: 5, to: server)
         let first = table.outOfOrder(id)

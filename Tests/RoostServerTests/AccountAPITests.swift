@@ -111,7 +111,7 @@ import Testing
         let made = NIOLockedValueBox<AccountRecord?>(nil)
         node.state.withLockedValue {
             $0.onPropose = { command in
-                guard case .createAccount(let account) = command else { return nil }
+                guard let account = command.as(AccountRecord.self) else { return nil }
                 made.withLockedValue { $0 = account }
                 return .rejected(.conflict)
             }

@@ -28,7 +28,7 @@ import Testing
     deinit { try? FileManager.default.removeItem(atPath: directory) }
 
     private func account(_ name: String) -> Command {
-        .createAccount(
+        Command(
             AccountRecord(
                 user: UserID(foldedUsername: name), username: name, passwordHash: "", role: .user, createdAt: 1))
     }
@@ -72,7 +72,8 @@ import Testing
     func prerequisites() async throws {
         let file = FileID(.zero)
         let later = [
-            account("bob"), .raiseFloors(.init([])), .file(.init(file, .store)), .file(.init(file, .release([]))),
+            account("bob"), Command(RaiseFloorsCommand([])), Command(FileCommand(file, .store)),
+            Command(FileCommand(file, .release([]))),
         ]
         append(account("ada"))
         let first = try await backUp { later.forEach(self.append) }
@@ -107,7 +108,7 @@ import Testing
     func lateRemoval() async throws {
         let file = FileID(.zero)
         try await commitAltered { $0.files[file.description] = [] }
-        let next = try await backUp { self.append(.file(.init(file, .release([])))) }
+        let next = try await backUp { self.append(Command(FileCommand(file, .release([])))) }
         #expect(next.logs[0].prerequisites.isEmpty)
     }
 

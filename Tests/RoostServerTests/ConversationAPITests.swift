@@ -189,7 +189,7 @@ import Testing
             #expect(done.text == #"{"status":"updated"}"#)
             let id = try #require(ConversationID(group))
             let expected = ChangeMembersCommand(conversation: id, actor: alice.id, users: [bob.id], action: .promote)
-            #expect(server.node.state.withLockedValue { $0.proposals } == [.changeMembers(expected)])
+            #expect(server.node.state.withLockedValue { $0.proposals } == [Command(expected)])
             #expect(try await change(#"{"user_ids":["\#(bob.id)"],"action":"kick"}"#).status == 400)
             #expect(try await change(#"{"user_ids":[],"action":"add"}"#).status == 400)
             #expect(try await change(#"{"action":"add"}"#).code == "missing_field")

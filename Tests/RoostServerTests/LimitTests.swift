@@ -101,7 +101,7 @@ import Testing
             let alice = try await server.user("alice")
             node.state.withLockedValue {
                 $0.onPropose = { command in
-                    guard case .createConversation(let made) = command else { return nil }
+                    guard let made = command.as(CreateConversationCommand.self) else { return nil }
                     return .conversation(
                         ConversationSnapshot(
                             id: made.id, type: .group, name: String(repeating: "n", count: 20_000), createdAt: 1,

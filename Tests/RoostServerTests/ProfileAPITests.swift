@@ -118,10 +118,10 @@ import Testing
         try await TestServer.run { server throws in
             let ada = try await server.user("ada", role: .admin).id
             let hash = try await server.passwords.hash("first", for: .init(ClientAddress(nil), ada))
-            try await server.node.apply(.changeAccount(.init(ada, .passwordHash(hash))))
+            try await server.node.apply(ChangeAccountCommand(ada, .passwordHash(hash)))
             let token = try await server.token(of: ada)
             #expect(try await server.me(token).status == 200)
-            try await server.node.apply(.revokeTokens(.init(user: ada, .all)))
+            try await server.node.apply(RevokeTokensCommand(user: ada, .all))
             for (method, path, body) in [
                 ("POST", "/api/token", "{}"),
                 ("POST", "/api/register", #"{"username":"eve","password":"long enough","role":"admin"}"#),

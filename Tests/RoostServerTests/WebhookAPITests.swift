@@ -92,7 +92,7 @@ import Testing
             #expect(try await admin.call("POST", "/admin/hooks/other/resume", body: "{}").code == "unknown_hook")
             #expect(try await admin.call("POST", "/admin/hooks/shop/resume", body: "{}").status == 200)
             let proposals = node.state.withLockedValue { $0.proposals }
-            #expect(proposals.count == 4 && proposals.contains(.pauseFeed(.init("shop", because: nil, in: 3))))
+            #expect(proposals.count == 4 && proposals.contains(Command(PauseFeedCommand("shop", because: nil, in: 3))))
         }
     }
 }

@@ -182,7 +182,7 @@ private final class Chaos {
             let ada = world.users["ada"],
             let dan = world.users["dan"]
         else { return }
-        let command = Command.changeMembers(
+        let command = Command(
             ChangeMembersCommand(conversation: group, actor: ada, users: [dan], action: isOut ? .remove : .add))
         cluster.spawn {
             await node.propose(command)

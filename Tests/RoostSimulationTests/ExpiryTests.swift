@@ -15,7 +15,7 @@ import Testing
         let reader = try world.user("ada")
         let ada = try world.device("ada", "phone")
         let bob = try world.device("bob", "phone")
-        let result = world.propose(.changeConversation(.init(group, by: reader, ttl: 20)))
+        let result = world.propose(Command(ChangeConversationCommand(group, by: reader, ttl: 20)))
         #expect(result == .done, "seed \(seed)")
         for number in 0..<3 { ada.send(to: group, "secret \(number)") }
         #expect(world.run(10_000) { bob.received[group]?.count == 3 && ada.outbox.isEmpty }, "seed \(seed)")

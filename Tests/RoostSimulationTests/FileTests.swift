@@ -96,7 +96,7 @@ import Testing
         try world.send(files[0], to: group, by: "ada")
         try world.send(files[1], to: group, by: "ada", ttl: 5)
         try world.send(files[2], to: old, by: "ada")
-        _ = world.propose(.raiseFloors(.init([FloorRaise(conversation: old, seq: 1)])))
+        _ = world.propose(Command(RaiseFloorsCommand([FloorRaise(conversation: old, seq: 1)])))
         let leader = try #require(world.cluster.leader(of: PartitionID(of: files[0].uuid, count: 4)))
         world.cluster.kill(leader)
         world.run(world.random(1_000...6_000))
@@ -114,7 +114,7 @@ import Testing
         let group = try world.conversation(.group, "ada", "bob")
         let file = try world.upload(by: "ada")
         let use = FileUse(conversation: group, sender: try world.user("ada"), message: MessageID(.zero))
-        #expect(world.propose(.file(FileCommand(file, .use(use)))) == .done)
+        #expect(world.propose(Command(FileCommand(file, .use(use)))) == .done)
         world.run(6_000)
         #expect(try world.readers(of: file) == (isPlanted ? [] : ["ada"]))
     }
@@ -130,7 +130,7 @@ extension World {
         let announcement = FileCommand.Step.announce(
             Self.attachment(file, preview: preview), owner: try user(name), cost: 0)
         for step in [announcement, .receive(digest: "a"), .store] {
-            #expect(propose(.file(FileCommand(file, step))) == .done)
+            #expect(propose(Command(FileCommand(file, step))) == .done)
         }
         return file
     }

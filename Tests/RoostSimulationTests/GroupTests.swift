@@ -61,7 +61,7 @@ import Testing
         func change(_ user: UserID, _ action: MembershipAction) {
             let command = ChangeMembersCommand(conversation: group, actor: users.ada, users: [user], action: action)
             world.cluster.spawn {
-                await node.propose(.changeMembers(command))
+                await node.propose(Command(command))
             } then: { _ in
             }
         }

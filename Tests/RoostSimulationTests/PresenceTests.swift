@@ -71,7 +71,7 @@ import Testing
         ]
         ada.watch([bob, eve])
         #expect(world.run(1_000) { ada.session?.presence == [bob: .online, eve: .online] }, "seed \(seed)")
-        #expect(world.propose(.changeAccount(.init(bob, .hidesLastSeen(true)))) == .done)
+        #expect(world.propose(Command(ChangeAccountCommand(bob, .hidesLastSeen(true)))) == .done)
         for device in devices {
             device.reconnects = false
             device.disconnect()
@@ -79,7 +79,7 @@ import Testing
         world.run(5_000)
         #expect(ada.session?.presence[bob] == .offline(lastSeen: nil), "seed \(seed)")
         #expect(ada.session?.presence[eve] != .offline(lastSeen: nil), "seed \(seed)")
-        #expect(world.propose(.changeAccount(.init(bob, .hidesLastSeen(false)))) == .done)
+        #expect(world.propose(Command(ChangeAccountCommand(bob, .hidesLastSeen(false)))) == .done)
         ada.session?.disconnect()
         #expect(world.run(4_000) { ada.session?.presence.count == 2 }, "seed \(seed)")
         #expect(ada.session?.presence[bob] != .offline(lastSeen: nil), "seed \(seed)")

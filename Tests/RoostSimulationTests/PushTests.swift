@@ -27,7 +27,7 @@ private final class PushWorld: @unchecked Sendable {
         for id in world.cluster.nodeIDs { try serve(id) }
         for number in UInt16(0)..<4 {
             let setup = PushSetup(in: PartitionID(number), key: ByteBuffer(string: "key"), isOn: true)
-            #expect(world.propose(.setUpPush(setup)) == .done)
+            #expect(world.propose(Command(setup)) == .done)
         }
         subscribe("phone")
         // Leaderships are still being balanced, and a new leader pushes later.
@@ -36,7 +36,9 @@ private final class PushWorld: @unchecked Sendable {
 
     func subscribe(_ device: String) {
         let registration = RegisterDeviceCommand(user: bob, device: DeviceID(validated: device), startAt: 0)
-        #expect(world.propose(.subscribePush(.init(registration, PushSubscription(.webhook, token: device)))) == .done)
+        #expect(
+            world.propose(Command(SubscribePushCommand(registration, PushSubscription(.webhook, token: device))))
+                == .done)
     }
 
     func write() throws { try world.write(in: group, by: "ada") }
@@ -112,7 +114,7 @@ private final class PushWorld: @unchecked Sendable {
         let (world, bob) = (push.world, push.bob)
         func badge(mutedUntil time: Int64) throws -> [UInt64]? {
             let settings = SetMemberSettingsCommand(push.group, of: bob, mutedUntil: time)
-            #expect(world.propose(.setMemberSettings(settings)) == .done)
+            #expect(world.propose(Command(settings)) == .done)
             let node = try #require(world.cluster.running[world.node(1)]?.node)
             let partition = world.cluster.partition(of: push.group)
             return try world.cluster.await { await node.read(BadgesRead(of: [bob]), of: partition) }?.get()
@@ -132,7 +134,8 @@ private final class PushWorld: @unchecked Sendable {
         for _ in 1...2 { try push.write() }
         _ = world.propose(.send(SendCommand(.hide, of: 2, in: group, by: bob, id: MessageID(UUID128(high: 1, low: 1)))))
         try world.change(group, by: "ada", .add, "cyd")
-        #expect(try world.propose(.changeConversation(.init(group, by: world.user("ada"), name: "Team"))) == .done)
+        #expect(
+            try world.propose(Command(ChangeConversationCommand(group, by: world.user("ada"), name: "Team"))) == .done)
         world.run(4_000)
         #expect(push.taken == ["phone 1"])
         let node = try #require(world.cluster.running[world.node(1)]?.node)

@@ -66,7 +66,7 @@ import Testing
         let members = try crowd.map { try world.user($0) }
         let large = ConversationID(UUID128.version4(using: &world.generator))
         let made = world.propose(
-            .createConversation(
+            Command(
                 CreateConversationCommand(
                     id: large, type: .group, name: nil, creator: try world.user("ada"), members: members)))
         guard case .conversation? = made else {

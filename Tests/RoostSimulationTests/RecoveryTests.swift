@@ -190,7 +190,7 @@ import Testing
         try world.cluster.recover(from: [survivor])
         try world.cluster.start(survivor)
         #expect(world.run(20_000) { world.cluster.isServing })
-        #expect(world.propose(.changeRing(.join(member("node-9")))) == .done)
+        #expect(world.propose(Command(RingChange.join(member("node-9")))) == .done)
         let now = try #require(try ring())
         #expect(now.version == heard.version + 2)
         #expect(now["node-8"]?.state == .active && now["node-9"]?.state == .active)

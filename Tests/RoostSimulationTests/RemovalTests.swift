@@ -75,7 +75,7 @@ import Testing
         func shown() -> Int { bob.received.values.joined().count { $0.state?.isDeleted != true } }
         #expect(world.run(10_000) { shown() == count + 2 })
 
-        #expect(world.propose(.changeAccount(.init(ada.user, .deleted(cleanup)))) == .done)
+        #expect(world.propose(Command(ChangeAccountCommand(ada.user, .deleted(cleanup)))) == .done)
         if removes { #expect(world.run(10_000) { shown() < count } && shown() > 0, "it dies halfway") }
         try killLeader(of: ada.user.uuid, in: world)
         world.run(25_000)

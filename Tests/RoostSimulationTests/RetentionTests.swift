@@ -68,7 +68,8 @@ import Testing
         }
         world.run(10)
         #expect(
-            world.propose(.raiseFloors(.init([FloorRaise(conversation: group, seq: 100)])), at: leader) == .done,
+            world.propose(Command(RaiseFloorsCommand([FloorRaise(conversation: group, seq: 100)])), at: leader)
+                == .done,
             "seed \(seed)")
         #expect(world.run(5_000) { answer.withLock { $0 != nil } }, "seed \(seed)")
         let first = answer.withLock { $0 }

@@ -75,7 +75,7 @@ import Testing
             }
         }
         let other = try world.device("ada", "phone")
-        #expect(world.propose(.changeAccount(.init(bob, .disabled(true)))) == .done, "seed \(seed)")
+        #expect(world.propose(Command(ChangeAccountCommand(bob, .disabled(true)))) == .done, "seed \(seed)")
         world.run(1_000)
         for device in devices {
             #expect(device.closes == [4401] || device.closes == [4409], "seed \(seed): \(device.closes)")
@@ -121,7 +121,7 @@ import Testing
         for other in world.cluster.nodeIDs where other != away { world.cluster.network.cut(away, other) }
         world.run(100)
         #expect(
-            world.propose(.changeAccount(.init(bob, .disabled(true))), at: leader) == .done, "seed \(seed)")
+            world.propose(Command(ChangeAccountCommand(bob, .disabled(true))), at: leader) == .done, "seed \(seed)")
         world.run(500)
         #expect(device.isConnected)
         for other in world.cluster.nodeIDs where other != away { world.cluster.network.heal(away, other) }
@@ -145,7 +145,7 @@ import Testing
         let world = try World(seed: seed)
         let bob = try world.user("bob")
         let pending = try admitted(bob, clientAcks: true, in: world)
-        #expect(world.propose(.changeAccount(.init(bob, .disabled(true)))) == .done, "seed \(seed)")
+        #expect(world.propose(Command(ChangeAccountCommand(bob, .disabled(true)))) == .done, "seed \(seed)")
         world.run(1_000)
         let session = SimulationSession(executor: world.cluster.executor)
         session.attach(pending)

@@ -97,7 +97,7 @@ import Testing
             let record = AccountRecord(
                 user: user, username: "ada", passwordHash: "secret \(number)", role: .user, createdAt: node.wall())
             world.cluster.spawn {
-                await node.propose(.createAccount(record))
+                await node.propose(Command(record))
             } then: {
                 results.list.append((number, $0))
             }

@@ -51,7 +51,9 @@ import Testing
         }
         world.run(10_000)
         // The second changes nothing.
-        for _ in 0..<2 { _ = world.propose(.changeAccount(.init(devices[0].user, .profile(.init(name: "Ада"))))) }
+        for _ in 0..<2 {
+            _ = world.propose(Command(ChangeAccountCommand(devices[0].user, .profile(.init(name: "Ада")))))
+        }
         world.run(1_000)
         let names = devices.map { device in
             (device.session?.frames ?? []).compactMap {
@@ -68,7 +70,7 @@ import Testing
         let desk = try world.device("ada", "desk") { $0.wantsSignals = true }
         let bob = try world.device("bob", "phone") { $0.wantsSignals = true }
         let partition = world.cluster.partition(of: group)
-        #expect(world.propose(.hideReceipts(.init(ada.user, true, in: partition))) == .done, "seed \(seed)")
+        #expect(world.propose(Command(HideReceiptsCommand(ada.user, true, in: partition))) == .done, "seed \(seed)")
         func told(_ device: SimulationDevice, of user: UserID) -> MemberMark? {
             let marks = (device.session?.frames ?? []).flatMap { frame -> [MemberMark] in
                 if case .signal(.receipts(let told)) = frame, case .marks(let marks) = told.receipts {

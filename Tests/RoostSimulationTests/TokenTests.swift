@@ -15,7 +15,7 @@ import Testing
     }
 
     private func revoke(_ world: World, _ user: UserID, _ what: TokenRevocation, at node: NodeID? = nil) {
-        #expect(world.propose(.revokeTokens(.init(user: user, what)), at: node) == .done, "seed \(world.seed)")
+        #expect(world.propose(Command(RevokeTokensCommand(user: user, what)), at: node) == .done, "seed \(world.seed)")
     }
 
     /// Wherever it is, the session of a token that was logged out ends within a second, and no other does.

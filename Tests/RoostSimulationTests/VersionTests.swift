@@ -27,7 +27,7 @@ import Testing
             world.cluster.onNode(id) { node in
                 for other in node.peers.keys.sorted() { node.send(control: .later, to: other) }
             }
-            return world.propose(.later(LaterCommand()), at: id)
+            return world.propose(Command(LaterCommand()), at: id)
         }
     }
 
@@ -60,7 +60,7 @@ import Testing
         func promote(in channel: ConversationID) -> CommandResult? {
             let actor = ChangeMembersCommand.theOperator
             return world.propose(
-                .changeMembers(.init(conversation: channel, actor: actor, users: [bob], action: .promote)))
+                Command(ChangeMembersCommand(conversation: channel, actor: actor, users: [bob], action: .promote)))
         }
         for number in 1...2 { try install(2, on: world.node(number), in: world) }
         #expect(try world.change(channels[0], by: "ada", .remove, "ada") == .done, "seed \(seed)")

@@ -69,7 +69,7 @@ import Testing
         expect("message.edited") { scene.change(1, .edit(type: "text", content: ByteBuffer(string: "\"ho\""))) }
         expect("message.pinned") { scene.change(1, .pin(true)) }
         expect("message.reactions") { scene.change(1, .react(["👍"])) }
-        let report = Command.reportMessage(.init(conversation: group, seq: 1, reporter: ada, reason: "rude"))
+        let report = Command(MessageReport(conversation: group, seq: 1, reporter: ada, reason: "rude"))
         expect("report.created") { for _ in 1...2 { _ = world.propose(report) } }
         expect("message.deleted") { scene.change(1, .delete) }
         try expect("user.created") { try world.user("cyd") }
@@ -77,14 +77,16 @@ import Testing
         try expect("member.role") { try world.change(group, by: "ada", .promote, "cyd") }
         try expect { try world.change(group, by: "bob", .remove, "cyd") }
         try expect("member.removed") { try world.change(group, by: "ada", .remove, "cyd") }
-        expect("conversation.updated") { _ = world.propose(.changeConversation(.init(group, by: ada, name: "Team"))) }
-        expect("user.updated") { _ = world.propose(.changeAccount(.init(ada, .profile(.init(name: "Ada"))))) }
+        expect("conversation.updated") {
+            _ = world.propose(Command(ChangeConversationCommand(group, by: ada, name: "Team")))
+        }
+        expect("user.updated") { _ = world.propose(Command(ChangeAccountCommand(ada, .profile(.init(name: "Ada"))))) }
         expect("conversation.created", "message.created") { scene.ada.send(toUser: "cyd", "one") }
         expect("message.created") { scene.ada.send(toUser: "cyd", "two") }
         let hide = SendCommand(.hide, of: 1, in: group, by: ada, id: MessageID(UUID128(high: 1, low: 1)))
         expect { _ = world.propose(.send(hide)) }
         let cyd = try world.user("cyd")
-        expect("user.deleted") { _ = world.propose(.changeAccount(.init(cyd, .deleted(.keepMessages)))) }
+        expect("user.deleted") { _ = world.propose(Command(ChangeAccountCommand(cyd, .deleted(.keepMessages)))) }
         #expect(scene.taken.last?.text("user_id") == cyd.description)
         #expect(scene.texts == ["hi", "ho", "one", "two"])
         #expect(scene.calls.map(\.request.id) == scene.taken.map(\.id))
@@ -99,7 +101,7 @@ import Testing
         let scene = try Scene(events: "*")
         scene.status = 503
         scene.send(["secret"])
-        #expect(scene.world.propose(.changeAccount(.init(scene.ada.user, .deleted(.removeMessages)))) == .done)
+        #expect(scene.world.propose(Command(ChangeAccountCommand(scene.ada.user, .deleted(.removeMessages)))) == .done)
         scene.world.run(4_000)
         scene.status = 200
         scene.world.run(10_000)
@@ -154,7 +156,7 @@ import Testing
         scene.world.run(8_000)
         #expect(scene.calls.count == 1)
         for partition: PartitionID in [0, 1] {
-            #expect(scene.world.propose(.pauseFeed(.init("app", because: nil, in: partition))) == .done)
+            #expect(scene.world.propose(Command(PauseFeedCommand("app", because: nil, in: partition))) == .done)
         }
         scene.world.run(1_000)
         #expect(scene.texts == ["kept"] && scene.taken.count == 5)

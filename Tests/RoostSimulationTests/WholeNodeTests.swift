@@ -103,7 +103,7 @@ enum Actors {
         let user = UserID(foldedUsername: name)
         let record = AccountRecord(
             user: user, username: name, passwordHash: "-", role: .user, createdAt: service.wall())
-        let result = cluster.await { await service.propose(.createAccount(record)) }
+        let result = cluster.await { await service.propose(Command(record)) }
         guard case .created? = result else { return nil }
         return user
     }

@@ -88,7 +88,7 @@ final class World {
         let user = UserID(foldedUsername: name)
         let record = AccountRecord(
             user: user, username: name, passwordHash: "-", role: .user, createdAt: service.wall())
-        let result = propose(.createAccount(record))
+        let result = propose(Command(record))
         #expect(result == .created(at: record.createdAt), "seed \(seed): \(String(describing: result))")
         users[name] = user
         return user
@@ -99,7 +99,7 @@ final class World {
         let members = try names.map { try user($0) }
         let id = ConversationID(UUID128.version4(using: &generator))
         let result = propose(
-            .createConversation(
+            Command(
                 CreateConversationCommand(
                     id: id, type: type, name: nil, creator: members[0], members: members.dropFirst().sorted())))
         guard case .conversation? = result else {
@@ -134,7 +134,7 @@ final class World {
     ) throws -> CommandResult? {
         let users = try names.map { try user($0) }
         return propose(
-            .changeMembers(
+            Command(
                 ChangeMembersCommand(conversation: conversation, actor: try user(actor), users: users, action: action)))
     }
 
@@ -143,7 +143,7 @@ final class World {
         let users = (1...count).map { UserID(UUID128(high: 0, low: $0)) }
         let command = ChangeMembersCommand(
             conversation: conversation, actor: try user(actor), users: users, action: .add)
-        #expect(propose(.changeMembers(command)) == .done, "seed \(seed)")
+        #expect(propose(Command(command)) == .done, "seed \(seed)")
     }
 
     // MARK: Devices

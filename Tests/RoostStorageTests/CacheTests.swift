@@ -52,7 +52,7 @@ import Testing
     }
 
     private func account(_ user: UserID) -> Command {
-        .createAccount(AccountRecord(user: user, username: "u", passwordHash: "h", role: .user, createdAt: 0))
+        Command(AccountRecord(user: user, username: "u", passwordHash: "h", role: .user, createdAt: 0))
     }
 
     private func command(_ step: UInt64, _ pick: (UInt64) -> UInt64) -> Command {
@@ -61,25 +61,31 @@ import Testing
         )
         switch pick(22) {
         case 0: return account(other)
-        case 1: return .registerDevice(.init(user: other, device: phone, startAt: 0))
-        case 2: return .changeAccount(.init(other, pick(6) == 0 ? .deleted(.removeMessages) : .block(actor)))
+        case 1: return Command(RegisterDeviceCommand(user: other, device: phone, startAt: 0))
+        case 2: return Command(ChangeAccountCommand(other, pick(6) == 0 ? .deleted(.removeMessages) : .block(actor)))
         case 3, 4:
-            return .createConversation(
-                .init(id: id, type: .group, name: nil, creator: actor, members: (0..<3).map { user($0) }))
+            return Command(
+                CreateConversationCommand(
+                    id: id, type: .group, name: nil, creator: actor, members: (0..<3).map { user($0) }))
         case 5...7:
-            return .changeMembers(
-                .init(conversation: id, actor: actor, users: [other], action: pick(3) == 0 ? .remove : .add))
+            return Command(
+                ChangeMembersCommand(
+                    conversation: id, actor: actor, users: [other], action: pick(3) == 0 ? .remove : .add))
         case 8...10:
-            return .advanceCursors(.init([CursorAdvance(user: actor, device: phone, conversation: id, seq: pick(4))]))
-        case 11: return .dropCursors(.init([DeviceSighting(user: actor, device: phone, seenAt: 0)]))
+            return Command(
+                AdvanceCursorsCommand([CursorAdvance(user: actor, device: phone, conversation: id, seq: pick(4))]))
+        case 11: return Command(DropCursorsCommand([DeviceSighting(user: actor, device: phone, seenAt: 0)]))
         case 12:
-            return .advancePushMarks(
-                .init([PushMark(PushTarget(conversation: id, user: actor, device: phone), shown: pick(9))]))
-        case 13: return .changeConversation(.init(id, by: actor, name: "n\(pick(2))", ttl: UInt32(pick(2) * 3_600)))
-        case 14: return .setMemberSettings(.init(id, of: actor, isPinned: pick(2) == 0, clearedTo: pick(2)))
-        case 15: return .setBlocked(.init(user(4 + pick(2)), by: actor, pick(2) == 0, opens: true))
-        case 16: return .raiseFloors(.init([FloorRaise(conversation: id, seq: pick(4))]))
-        case 17: return .raiseIDFloors(.init([FloorRaise(conversation: id, seq: pick(4))]))
+            return Command(
+                AdvancePushMarksCommand([
+                    PushMark(PushTarget(conversation: id, user: actor, device: phone), shown: pick(9))
+                ]))
+        case 13:
+            return Command(ChangeConversationCommand(id, by: actor, name: "n\(pick(2))", ttl: UInt32(pick(2) * 3_600)))
+        case 14: return Command(SetMemberSettingsCommand(id, of: actor, isPinned: pick(2) == 0, clearedTo: pick(2)))
+        case 15: return Command(SetBlockedCommand(user(4 + pick(2)), by: actor, pick(2) == 0, opens: true))
+        case 16: return Command(RaiseFloorsCommand([FloorRaise(conversation: id, seq: pick(4))]))
+        case 17: return Command(RaiseIDFloorsCommand([FloorRaise(conversation: id, seq: pick(4))]))
         case 18: return .send(SendCommand(.hide, of: 1 + pick(3), in: id, by: actor, id: message(step)))
         default:
             return .send(
@@ -133,9 +139,10 @@ import Testing
     func aRepeatedChangeTakesNoSeqAfterAnEviction(avatars: [String]) throws {
         var replica = try Replica()
         let id = conversation(1)
-        replica.apply(.createConversation(.init(id: id, type: .group, name: nil, creator: user(1), members: [])))
+        replica.apply(
+            Command(CreateConversationCommand(id: id, type: .group, name: nil, creator: user(1), members: [])))
         for avatar in avatars + avatars.suffix(1) {
-            replica.apply(.changeConversation(.init(id, by: user(1), avatar: avatar)))
+            replica.apply(Command(ChangeConversationCommand(id, by: user(1), avatar: avatar)))
             try replica.write()
             replica.evict()
         }
@@ -145,11 +152,12 @@ import Testing
     @Test func aCursorIsDroppedInTheBatchThatMadeItsMember() throws {
         var replica = try Replica()
         let (id, ada, phone) = (conversation(1), user(1), device("phone"))
-        replica.apply(.createConversation(.init(id: id, type: .group, name: nil, creator: ada, members: [])))
-        replica.apply(.changeConversation(.init(id, by: ada, name: "Team")))
-        replica.apply(.advanceCursors(.init([CursorAdvance(user: ada, device: phone, conversation: id, seq: 1)])))
-        replica.apply(.dropCursors(.init([DeviceSighting(user: ada, device: phone, seenAt: 0)])))
-        replica.apply(.setMemberSettings(.init(id, of: ada, isPinned: true)))
+        replica.apply(Command(CreateConversationCommand(id: id, type: .group, name: nil, creator: ada, members: [])))
+        replica.apply(Command(ChangeConversationCommand(id, by: ada, name: "Team")))
+        replica.apply(
+            Command(AdvanceCursorsCommand([CursorAdvance(user: ada, device: phone, conversation: id, seq: 1)])))
+        replica.apply(Command(DropCursorsCommand([DeviceSighting(user: ada, device: phone, seenAt: 0)])))
+        replica.apply(Command(SetMemberSettingsCommand(id, of: ada, isPinned: true)))
         try replica.restart()
         #expect(replica.state.cursor(ada, phone, id) == nil)
     }
@@ -159,11 +167,12 @@ import Testing
         for number in UInt64(1)...3 {
             replica.apply(account(user(number)))
             for name in ["a", "b"] {
-                replica.apply(.registerDevice(.init(user: user(number), device: device(name), startAt: 0)))
+                replica.apply(Command(RegisterDeviceCommand(user: user(number), device: device(name), startAt: 0)))
             }
             replica.apply(
-                .createConversation(
-                    .init(id: conversation(number), type: .group, name: nil, creator: user(1), members: [])))
+                Command(
+                    CreateConversationCommand(
+                        id: conversation(number), type: .group, name: nil, creator: user(1), members: [])))
         }
         try replica.write()
         let (devices, ids, next, accounts) = try replica.store.readState(of: 0) { reader in

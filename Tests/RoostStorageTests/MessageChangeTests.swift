@@ -24,7 +24,7 @@ struct MessageChangeTests {
         init() throws {
             store = try SQLiteStore(inMemory: .init())
             try apply(
-                .createConversation(
+                Command(
                     CreateConversationCommand(
                         id: conversation, type: .group, name: nil, creator: author, members: [reader])))
         }

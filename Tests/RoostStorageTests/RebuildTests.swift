@@ -44,29 +44,30 @@ import Testing
             switch Int.random(in: 0..<20, using: &generator) {
             case 0: return entry(index, term: 1 + index / 100, "")
             case 1:
-                command = .createConversation(
+                command = Command(
                     CreateConversationCommand(
                         id: conversation(n), type: n == 0 ? .channel : .group, name: "name \(n)", creator: user(n),
                         members: (0..<4).map { user($0) }.filter { $0 != user(n) }))
             case 2:
-                command = .changeMembers(
+                command = Command(
                     ChangeMembersCommand(
                         conversation: conversation(n), actor: user(n), users: [user((n + 1) % 6)],
                         action: MembershipAction.allCases.randomElement(using: &generator) ?? .add))
             case 3:
-                command = .advanceCursors(
-                    .init([
+                command = Command(
+                    AdvanceCursorsCommand([
                         CursorAdvance(
                             user: user(n), device: device("phone"), conversation: conversation(n), seq: 1 + index / 200)
                     ]))
             case 4:
-                command = .createAccount(
+                command = Command(
                     AccountRecord(
                         user: UserID(foldedUsername: "u\(n)"), username: "u\(n)", passwordHash: "h", role: .user,
                         createdAt: 0))
             case 5:
-                command = .registerDevice(.init(user: UserID(foldedUsername: "u\(n)"), device: device("d"), startAt: 0))
-            case 6: command = .addSigningKey(SigningKey(id: "k\(n)", secret: ByteBuffer(string: "s"), createdAt: 1))
+                command = Command(
+                    RegisterDeviceCommand(user: UserID(foldedUsername: "u\(n)"), device: device("d"), startAt: 0))
+            case 6: command = Command(SigningKey(id: "k\(n)", secret: ByteBuffer(string: "s"), createdAt: 1))
             default:
                 counters[n, default: 0] += 1
                 let peer = user((n + 3) % 6)

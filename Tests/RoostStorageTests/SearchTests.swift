@@ -19,7 +19,7 @@ struct SearchTests {
             self.store = store
             for id in [group, conversation(2)] {
                 try apply(
-                    .createConversation(
+                    Command(
                         CreateConversationCommand(id: id, type: .group, name: nil, creator: user(1), members: [user(2)])
                     ))
             }
@@ -188,7 +188,7 @@ struct SearchTests {
     @Test("What has disappeared is not found")
     func expiry() throws {
         var replica = try Replica(SQLiteStore(inMemory: .init()))
-        try replica.apply(.changeConversation(.init(replica.group, by: user(1), ttl: 5)))
+        try replica.apply(Command(ChangeConversationCommand(replica.group, by: user(1), ttl: 5)))
         try replica.send("\"secret\"")
         try replica.index()
         #expect(try replica.page("secret").messages.count == 1)
@@ -207,7 +207,7 @@ struct SearchTests {
         try replica.index()
         #expect(try replica.found("avocado") == ["\"avocado\""])
         #expect(try !replica.isIndexed("apple") && !replica.isIndexed("banana") && replica.isIndexed("cherry"))
-        try replica.apply(.raiseFloors(RaiseFloorsCommand([FloorRaise(conversation: replica.group, seq: 5)])))
+        try replica.apply(Command(RaiseFloorsCommand([FloorRaise(conversation: replica.group, seq: 5)])))
         try replica.index()
         #expect(try !replica.isIndexed("avocado") && !replica.isIndexed("cherry"))
     }

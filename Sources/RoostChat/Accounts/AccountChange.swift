@@ -78,10 +78,19 @@ package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRec
         self.change = change
     }
 
-    static var tag: CommandTag { .changeAccount }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(user) }
+    package static let tag = CommandTag(3, "changeAccount")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.changeAccount(self, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.refusal(ofUnknown: user)
+    }
 }
 
 extension AccountChange: WireValue {

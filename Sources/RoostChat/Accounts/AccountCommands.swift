@@ -49,8 +49,8 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
         self.isDeleted = isDeleted
     }
 
-    static var tag: CommandTag { .createAccount }
-    var home: HomePartition { .of(user) }
+    package static let tag = CommandTag(2, "createAccount")
+    package var home: HomePartition { .of(user) }
 
     package static var fields: some WireFields<Self> {
         FieldList(
@@ -60,6 +60,15 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
                     $0.reachability, $0.profile, $0.blocked, $0.createdAt, $0.revocations, $0.cleanup, $0.isDeleted
                 )
             }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.createAccount(self, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.answer(toCreating: self)
     }
 }
 
@@ -87,10 +96,19 @@ package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireReco
         self.revocation = revocation
     }
 
-    static var tag: CommandTag { .revokeTokens }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(user) }
+    package static let tag = CommandTag(18, "revokeTokens")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocation) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.revokeTokens(self, at: stamp, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.refusal(ofUnknown: user)
+    }
 }
 
 /// Sent to every partition, because any may hold the user's conversations.
@@ -104,10 +122,16 @@ package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireReco
         self.isHidden = isHidden
     }
 
-    static var tag: CommandTag { .hideReceipts }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .at(partition) }
+    package static let tag = CommandTag(26, "hideReceipts")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.partition, $0.user, $0.isHidden) }) { Self($1, $2, in: $0) }
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.hideReceipts(self, into: &output)
+        return .done
     }
 }

@@ -1,4 +1,5 @@
 enum ArchiveFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [ArchivedConversation.self]
     static let reads: [any DeclaredRead.Type] = [
         LogRead.self, ReadableConversationsRead.self, ArchivedConversationRead.self, ArchivedMessagesRead.self,
     ]

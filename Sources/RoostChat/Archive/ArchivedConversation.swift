@@ -31,10 +31,15 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
 
     package var isDirect: Bool { type == .direct || type == .self }
 
-    static var tag: CommandTag { .importConversation }
-    var home: HomePartition { .of(id) }
+    package static let tag = CommandTag(57, "importConversation")
+    package var home: HomePartition { .of(id) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.creator, $0.members) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.importConversation(self, into: &output)
     }
 }
 

@@ -25,9 +25,9 @@ extension RingChange: StoredCommand {
         case move = 5
     }
 
-    static var tag: CommandTag { .changeRing }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .first }
+    package static let tag = CommandTag(17, "changeRing")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
 
     package func encode(into buffer: inout ByteBuffer) {
         switch self {
@@ -48,11 +48,25 @@ extension RingChange: StoredCommand {
         case .move: self = .move(try RingMember(reading: &buffer))
         }
     }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.changeRing(self, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.answer(toChanging: self)
+    }
 }
 
 extension Ring: StoredCommand {
-    static var tag: CommandTag { .foundRing }
-    var home: HomePartition { .first }
+    package static let tag = CommandTag(16, "foundRing")
+    package var home: HomePartition { .first }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.foundRing(self, into: &output)
+    }
 }
 
 extension Ring {

@@ -17,12 +17,22 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
         self.members = members
     }
 
-    static var tag: CommandTag { .createConversation }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(id) }
-    var isLimited: Bool { true }
+    package static let tag = CommandTag(5, "createConversation")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(id) }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { (id, creator) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.id, $0.type, $0.name, $0.creator, $0.members) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.createConversation(self, stamp: stamp, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.answer(toCreating: self)
     }
 }
 
@@ -44,13 +54,25 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     package static var theOperator: UserID { UserID(.zero) }
     package var isByOperator: Bool { isRevised && actor == Self.theOperator }
 
-    static var tag: CommandTag { .changeMembers }
-    static var revisedTag: CommandTag { .changeMembers2 }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(conversation) }
-    var isLimited: Bool { true }
+    package static let tag = CommandTag(6, "changeMembers")
+    static let revisedTag = CommandTag(58, "changeMembers2")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
+    package var extendedConversation: ConversationID? { conversation }
+    var needsRevision: Bool { isByOperator }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.actor, $0.users, $0.action) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.changeMembers(self, at: stamp, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.answer(to: self)
     }
 }
 
@@ -73,13 +95,20 @@ package struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, Wi
         self.ttl = ttl
     }
 
-    static var tag: CommandTag { .changeConversation }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(conversation) }
+    package static let tag = CommandTag(21, "changeConversation")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
+    package var extendedConversation: ConversationID? { conversation }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.actor, $0.name, $0.avatar, $0.ttl) }) {
             Self($0, by: $1, name: $2, avatar: $3, ttl: $4)
         }
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.changeConversation(self, at: stamp, into: &output)
     }
 }
 
@@ -109,14 +138,20 @@ package struct SetMemberSettingsCommand: Sendable, Equatable, RevisedCommand, Wi
         self.isGone = isGone
     }
 
-    static var tag: CommandTag { .setMemberSettings }
-    static var revisedTag: CommandTag { .setMemberSettings2 }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(conversation) }
+    package static let tag = CommandTag(22, "setMemberSettings")
+    static let revisedTag = CommandTag(59, "setMemberSettings2")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }
     package static var fields: some WireFields<Self> {
         FieldList(
             { ($0.conversation, $0.user, $0.mutedUntil, $0.isArchived, $0.isPinned, $0.clearedTo, $0.isGone) },
             Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.setMemberSettings(self, into: &output)
     }
 }
 
@@ -135,11 +170,16 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
     }
     package var conversation: ConversationID { ConversationID(direct: user, other) }
 
-    static var tag: CommandTag { .setBlocked }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(conversation) }
-    var isLimited: Bool { opens }
+    package static let tag = CommandTag(23, "setBlocked")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var isLimited: Bool { opens }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.other, $0.user, $0.isBlocked, $0.opens) }) { Self($0, by: $1, $2, opens: $3) }
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.setBlocked(self, at: stamp, into: &output)
     }
 }

@@ -1,4 +1,8 @@
 enum ConversationsFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [
+        CreateConversationCommand.self, ChangeMembersCommand.self, ChangeConversationCommand.self,
+        SetMemberSettingsCommand.self, SetBlockedCommand.self,
+    ]
     static let reads: [any DeclaredRead.Type] = [
         ConversationRead.self, FormerMemberRead.self, ConversationsRead.self, ConversationListRead.self,
         ConversationCountRead.self, MembersRead.self, CursorsRead.self,

@@ -35,7 +35,14 @@ package struct AdvanceCursorsCommand: Sendable, Equatable, StoredCommand, WireRe
     package var cursors: [CursorAdvance]
     package init(_ cursors: [CursorAdvance]) { self.cursors = cursors }
 
-    static var tag: CommandTag { .advanceCursors }
-    var home: HomePartition { .given }
+    package static let tag = CommandTag(7, "advanceCursors")
+    package var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.cursors }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.advanceCursors(cursors, into: &output)
+        output.hasReceipts = true
+        return .done
+    }
 }

@@ -1,2 +1,3 @@
 enum CursorsFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [HideReceiptsCommand.self, AdvanceCursorsCommand.self]
 }

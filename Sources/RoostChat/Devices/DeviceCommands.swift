@@ -63,12 +63,21 @@ package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRe
         self.token = token
     }
 
-    static var tag: CommandTag { .registerDevice }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(user) }
-    var isLimited: Bool { true }
+    package static let tag = CommandTag(4, "registerDevice")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(user) }
+    package var isLimited: Bool { true }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.device, $0.startAt, $0.token) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.registerDevice(self, at: stamp, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.refusal(ofRegistering: self, at: now)
     }
 }
 
@@ -77,9 +86,15 @@ package struct SeeDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord
     package var devices: [DeviceSighting]
     package init(_ devices: [DeviceSighting]) { self.devices = devices }
 
-    static var tag: CommandTag { .seeDevices }
-    var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
+    package static let tag = CommandTag(9, "seeDevices")
+    package var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.seeDevices(devices, at: stamp, into: &output)
+        return .done
+    }
 }
 
 /// Removes devices, unless they have been seen since.
@@ -87,9 +102,15 @@ package struct ForgetDevicesCommand: Sendable, Equatable, StoredCommand, WireRec
     package var devices: [DeviceSighting]
     package init(_ devices: [DeviceSighting]) { self.devices = devices }
 
-    static var tag: CommandTag { .forgetDevices }
-    var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
+    package static let tag = CommandTag(10, "forgetDevices")
+    package var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.forgetDevices(devices, into: &output)
+        return .done
+    }
 }
 
 /// Drops the cursors of removed devices. Sent to every partition.
@@ -97,8 +118,14 @@ package struct DropCursorsCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var devices: [DeviceSighting]
     package init(_ devices: [DeviceSighting]) { self.devices = devices }
 
-    static var tag: CommandTag { .dropCursors }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .given }
+    package static let tag = CommandTag(11, "dropCursors")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.dropCursors(of: devices, into: &output)
+        return .done
+    }
 }

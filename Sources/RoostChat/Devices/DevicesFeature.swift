@@ -1,2 +1,5 @@
 enum DevicesFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [
+        RegisterDeviceCommand.self, SeeDevicesCommand.self, ForgetDevicesCommand.self, DropCursorsCommand.self,
+    ]
 }

@@ -28,14 +28,23 @@ package struct FileCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     /// An announcement without name and preview, which decide nothing. Nil if there is nothing to strip.
-    var stripped: FileCommand? {
+    package var stripped: FileCommand? {
         guard case .announce(let attachment, let owner, let cost) = step, !attachment.name.isEmpty else { return nil }
         return FileCommand(file, .announce(Attachment(file: file, size: attachment.size), owner: owner, cost: cost))
     }
 
-    static var tag: CommandTag { .file }
-    var home: HomePartition { .of(file) }
+    package static let tag = CommandTag(45, "file")
+    package var home: HomePartition { .of(file) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.step) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.files.apply(self, index: state.appliedIndex, at: state.lastStamp, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.files.refusal(of: self, at: max(now, state.lastStamp)).map(CommandResult.rejected)
+    }
 }
 
 /// A message that names a file, or was about to.

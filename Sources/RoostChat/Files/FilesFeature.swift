@@ -1,4 +1,5 @@
 enum FilesFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [FileCommand.self]
     static let reads: [any DeclaredRead.Type] = [
         FileRead.self, FilesRead.self, FileUsesRead.self, FileCopyRead.self, FileBlockRead.self,
     ]

@@ -66,8 +66,13 @@ package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRec
         self.graceSeconds = graceSeconds
     }
 
-    static var tag: CommandTag { .changeAPIKeys }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .first }
+    package static let tag = CommandTag(30, "changeAPIKeys")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ ($0.added, $0.ended, $0.graceSeconds) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.changeAPIKeys(self, at: stamp, into: &output)
+    }
 }

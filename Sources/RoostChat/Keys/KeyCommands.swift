@@ -32,11 +32,20 @@ extension SigningKey {
 
 /// Proposing a key adds it. A later command activates it.
 extension SigningKey: StoredCommand, WireRecord {
-    static var tag: CommandTag { .addSigningKey }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .first }
+    package static let tag = CommandTag(8, "addSigningKey")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.id, $0.secret, $0.createdAt, $0.activeAt) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.addSigningKey(self, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.answer(toAdding: self)
     }
 }
 
@@ -45,10 +54,15 @@ package struct ActivateSigningKeyCommand: Sendable, Equatable, StoredCommand, Wi
     package var id: String
     package init(id: String) { self.id = id }
 
-    static var tag: CommandTag { .activateSigningKey }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .first }
+    package static let tag = CommandTag(19, "activateSigningKey")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ $0.id }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.activateSigningKey(id, at: stamp, into: &output)
+    }
 }
 
 /// What it has signed is refused from now on.
@@ -56,8 +70,13 @@ package struct RemoveSigningKeyCommand: Sendable, Equatable, StoredCommand, Wire
     package var id: String
     package init(id: String) { self.id = id }
 
-    static var tag: CommandTag { .removeSigningKey }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .first }
+    package static let tag = CommandTag(20, "removeSigningKey")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ $0.id }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.removeSigningKey(id, into: &output)
+    }
 }

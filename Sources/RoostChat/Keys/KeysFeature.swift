@@ -1,2 +1,5 @@
 enum KeysFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [
+        ChangeAPIKeysCommand.self, SigningKey.self, ActivateSigningKeyCommand.self, RemoveSigningKeyCommand.self,
+    ]
 }

@@ -4,7 +4,12 @@ internal import RoostCore
 package struct LaterCommand: Sendable, Equatable, StoredCommand, WireEmpty {
     package init() {}
 
-    static var tag: CommandTag { .later }
-    static var since: UInt16 { PeerFrameCodec.later }
-    var home: HomePartition { .given }
+    package static let tag = CommandTag(255, "later")
+    package static var since: UInt16 { PeerFrameCodec.later }
+    package var home: HomePartition { .given }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        .done
+    }
 }

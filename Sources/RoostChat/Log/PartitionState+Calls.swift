@@ -11,7 +11,7 @@ extension PartitionState {
         case .answered(.done): return .done
         case .answered(.rejected(let rejection)): return .rejected(rejection)
         case .answered(.conversation):
-            guard case .createConversation(let creation) = command,
+            guard let creation = command.as(CreateConversationCommand.self),
                 let found = conversation(creation.id, for: creation.creator)
             else {
                 return .rejected(.unavailable)
@@ -23,7 +23,7 @@ extension PartitionState {
     /// Refuses a new call early. Normally only the log may refuse, because a duplicate could be in flight. Device
     /// registrations are the exception: they can be refused often, and a late success is harmless.
     func refusal(ofCalled command: Command, at now: Int64?) -> CommandResult? {
-        guard case .registerDevice(let command) = command else { return nil }
+        guard let command = command.as(RegisterDeviceCommand.self) else { return nil }
         return refusal(ofRegistering: command, at: now ?? lastStamp)
     }
 

@@ -69,7 +69,7 @@ extension StampedCommand {
     package static func mayWait(_ payload: ByteBuffer) -> Bool {
         // The layout is stamp, no limits, no call, tag, cursor count. An entry without cursors exists to force a sync.
         payload.readableBytes > 12 && payload.getInteger(at: payload.readerIndex + 8, as: UInt16.self) == 0
-            && payload.getInteger(at: payload.readerIndex + 10, as: UInt8.self) == CommandTag.advanceCursors.rawValue
+            && payload.getInteger(at: payload.readerIndex + 10, as: UInt8.self) == AdvanceCursorsCommand.tag.number
     }
 }
 

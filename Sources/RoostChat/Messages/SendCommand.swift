@@ -74,8 +74,15 @@ package struct SendCommand: Sendable, Equatable {
     package var isExpiry: Bool { device == .reader && change?.kind == .delete }
 }
 
-extension SendCommand: StoredCommand {
-    static var tag: CommandTag { .send }
+extension SendCommand: WireValue {
+    /// Its `CommandTag`s: one for each form in which it is written.
+    enum Tag: UInt8 {
+        case send = 1
+        case strippedSend = 12
+        case replacedSend = 37
+        case importedSend = 56
+    }
+
     var home: HomePartition { .of(conversation) }
     /// Limits apply if the send may create its conversation.
     var isLimited: Bool { peer != nil }
@@ -99,11 +106,26 @@ extension SendCommand: StoredCommand {
         try self.init(reading: &buffer, stripped: false)
     }
 
-    /// The same fields without type and content, and the hash of those.
-    init(readingStripped buffer: inout some WireSource) throws(PeerCodecError) {
-        try self.init(reading: &buffer, stripped: true)
+    func encodeWithTag(into buffer: inout ByteBuffer) {
+        if let importedTime {
+            buffer.writeByte(Tag.importedSend.rawValue)
+            return buffer.write(importedTime, removedHash != nil, self)
+        }
+        let whole: Tag = originalHash == nil ? .send : .replacedSend
+        buffer.writeByte((removedHash == nil ? whole : .strippedSend).rawValue)
+        encode(into: &buffer)
+        if let originalHash { buffer.writeInteger(originalHash) }
     }
 
+    init(reading buffer: inout some WireSource, after tag: Tag) throws(PeerCodecError) {
+        let time: Int64? = tag == .importedSend ? try buffer.readFixed() as Int64 : nil
+        let isStripped = time == nil ? tag == .strippedSend : try buffer.readFlag("stripped")
+        try self.init(reading: &buffer, stripped: isStripped)
+        importedTime = time
+        if tag == .replacedSend { originalHash = try buffer.readFixed() as UInt64 }
+    }
+
+    /// A stripped send has the same fields without type and content, and the hash of those.
     private init(reading buffer: inout some WireSource, stripped: Bool) throws(PeerCodecError) {
         let conversation: ConversationID = try buffer.readID()
         let peer = try buffer.readOptional("peer", of: UserID.self)
@@ -125,12 +147,12 @@ extension SendCommand: StoredCommand {
     }
 }
 
-extension Command {
-    /// The command with `hash` in place of type and content. It replays with the same result. Nil if there is nothing
+extension SendCommand {
+    /// The send with `hash` in place of type and content. It replays with the same result. Nil if there is nothing
     /// to remove.
-    package func stripped(hash: UInt64) -> Command? {
-        if case .file(let command) = self { return command.stripped.map(Command.file) }
-        guard case .send(var send) = self, send.removedHash == nil else { return nil }
+    func stripped(hash: UInt64) -> SendCommand? {
+        guard removedHash == nil else { return nil }
+        var send = self
         send.type = ""
         send.content = ByteBuffer()
         let kept = MessageDetails(replyTo: send.details?.replyTo, ttl: send.details?.ttl)
@@ -138,7 +160,7 @@ extension Command {
         if case .reactions = send.change?.kind { send.change?.kind = .reactions(ReactionChange(users: [])) }
         send.removedHash = hash
         send.originalHash = nil
-        return .send(send)
+        return send
     }
 }
 

@@ -44,11 +44,16 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
         self.subscription = subscription
     }
 
-    static var tag: CommandTag { .subscribePush }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { registration.home }
-    var isLimited: Bool { true }
+    package static let tag = CommandTag(41, "subscribePush")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { registration.home }
+    package var isLimited: Bool { true }
     package static var fields: some WireFields<Self> { FieldList({ ($0.registration, $0.subscription) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.subscribePush(self, at: stamp, into: &output)
+    }
 }
 
 package struct UnsubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
@@ -62,10 +67,16 @@ package struct UnsubscribePushCommand: Sendable, Equatable, StoredCommand, WireR
         self.token = token
     }
 
-    static var tag: CommandTag { .unsubscribePush }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .of(user) }
+    package static let tag = CommandTag(42, "unsubscribePush")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.token) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.unsubscribePush(self, into: &output)
+        return .done
+    }
 }
 
 /// What a partition needs in order to push. Partition 0 settles the key, and the first subscription copies it to all.
@@ -81,9 +92,15 @@ package struct PushSetup: Sendable, Equatable, StoredCommand, WireRecord {
         self.isOn = isOn
     }
 
-    static var tag: CommandTag { .setUpPush }
-    var home: HomePartition { .at(partition) }
+    package static let tag = CommandTag(40, "setUpPush")
+    package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.partition, $0.key, $0.isOn) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.setUpPush(self, into: &output)
+        return .done
+    }
 }
 
 /// A device in a conversation. It shows at most one notification.
@@ -138,7 +155,13 @@ package struct AdvancePushMarksCommand: Sendable, Equatable, StoredCommand, Wire
     package var marks: [PushMark]
     package init(_ marks: [PushMark]) { self.marks = marks }
 
-    static var tag: CommandTag { .advancePushMarks }
-    var home: HomePartition { marks.first.map { .of($0.target.conversation) } ?? .given }
+    package static let tag = CommandTag(43, "advancePushMarks")
+    package var home: HomePartition { marks.first.map { .of($0.target.conversation) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.marks }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.advancePushMarks(marks, into: &output)
+        return .done
+    }
 }

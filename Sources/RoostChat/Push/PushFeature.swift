@@ -1,4 +1,7 @@
 enum PushFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [
+        SubscribePushCommand.self, UnsubscribePushCommand.self, PushSetup.self, AdvancePushMarksCommand.self,
+    ]
     static let reads: [any DeclaredRead.Type] = [
         PushSetupRead.self, PushRecipientsRead.self, ActiveDevicesRead.self, BadgesRead.self,
     ]

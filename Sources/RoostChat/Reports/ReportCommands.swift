@@ -20,10 +20,16 @@ package struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
         self.reportedAt = reportedAt
     }
 
-    static var tag: CommandTag { .reportMessage }
-    var home: HomePartition { .of(conversation) }
+    package static let tag = CommandTag(24, "reportMessage")
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, reporter) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.seq, $0.reporter, $0.reason, $0.reportedAt) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.reportMessage(self, at: stamp, into: &output)
     }
 }
 
@@ -36,9 +42,15 @@ package struct CloseReportsCommand: Sendable, Equatable, StoredCommand, WireReco
         self.seq = seq
     }
 
-    static var tag: CommandTag { .closeReports }
-    var home: HomePartition { .of(conversation) }
+    package static let tag = CommandTag(25, "closeReports")
+    package var home: HomePartition { .of(conversation) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.seq) }) { Self(of: $1, in: $0) }
+    }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.closeReports(self, into: &output)
+        return .done
     }
 }

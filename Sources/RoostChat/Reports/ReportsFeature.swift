@@ -1,2 +1,3 @@
 enum ReportsFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [MessageReport.self, CloseReportsCommand.self]
 }

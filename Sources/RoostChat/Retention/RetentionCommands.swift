@@ -19,9 +19,15 @@ package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
 
-    static var tag: CommandTag { .raiseFloors }
-    var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
+    package static let tag = CommandTag(13, "raiseFloors")
+    package var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.raiseFloors(raises, at: stamp, into: &output)
+        return .done
+    }
 }
 
 /// The ids of messages up to a seq are forgotten; only of messages whose content is removed.
@@ -29,7 +35,13 @@ package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRec
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
 
-    static var tag: CommandTag { .raiseIDFloors }
-    var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
+    package static let tag = CommandTag(14, "raiseIDFloors")
+    package var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.raiseIDFloors(raises, at: stamp, into: &output)
+        return .done
+    }
 }

@@ -1,2 +1,3 @@
 enum RetentionFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [RaiseFloorsCommand.self, RaiseIDFloorsCommand.self]
 }

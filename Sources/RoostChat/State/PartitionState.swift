@@ -89,53 +89,13 @@ package struct PartitionState {
         if let call = stamped.call, let answer = answer(toCalled: call, stamped.command) {
             return output.results.append((index, answer))
         }
-        let result = decide(stamped.command, index: index, stamp: stamped.stamp, known: known, into: &output)
+        let result =
+            switch stamped.command {
+            case .send(let command): send(command, index: index, stamp: stamped.stamp, known: known, into: &output)
+            case .other(let command): command.apply(to: &self, at: stamped.stamp, into: &output)
+            }
         if let call = stamped.call { noteAnswer(result, to: call, index: index, into: &output) }
         output.results.append((index, result))
-    }
-
-    private mutating func decide(
-        _ command: Command, index: UInt64, stamp: Int64, known: some KnownMessages, into output: inout ApplyOutput
-    ) -> CommandResult {
-        switch command {
-        case .send(let command): return send(command, index: index, stamp: stamp, known: known, into: &output)
-        case .createAccount(let record): return createAccount(record, into: &output)
-        case .changeAccount(let command): return changeAccount(command, into: &output)
-        case .hideReceipts(let command): hideReceipts(command, into: &output)
-        case .revokeTokens(let command): return revokeTokens(command, at: stamp, into: &output)
-        case .registerDevice(let command): return registerDevice(command, at: stamp, into: &output)
-        case .seeDevices(let command): seeDevices(command.devices, at: stamp, into: &output)
-        case .forgetDevices(let command): forgetDevices(command.devices, into: &output)
-        case .dropCursors(let command): dropCursors(of: command.devices, into: &output)
-        case .setUpPush(let setup): setUpPush(setup, into: &output)
-        case .subscribePush(let command): return subscribePush(command, at: stamp, into: &output)
-        case .unsubscribePush(let command): unsubscribePush(command, into: &output)
-        case .advancePushMarks(let command): advancePushMarks(command.marks, into: &output)
-        case .createConversation(let command): return createConversation(command, stamp: stamp, into: &output)
-        case .importConversation(let command): return importConversation(command, into: &output)
-        case .changeMembers(let command): return changeMembers(command, at: stamp, into: &output)
-        case .changeConversation(let command): return changeConversation(command, at: stamp, into: &output)
-        case .setMemberSettings(let command): return setMemberSettings(command, into: &output)
-        case .setBlocked(let command): return setBlocked(command, at: stamp, into: &output)
-        case .reportMessage(let report): return reportMessage(report, at: stamp, into: &output)
-        case .closeReports(let command): closeReports(command, into: &output)
-        case .file(let command): return files.apply(command, index: index, at: lastStamp, into: &output)
-        case .advanceCursors(let command):
-            advanceCursors(command.cursors, into: &output)
-            output.hasReceipts = true
-        case .advanceFeed(let command): advanceFeed(command, into: &output)
-        case .pauseFeed(let command): pauseFeed(command, into: &output)
-        case .raiseFloors(let command): raiseFloors(command.raises, at: stamp, into: &output)
-        case .raiseIDFloors(let command): raiseIDFloors(command.raises, at: stamp, into: &output)
-        case .addSigningKey(let key): return addSigningKey(key, into: &output)
-        case .activateSigningKey(let command): return activateSigningKey(command.id, at: stamp, into: &output)
-        case .removeSigningKey(let command): return removeSigningKey(command.id, into: &output)
-        case .changeAPIKeys(let command): return changeAPIKeys(command, at: stamp, into: &output)
-        case .foundRing(let ring): return foundRing(ring, into: &output)
-        case .changeRing(let change): return changeRing(change, into: &output)
-        case .later: break
-        }
-        return .done
     }
 
     /// Notes an entry that carries no command: a term's first entry, a configuration.
@@ -155,17 +115,7 @@ package struct PartitionState {
         if let call { return answer(toCalled: call, command) ?? refusal(ofCalled: command, at: now) }
         return switch command {
         case .send(let command): answer(to: command, known: known)
-        case .createAccount(let record): answer(toCreating: record)
-        case .changeAccount(let command): refusal(ofUnknown: command.user)
-        case .revokeTokens(let command): refusal(ofUnknown: command.user)
-        case .registerDevice(let command): refusal(ofRegistering: command, at: now ?? lastStamp)
-        case .createConversation(let command): answer(toCreating: command)
-        case .changeMembers(let command): answer(to: command)
-        case .addSigningKey(let key): answer(toAdding: key)
-        case .changeRing(let change): answer(toChanging: change)
-        case .file(let command): files.refusal(of: command, at: max(now ?? 0, lastStamp)).map(CommandResult.rejected)
-        // Other commands are decided only when applied.
-        default: nil
+        case .other(let command): command.earlyAnswer(in: self, at: now ?? lastStamp)
         }
     }
 

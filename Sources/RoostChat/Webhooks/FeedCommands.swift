@@ -14,9 +14,15 @@ package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecor
         self.partition = partition
     }
 
-    static var tag: CommandTag { .advanceFeed }
-    var home: HomePartition { .at(partition) }
+    package static let tag = CommandTag(35, "advanceFeed")
+    package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.index, $0.partition) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.advanceFeed(self, into: &output)
+        return .done
+    }
 }
 
 /// Pauses or resumes a feed. Its cursor stays where it is.
@@ -31,8 +37,14 @@ package struct PauseFeedCommand: Sendable, Equatable, StoredCommand, WireRecord 
         self.partition = partition
     }
 
-    static var tag: CommandTag { .pauseFeed }
-    static var needsIdentity: Bool { true }
-    var home: HomePartition { .at(partition) }
+    package static let tag = CommandTag(36, "pauseFeed")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.reason, $0.partition) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    {
+        state.pauseFeed(self, into: &output)
+        return .done
+    }
 }

@@ -1,3 +1,4 @@
 enum WebhooksFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [AdvanceFeedCommand.self, PauseFeedCommand.self]
     static let reads: [any DeclaredRead.Type] = [EventsRead.self, FeedsRead.self, SendPreviewRead.self]
 }

@@ -23,7 +23,7 @@ extension Node {
     func claimFiles(of send: SendCommand, from index: Int = 0, _ completion: @escaping @Sendable (Rejection?) -> Void) {
         guard let file = send.details?.attachments.dropFirst(index).first?.file else { return completion(nil) }
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
-        _ = call(.propose(.file(FileCommand(file, .use(use))))) { [self] outcome in
+        _ = call(.propose(Command(FileCommand(file, .use(use))))) { [self] outcome in
             switch outcome {
             case .applied(.done): onCore { $0.claimFiles(of: send, from: index + 1, completion) }
             case .applied(.rejected(let rejection)): completion(rejection)
@@ -61,7 +61,7 @@ extension Node {
             let ended = found.filter { $0.standing == .gone || $0.standing == .unsent && $0.use.claimedAt < lastChance }
             guard isUnused || !ended.isEmpty else { return completion() }
             let command = FileCommand(record.id, .release(ended.map(\.use)))
-            self?.onCore { _ = $0.call(.propose(.file(command))) { _ in completion() } }
+            self?.onCore { _ = $0.call(.propose(Command(command))) { _ in completion() } }
         }
     }
 

@@ -65,7 +65,7 @@ extension Partition {
                 try store.entries(partition: partition, from: record.index, through: record.index, maxBytes: .max)
             }, failed: { finish($0, .failure(.unavailable)) }
         ) { partition, entries in
-            guard case .file(let command)? = entries.first?.stamped?.command,
+            guard let command = entries.first?.stamped?.command.as(FileCommand.self),
                 case .announce(let attachment, _, _) = command.step
             else { return finish(partition, .failure(.unavailable)) }
             // Without a name it was removed just now.

@@ -19,7 +19,7 @@ extension Node {
             return
         }
         signing.isBusy = true
-        call(.propose(.addSigningKey(makeSigningKey())), partition: 0) { [weak self] _ in
+        call(.propose(Command(makeSigningKey())), partition: 0) { [weak self] _ in
             self?.onCore { $0.signing.isBusy = false }
         }
     }
@@ -87,9 +87,9 @@ extension Node {
         guard !signing.isBusy else { return }
         let command: Command
         if let pending = keys.first(where: { $0.activeAt == 0 }) {
-            command = .activateSigningKey(.init(id: pending.id))
+            command = Command(ActivateSigningKeyCommand(id: pending.id))
         } else if let old = expiredKey(keys) {
-            command = .removeSigningKey(.init(id: old.id))
+            command = Command(RemoveSigningKeyCommand(id: old.id))
         } else {
             return
         }
@@ -112,7 +112,7 @@ extension Node {
     package func rotateSigningKey() async -> Result<SigningKey, Rejection> {
         if let pending = await refreshSigningKeys()?.first(where: { $0.activeAt == 0 }) { return .success(pending) }
         let key = makeSigningKey()
-        if case .rejected(let rejection) = await propose(.addSigningKey(key)) { return .failure(rejection) }
+        if case .rejected(let rejection) = await propose(Command(key)) { return .failure(rejection) }
         return .success(key)
     }
 
@@ -153,8 +153,8 @@ struct KeysHeld {
 extension Command {
     fileprivate var keyStep: String {
         switch self {
-        case .activateSigningKey(let key): "every live node has \(key.id), which is now in use"
-        case .removeSigningKey(let key): "\(key.id) is removed: all of its tokens have expired"
+        case .other(let key as ActivateSigningKeyCommand): "every live node has \(key.id), which is now in use"
+        case .other(let key as RemoveSigningKeyCommand): "\(key.id) is removed: all of its tokens have expired"
         default: ""
         }
     }

@@ -40,8 +40,8 @@ extension Node {
                 return .success(
                     AdmittedSession(node: self, request: request, grant: grant, slot: slot, session: session))
             case .success(nil):
-                let command = Command.registerDevice(
-                    .init(
+                let command = Command(
+                    RegisterDeviceCommand(
                         user: request.user, device: request.device, startAt: startAt(request.start),
                         token: request.token))
                 switch await propose(command) {
@@ -70,10 +70,11 @@ extension Node {
         let away = devices.filter { !isOnline(user, $0.device) }
         if let oldest = away.min(by: { seenAt($0) < seenAt($1) }) {
             let sighting = DeviceSighting(user: user, device: oldest.device, seenAt: oldest.seenAt)
-            return await propose(.forgetDevices(.init([sighting]))) == .done
+            return await propose(Command(ForgetDevicesCommand([sighting]))) == .done
         }
         guard let oldest = devices.min(by: { $0.seenAt < $1.seenAt }) else { return false }
-        return await propose(.revokeTokens(.init(user: user, .device(oldest.device, keeping: request.token?.id))))
+        return await propose(
+            Command(RevokeTokensCommand(user: user, .device(oldest.device, keeping: request.token?.id))))
             == .done
     }
 

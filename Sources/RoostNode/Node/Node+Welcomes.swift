@@ -62,7 +62,7 @@ extension Node {
     }
 
     private func openUnseen(_ guest: UserID, to host: UserID, _ completion: @escaping @Sendable (Reception) -> Void) {
-        call(.propose(.setBlocked(SetBlockedCommand(guest, by: host, true, opens: true)))) { outcome in
+        call(.propose(Command(SetBlockedCommand(guest, by: host, true, opens: true)))) { outcome in
             if case .applied(.done) = outcome { completion(.welcome) } else { completion(.unavailable) }
         }
     }

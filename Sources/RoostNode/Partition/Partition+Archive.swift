@@ -74,8 +74,8 @@ extension RaftEntry {
     /// know which of them were revoked after the backup. An empty entry keeps the place, because feeds count entries.
     fileprivate var portable: RaftEntry {
         switch (kind, stamped?.command) {
-        case (.configuration, _), (_, .foundRing), (_, .changeRing), (_, .addSigningKey), (_, .activateSigningKey),
-            (_, .removeSigningKey):
+        case (.configuration, _), (_, .other(is Ring)), (_, .other(is RingChange)), (_, .other(is SigningKey)),
+            (_, .other(is ActivateSigningKeyCommand)), (_, .other(is RemoveSigningKeyCommand)):
             RaftEntry(index: index, term: term, kind: .noop, payload: ByteBuffer())
         default: self
         }

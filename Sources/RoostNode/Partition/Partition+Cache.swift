@@ -60,15 +60,7 @@ extension Partition {
     }
 
     func load(for command: Command) -> Bool {
-        switch command {
-        case .send(let command): load(command.conversation, for: command.sender)
-        case .createConversation(let command): load(command.id, for: command.creator)
-        case .changeMembers(let command): load(command.conversation, for: command.actor)
-        case .changeConversation(let command): load(command.conversation, for: command.actor)
-        case .setMemberSettings(let command): load(command.conversation, for: command.user)
-        case .reportMessage(let report): load(report.conversation, for: report.reporter)
-        default: true
-        }
+        command.loads.map { load($0.conversation, for: $0.user) } ?? true
     }
 }
 

@@ -72,10 +72,10 @@ extension Partition {
             return Command.send(SendCommand(.delete, of: seq, in: conversation, by: user, id: id))
         }
         if found.mustLeave, conversation.isDerived {
-            commands.append(.setMemberSettings(.init(conversation, of: user, isGone: true)))
+            commands.append(Command(SetMemberSettingsCommand(conversation, of: user, isGone: true)))
         } else if found.mustLeave {
             commands.append(
-                .changeMembers(.init(conversation: conversation, actor: user, users: [user], action: .remove)))
+                Command(ChangeMembersCommand(conversation: conversation, actor: user, users: [user], action: .remove)))
         }
         cleanupJobs[user]?.unanswered = commands.count
         cleanupJobs[user]?.budget -= commands.count
@@ -99,7 +99,7 @@ extension Partition {
             return
         }
         pauseCleanup(of: user)
-        node.onCore { $0.proposeQuietly(.changeAccount(.init(user, .cleanedUp)), partition: self.id) }
+        node.onCore { $0.proposeQuietly(Command(ChangeAccountCommand(user, .cleanedUp)), partition: self.id) }
     }
 
     /// Answered by the conversations' leader. The user leaves a group before it is searched, so that the search ends.

@@ -73,14 +73,14 @@ extension Partition {
         for part in advances.chunks(of: 2_000) {
             cursorEntries += 1
             node.onCore {
-                _ = $0.call(.propose(.advanceCursors(.init(part))), partition: partition) { [weak self] _ in
+                _ = $0.call(.propose(Command(AdvanceCursorsCommand(part))), partition: partition) { [weak self] _ in
                     self?.onCore { $0.cursorsAnswered() }
                 }
             }
         }
         // People wait for read receipts, so force a sync with an empty entry.
         if advances.contains(where: { $0.device == .reader }) {
-            node.onCore { $0.proposeQuietly(.advanceCursors(.init([])), partition: partition) }
+            node.onCore { $0.proposeQuietly(Command(AdvanceCursorsCommand([])), partition: partition) }
         }
     }
 
@@ -93,7 +93,7 @@ extension Partition {
     /// sync.
     func hasNothingWaiting() -> Bool {
         guard waitingEntry > raft.commitIndex, waitingEntry == raft.lastIndex else { return true }
-        node.onCore { $0.proposeQuietly(.advanceCursors(.init([])), partition: self.id) }
+        node.onCore { $0.proposeQuietly(Command(AdvanceCursorsCommand([])), partition: self.id) }
         return false
     }
 

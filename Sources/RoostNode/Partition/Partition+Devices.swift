@@ -41,8 +41,8 @@ extension Partition {
         }
         let partition = id
         node.onCore { [seen, expired] node in
-            if !seen.isEmpty { node.proposeQuietly(.seeDevices(.init(seen)), partition: partition) }
-            if !expired.isEmpty { node.proposeQuietly(.forgetDevices(.init(expired)), partition: partition) }
+            if !seen.isEmpty { node.proposeQuietly(Command(SeeDevicesCommand(seen)), partition: partition) }
+            if !expired.isEmpty { node.proposeQuietly(Command(ForgetDevicesCommand(expired)), partition: partition) }
         }
     }
 
@@ -50,7 +50,7 @@ extension Partition {
     func dropCursors(of devices: [DeviceSighting]) {
         node.onCore { node in
             for index in 0..<node.partitionCount {
-                node.proposeQuietly(.dropCursors(.init(devices)), partition: PartitionID(UInt16(index)))
+                node.proposeQuietly(Command(DropCursorsCommand(devices)), partition: PartitionID(UInt16(index)))
             }
         }
     }

@@ -60,12 +60,7 @@ extension Partition {
     }
 
     func mustWaitForFanOut(_ command: Command) -> Bool {
-        let conversation: ConversationID
-        switch command {
-        case .changeMembers(let command): conversation = command.conversation
-        case .changeConversation(let command): conversation = command.conversation
-        default: return false
-        }
+        guard case .other(let command) = command, let conversation = command.extendedConversation else { return false }
         return fanOuts[conversation]?.waiting.count ?? 0 >= Self.busyAnnouncements
     }
 

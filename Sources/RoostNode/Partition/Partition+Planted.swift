@@ -21,8 +21,8 @@ extension Partition {
     func answerEarly(_ batch: [Proposing]) {
         for item in batch {
             switch (try? ProposedCommand.decoded(item.command))?.command {
-            case .changeMembers: reply(.done, to: item.origin)
-            case .createAccount: reply(.created(at: hlc.last), to: item.origin)
+            case .other(is ChangeMembersCommand): reply(.done, to: item.origin)
+            case .other(is AccountRecord): reply(.created(at: hlc.last), to: item.origin)
             default: continue
             }
         }

@@ -19,7 +19,7 @@ extension Partition {
         guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
         let command = proposed.command
         // After `roost recover` the log's ring may be older than the node's. Wait for `ensureRing` to update it.
-        if case .changeRing = command, node.onCore({ $0.ring?.version ?? 0 }) > state.ring?.version ?? 0 {
+        if command.as(RingChange.self) != nil, node.onCore({ $0.ring?.version ?? 0 }) > state.ring?.version ?? 0 {
             return refuse(key)
         }
         // Stripped sends exist only in the log and cannot be proposed.

@@ -44,7 +44,7 @@ extension Partition {
         let ids = PartitionState.forgettableIDs(
             in: page, removedBefore: now - Int64(durability.idRetentionSeconds) * 1_000_000, limit: Self.messagesAnEntry
         )
-        if !ids.isEmpty { propose(.raiseIDFloors(.init(ids))) }
+        if !ids.isEmpty { propose(Command(RaiseIDFloorsCommand(ids))) }
         let cutoff = now - Int64(durability.retentionSeconds) * 1_000_000
         let candidates = page.filter { $0.retention.floor < $0.lastSeq && $0.createdAt < cutoff }.map {
             ($0.id, $0.retention.floor)
@@ -143,7 +143,7 @@ extension Partition {
             }
             return seq > floor ? FloorRaise(conversation: raise.conversation, seq: seq) : nil
         }
-        if !raises.isEmpty, !abandonsDistrusted() { propose(.raiseFloors(.init(raises))) }
+        if !raises.isEmpty, !abandonsDistrusted() { propose(Command(RaiseFloorsCommand(raises))) }
     }
 }
 

@@ -70,7 +70,9 @@ extension Node {
             push.window.succeeded(target)
         case .rejected:
             push.counts.rejected += 1
-            call(.propose(.unsubscribePush(.init(user: target.user, device: target.device, token: token)))) { _ in }
+            call(.propose(Command(UnsubscribePushCommand(user: target.user, device: target.device, token: token)))) {
+                _ in
+            }
         case .dropped:
             push.counts.dropped += 1
         case .failed(let seconds):
@@ -95,7 +97,7 @@ extension Node {
         let gathered = push.marks.sorted { $0.key < $1.key }
         push.marks = [:]
         for (partition, marks) in gathered where !isStopped {
-            call(.propose(.advancePushMarks(.init(marks))), partition: partition) { [weak self] outcome in
+            call(.propose(Command(AdvancePushMarksCommand(marks))), partition: partition) { [weak self] outcome in
                 self?.onCore { node in
                     for mark in marks { node.push.window.end(mark.target) }
                     if case .applied(.done) = outcome { return }

@@ -39,7 +39,7 @@ extension Node {
                 .failure(
                     RingRefusal("\(member.node) is in the cluster already, and alive: is the id right?", retry: true)))
         }
-        call(.propose(.changeRing(.join(member)))) { [weak self] outcome in
+        call(.propose(Command(RingChange.join(member)))) { [weak self] outcome in
             if case .applied(.done) = outcome {
                 self?.onCore { $0.readRing(for: member.node, done) }
             } else {
@@ -74,7 +74,7 @@ extension Node {
                 let names = heirs.map(\.name).joined(separator: ", ")
                 return .failure(RingRefusal("no node is up to take its replicas: start \(names) first", retry: true))
             }
-            let answer = await propose(.changeRing(.leaveAt(version: ring.version, node)))
+            let answer = await propose(Command(RingChange.leaveAt(version: ring.version, node)))
             result = Self.outcome(answer)
             guard answer == .rejected(.conflict) else { break }
         }
@@ -96,14 +96,14 @@ extension Node {
             return .failure(Self.isSilent)
         }
         guard ring[node].map({ $0.state != .removed }) == true else {
-            return Self.outcome(await propose(.changeRing(.remove(node))))
+            return Self.outcome(await propose(Command(RingChange.remove(node))))
         }
         if let refusal = Self.speaksAgainstRemoving(
             node, of: ring, voters: await readAll(VotersRead()), force: force)
         {
             return .failure(refusal)
         }
-        return Self.outcome(await propose(.changeRing(.removeAt(version: ring.version, node))))
+        return Self.outcome(await propose(Command(RingChange.removeAt(version: ring.version, node))))
     }
 
     /// - Parameter voters: what the leader of each partition says.
@@ -172,7 +172,7 @@ extension Node {
         guard partitions.isEmpty, replicas.loading.isEmpty, sessions.isEmpty, !proposingRing else { return }
         guard fileHost?.hasHandedOver(ring: ring?.version ?? 0) ?? true else { return }
         proposingRing = true
-        call(.propose(.changeRing(.remove(me))), partition: 0) { [weak self] outcome in
+        call(.propose(Command(RingChange.remove(me))), partition: 0) { [weak self] outcome in
             self?.onCore { node in
                 node.proposingRing = false
                 if case .applied(.done) = outcome { node.wasRemoved() }

@@ -35,7 +35,7 @@ extension Node {
             hasMoved || listed.state != .removed && (listed.speaks, listed.zone) != (configuration.speaks, own.zone)
         else { return }
         proposingRing = true
-        call(.propose(.changeRing(.move(RingMember(own, speaks: configuration.speaks)))), partition: 0) {
+        call(.propose(Command(RingChange.move(RingMember(own, speaks: configuration.speaks)))), partition: 0) {
             [weak self] _ in
             self?.onCore { $0.proposingRing = false }
         }

@@ -134,7 +134,7 @@ extension Node {
             return
         }
         proposingRing = true
-        call(.propose(.foundRing(known.version == 1 ? withVersions(known) : known)), partition: 0) { [weak self] _ in
+        call(.propose(Command(known.version == 1 ? withVersions(known) : known)), partition: 0) { [weak self] _ in
             self?.onCore { $0.proposingRing = false }
         }
     }

@@ -74,8 +74,8 @@ extension Session {
     /// The user's partition says whether it is revoked, and remembers that this device has it.
     private func register(_ fresh: TokenVerdict.Token, _ id: MessageID?) {
         token.pending = fresh.stamp
-        let command = Command.registerDevice(
-            .init(
+        let command = Command(
+            RegisterDeviceCommand(
                 user: request.user, device: request.device, startAt: startAt, token: fresh.stamp))
         node.onCore {
             _ = $0.call(.propose(command)) { [weak self] outcome in

@@ -14,7 +14,7 @@ extension Partition {
     }
 
     private func startFeed(_ place: Int) {
-        let command = Command.advanceFeed(AdvanceFeedCommand(node.hooks[place].name, to: nil, in: id))
+        let command = Command(AdvanceFeedCommand(node.hooks[place].name, to: nil, in: id))
         // No call has such an id: nobody waits for the answer.
         append(
             ProposedCommand(command).encoded, command,
@@ -25,7 +25,7 @@ extension Partition {
     func noteForFeeds(_ command: Command, at index: UInt64) {
         if command.mayBeEvent {
             lastEventIndex = index
-        } else if case .pauseFeed(let pause) = command, pause.reason == nil {
+        } else if let pause = command.as(PauseFeedCommand.self), pause.reason == nil {
             for place in feedProgress.indices where node.hooks[place].name == pause.name {
                 feedProgress[place].resume()
             }
@@ -44,7 +44,7 @@ extension Partition {
                 cursor: cursor.index, now: context.clock.now(), interval: interval)
             {
                 let command = AdvanceFeedCommand(cursor.name, to: isPlanted(.feedCursorAhead) ? .max : index, in: id)
-                node.onCore { $0.proposeQuietly(.advanceFeed(command), partition: command.partition) }
+                node.onCore { $0.proposeQuietly(Command(command), partition: command.partition) }
             }
             readNext(place)
         }
@@ -130,7 +130,7 @@ extension Node {
     fileprivate func pauseEverywhere(_ feed: String) {
         for partition in (0..<partitionCount).map({ PartitionID(UInt16($0)) }) {
             let command = PauseFeedCommand(feed, because: FeedProgress.goneReason, in: partition)
-            proposeQuietly(.pauseFeed(command), partition: partition)
+            proposeQuietly(Command(command), partition: partition)
         }
     }
 }

@@ -36,7 +36,7 @@ struct Accounts: Sendable {
             user: user, username: UsernameRules.shown(username),
             passwordHash: try await hash(password, for: .init(address, user)), role: role,
             createdAt: node.wall())
-        switch await node.propose(.createAccount(account)) {
+        switch await node.propose(Command(account)) {
         case .created(let at):
             account.createdAt = at
             return account
@@ -92,7 +92,7 @@ struct Accounts: Sendable {
         try requirePasswords(for: account.username)
         try require(password, of: account.role, byOperator: context.key == nil)
         let hash = try await hash(password, for: .init(context.address, account.user))
-        try await node.apply(.changeAccount(.init(account.user, .passwordHash(hash))))
+        try await node.apply(ChangeAccountCommand(account.user, .passwordHash(hash)))
         return .object { $0.field("status", "updated") }
     }
 

@@ -54,14 +54,14 @@ struct AdminUserRoutes {
     }
 
     private func set(_ user: UserID, disabled: Bool) async throws -> Response {
-        try await node.apply(.changeAccount(.init(user, .disabled(disabled))))
+        try await node.apply(ChangeAccountCommand(user, .disabled(disabled)))
         if disabled { await node.revokeSessions(of: user) }
         return .object { $0.field("status", disabled ? "disabled" : "enabled") }
     }
 
     /// Ends all sessions and tokens of the user, who may log in again.
     private func logout(_ user: UserID) async throws -> Response {
-        try await node.apply(.revokeTokens(.init(user: user, .all)))
+        try await node.apply(RevokeTokensCommand(user: user, .all))
         return .object { $0.field("status", "logged out") }
     }
 

@@ -41,7 +41,7 @@ struct PasswordRoutes {
         let hash = try await accounts.hash(new, for: .init(context.address, caller.user))
         // Hashing is slow, and the token may have been revoked or the password reset in the meantime.
         try await self.accounts.confirm(caller)
-        try await node.apply(.changeAccount(.init(caller.user, .passwordHash(hash, replacing: account.passwordHash))))
+        try await node.apply(ChangeAccountCommand(caller.user, .passwordHash(hash, replacing: account.passwordHash)))
         self.accounts.forget(caller.user)
         guard let changed = try await node.ask(AccountRead(caller.user)), changed.passwordHash == hash,
             !changed.disabled
@@ -63,7 +63,7 @@ struct PasswordRoutes {
             _ = try await account(of: caller, with: password, as: "password", context)
         }
         try await accounts.confirm(caller)
-        try await node.apply(.changeAccount(.init(caller.user, .deleted(cleanup))))
+        try await node.apply(ChangeAccountCommand(caller.user, .deleted(cleanup)))
         accounts.forget(caller.user)
         return .object { $0.field("status", "deleted") }
     }

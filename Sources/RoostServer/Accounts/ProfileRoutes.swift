@@ -23,9 +23,9 @@ struct ProfileRoutes {
     private func hideReceipts(_ hides: Bool, of user: UserID) async throws {
         let partitions = (0..<node.configuration.partitions).map { PartitionID(UInt16($0)) }
         _ = try await concurrently(partitions) { [node] in
-            try await node.apply(.hideReceipts(.init(user, hides, in: $0)))
+            try await node.apply(HideReceiptsCommand(user, hides, in: $0))
         }
-        try await node.apply(.changeAccount(.init(user, .hidesReceipts(hides))))
+        try await node.apply(ChangeAccountCommand(user, .hidesReceipts(hides)))
     }
 
     /// What is left out stays as it is; null removes it.
@@ -35,7 +35,7 @@ struct ProfileRoutes {
         let caller = try context.caller(calls: hides == nil ? 1 : node.callsOfAll)
         let change = try body.profileChange()
         if let hides { try await hideReceipts(hides, of: caller.user) }
-        try await node.apply(.changeAccount(.init(caller.user, .profile(change))))
+        try await node.apply(ChangeAccountCommand(caller.user, .profile(change)))
         return try await get(caller)
     }
 }

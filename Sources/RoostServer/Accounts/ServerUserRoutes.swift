@@ -66,7 +66,7 @@ struct ServerUserRoutes {
             // Somebody else created it meanwhile, perhaps as an admin's. Accounts never go, so this happens once.
             return try await upsert(request, context)
         }
-        for change in changes { try await node.apply(.changeAccount(.init(user, change))) }
+        for change in changes { try await node.apply(ChangeAccountCommand(user, change)) }
         if disabled == true { await node.revokeSessions(of: user) }
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
         return .object {

@@ -27,7 +27,7 @@ struct SettingsRoutes {
         if let hides: Bool = try body.optional("hide_last_seen") { changes.append(.hidesLastSeen(hides)) }
         if let who: Reachability = try body.optional("reachable_by") { changes.append(.reachability(who)) }
         guard !changes.isEmpty else { throw Problem.invalid("give hide_last_seen, reachable_by or both") }
-        for change in changes { try await node.apply(.changeAccount(.init(caller.user, change))) }
+        for change in changes { try await node.apply(ChangeAccountCommand(caller.user, change)) }
         return try await get(caller)
     }
 }

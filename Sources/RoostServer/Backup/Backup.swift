@@ -150,8 +150,8 @@ private struct LogCopy: Sendable {
             page = try await client.ask(LogRead(after: page.entries.last?.index ?? log.lastIndex), of: partition)
             unwritten.entries += page.entries.filter { entry in
                 switch entry.stamped?.command {
-                case .createAccount: true
-                case .file(let command):
+                case .other(is AccountRecord): true
+                case .other(let command as FileCommand):
                     switch command.step {
                     case .store: files.contains(command.file.description)
                     // A message that was deleted after the cut comes back, and needs its file.

@@ -113,7 +113,9 @@ struct DataRoutes {
 extension Command {
     fileprivate var isImport: Bool {
         switch self {
-        case .createAccount, .hideReceipts, .importConversation, .file: true
+        case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation),
+            .other(is FileCommand):
+            true
         default: sending?.importedTime != nil
         }
     }

@@ -37,7 +37,7 @@ struct AdminConversationRoutes {
         }
         let command = ChangeMembersCommand(
             conversation: id, actor: ChangeMembersCommand.theOperator, users: users, action: action)
-        switch await node.propose(.changeMembers(command)) {
+        switch await node.propose(Command(command)) {
         case .rejected(.notMember):
             throw Problem(.forbidden, "not_member", "only members can be promoted or demoted: add them first")
         case .rejected(.notAllowed):

@@ -53,7 +53,7 @@ struct ConversationRoutes {
         }
         let command = CreateConversationCommand(
             id: id, type: type, name: name, creator: caller.user, members: others)
-        guard case .conversation(var made) = try await node.apply(.createConversation(command)) else {
+        guard case .conversation(var made) = try await node.apply(command) else {
             throw Problem(Rejection.unavailable)
         }
         guard made.lastSeq == 0 else { return try await node.conversationAnswer(id, for: caller.user) }
@@ -121,7 +121,7 @@ struct ConversationRoutes {
             try await node.requireWelcome(caller.user, by: users.filter { $0 != caller.user }, as: written)
         }
         let command = ChangeMembersCommand(conversation: id, actor: caller.user, users: users, action: action)
-        try await node.apply(.changeMembers(command))
+        try await node.apply(command)
         return .object { $0.field("status", "updated") }
     }
 }

@@ -32,9 +32,8 @@ struct ConversationSettingsRoutes {
             return seconds
         }
         try await node.apply(
-            .changeConversation(
-                .init(
-                    id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"), ttl: ttl)))
+            ChangeConversationCommand(
+                id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"), ttl: ttl))
         return try await node.conversationAnswer(id, for: caller.user)
     }
 
@@ -49,11 +48,10 @@ struct ConversationSettingsRoutes {
             mutedUntil = time
         }
         try await node.apply(
-            .setMemberSettings(
-                .init(
-                    id, of: caller.user, mutedUntil: mutedUntil, isArchived: body.optional("archived"),
-                    isPinned: body.optional("pinned"),
-                    clearedTo: body.optional("cleared_to"))))
+            SetMemberSettingsCommand(
+                id, of: caller.user, mutedUntil: mutedUntil, isArchived: body.optional("archived"),
+                isPinned: body.optional("pinned"),
+                clearedTo: body.optional("cleared_to")))
         return try await own(id, of: caller.user) { try await node.answer($0) }
     }
 

@@ -50,7 +50,7 @@ struct DeviceRoutes {
     }
 
     private func revoke(_ revocation: TokenRevocation, _ user: UserID) async throws {
-        try await node.apply(.revokeTokens(.init(user: user, revocation)))
+        try await node.apply(RevokeTokensCommand(user: user, revocation))
         accounts.forget(user)
     }
 }

@@ -90,9 +90,9 @@ package struct Export {
             for entry in page.entries {
                 switch entry.stamped?.command {
                 case .send(let send): found.insert(send.conversation)
-                case .setBlocked(let command): found.insert(command.conversation)
-                case .createConversation(let command): found.insert(command.id)
-                case .importConversation(let command): found.insert(command.id)
+                case .other(let command as SetBlockedCommand): found.insert(command.conversation)
+                case .other(let command as CreateConversationCommand): found.insert(command.id)
+                case .other(let command as ArchivedConversation): found.insert(command.id)
                 default: break
                 }
             }

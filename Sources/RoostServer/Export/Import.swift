@@ -59,7 +59,7 @@ package struct Import: Sendable {
     private func add(_ accounts: [(record: AccountRecord, mention: ImportFile.Mention)], to cluster: Cluster)
         async throws
     {
-        try await apply(accounts.map { .createAccount($0.record) }, allowing: .conflict, "an account")
+        try await apply(accounts.map { Command($0.record) }, allowing: .conflict, "an account")
         for (account, mention) in accounts {
             guard let present = try await client.ask(AccountRead(account.user)) else { continue }
             let subject = "user \(ImportReport.quoted(mention.name))"
@@ -71,20 +71,20 @@ package struct Import: Sendable {
             }
             guard account.hidesReceipts, present.hidesReceipts else { continue }
             let partitions = (0..<cluster.partitions).map { PartitionID($0) }
-            try await apply(partitions.map { .hideReceipts(.init(account.user, true, in: $0)) }, subject)
+            try await apply(partitions.map { Command(HideReceiptsCommand(account.user, true, in: $0)) }, subject)
         }
     }
 
     func upload(_ attachment: Attachment, of send: SendCommand, line: Int) async throws {
         let (id, subject) = (attachment.file, "attachment \(ImportReport.quoted(attachment.name))")
         guard let bytes = file.bytes(of: attachment) else { return }
-        try await apply([.file(.init(id, .announce(attachment, owner: send.sender, cost: 0)))], subject)
+        try await apply([Command(FileCommand(id, .announce(attachment, owner: send.sender, cost: 0)))], subject)
         guard let stage = try await client.ask(FilesRead(among: [id])).first?.stage, stage != .removed else {
             return note(.files, line: line, "\(subject) is left out: the cluster has removed it")
         }
         if stage != .stored { try await client.upload(id, bytes) }
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
-        if try await apply([.file(.init(id, .use(use)))], allowing: .limitExceeded, subject).first
+        if try await apply([Command(FileCommand(id, .use(use)))], allowing: .limitExceeded, subject).first
             == .rejected(.limitExceeded)
         {
             note(.files, line: line, "\(subject) is left out: too many messages have the same file")

@@ -143,7 +143,7 @@ package struct ImportFile: Sendable {
 
     private mutating func take(_ given: UserLine, line: Int) throws {
         let (account, name) = (try given.account(), ImportReport.quoted(given.username))
-        try Self.check(.createAccount(account))
+        try Self.check(Command(account))
         if let first = accounts[account.user] {
             let other = "\(ImportReport.quoted(first.mention.name)) in line \(first.mention.line)"
             let isSame = first.record == account
@@ -161,7 +161,7 @@ package struct ImportFile: Sendable {
 
     private mutating func take(_ given: ConversationLine, line: Int) throws {
         let head = try given.conversation()
-        try Self.check(.importConversation(head))
+        try Self.check(Command(head))
         if let first = drafts[head.id] {
             guard first.head == head else { throw Problem.invalid("duplicate conversation: see line \(first.line)") }
             return report.note(.repeated, line: line, "\(first.subject) is merged with that in line \(first.line)")

@@ -34,7 +34,7 @@ struct FileRoutes {
         let share = allowance > 0 ? max(Double(attachment.size) / Double(allowance), 1 / Self.filesPerDay) : 0
         let cost = Int64(share * Double(FileRecord.day))
 
-        switch await node.propose(.file(FileCommand(file, .announce(attachment, owner: user, cost: cost)))) {
+        switch await node.propose(Command(FileCommand(file, .announce(attachment, owner: user, cost: cost)))) {
         case .rejected(.rateLimited):
             throw Problem.rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)
         case .rejected(let rejection): throw Problem(rejection)

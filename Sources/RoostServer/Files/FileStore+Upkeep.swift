@@ -122,7 +122,7 @@ extension FileStore {
         case (.delete, _), (_, nil): try await deleteCopy(of: job.file)
         case (.forget, let record?):
             try await bucket?.delete(record.id)
-            if record.chargedUntil <= node.wall() { try await node.apply(.file(FileCommand(record.id, .forget))) }
+            if record.chargedUntil <= node.wall() { try await node.apply(FileCommand(record.id, .forget)) }
         case (.fetch, let record?):
             if await holds(record) { return }
             let outcome = await fetch(record, from: nil, for: FilePace.upkeep)?.value

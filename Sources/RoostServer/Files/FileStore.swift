@@ -101,7 +101,7 @@ package final class FileStore: Sendable {
             try await next(min(FileDirectory.blockSize, Int(record.size) - block * FileDirectory.blockSize))
         } accept: { digest in
             // Of two uploads with different bytes, only one may ever become a copy.
-            switch await node.propose(.file(FileCommand(record.id, .receive(digest: digest)))) {
+            switch await node.propose(Command(FileCommand(record.id, .receive(digest: digest)))) {
             case .rejected(.conflict): throw Problem.conflict("other bytes were already uploaded for this file")
             case .rejected(let rejection): throw Problem(rejection)
             default: received.digest = digest
@@ -112,7 +112,7 @@ package final class FileStore: Sendable {
         } else {
             try await replicate(received)
         }
-        try await node.apply(.file(FileCommand(record.id, .store)))
+        try await node.apply(FileCommand(record.id, .store))
         state.withLockedValue { $0.counts.uploadedBytes += Int(record.size) }
     }
 

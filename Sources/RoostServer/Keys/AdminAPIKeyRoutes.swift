@@ -29,7 +29,7 @@ struct AdminAPIKeyRoutes {
         }
         table.delete("/admin/apikeys/:id") { _, context in
             let key = try await key(context, among: keys())
-            try await node.apply(.changeAPIKeys(.init(end: key.id)))
+            try await node.apply(ChangeAPIKeysCommand(end: key.id))
             return .object { $0.field("status", "revoked") }
         }
     }
@@ -57,7 +57,7 @@ struct AdminAPIKeyRoutes {
         context.audit.set("\(key.auditName) scope=\(scope.name)")
         var command = command
         command.added = key
-        if case .rejected(let rejection) = await node.propose(.changeAPIKeys(command)) {
+        if case .rejected(let rejection) = await node.propose(Command(command)) {
             guard rejection == .limitExceeded else { throw Problem(rejection) }
             throw Problem.conflict("there are \(APIKey.capacity) API keys already: revoke one first")
         }

@@ -35,7 +35,7 @@ struct AdminKeyRoutes {
     }
 
     private func remove(_ id: String) async throws -> Response {
-        switch await node.propose(.removeSigningKey(.init(id: id))) {
+        switch await node.propose(Command(RemoveSigningKeyCommand(id: id))) {
         case .rejected(.notAllowed): throw Problem.conflict("this key is in use: rotate first")
         case .rejected(let rejection): throw Problem(rejection)
         default: return .object { $0.field("status", "removed") }

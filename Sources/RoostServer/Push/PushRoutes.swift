@@ -28,7 +28,7 @@ final class PushRoutes: Sendable {
             try await subscribe(device(context), subscription(request.json()), context.caller())
         }
         table.delete("/api/devices/:id/push") { [self] _, context in
-            try await node.apply(.unsubscribePush(.init(user: context.caller().user, device: device(context))))
+            try await node.apply(UnsubscribePushCommand(user: context.caller().user, device: device(context)))
             return .object { $0.field("status", "unsubscribed") }
         }
     }
@@ -47,7 +47,7 @@ final class PushRoutes: Sendable {
         }
         try await turnOn()
         let registration = RegisterDeviceCommand(user: caller.user, device: device, startAt: 0, token: caller.token)
-        let result = await node.propose(.subscribePush(.init(registration, subscription)))
+        let result = await node.propose(Command(SubscribePushCommand(registration, subscription)))
         if case .rejected(let rejection) = result {
             var problem = Problem(rejection)
             if rejection == .limitExceeded {
@@ -68,7 +68,7 @@ final class PushRoutes: Sendable {
     /// Made when it is first asked for. If two nodes make one at once, the log keeps the first.
     private func key() async throws -> ByteBuffer {
         if let setup = try await node.ask(PushSetupRead(), of: 0) { return setup.key }
-        try await node.apply(.setUpPush(PushSetup(in: 0, key: VAPIDKey().stored, isOn: false)))
+        try await node.apply(PushSetup(in: 0, key: VAPIDKey().stored, isOn: false))
         guard let setup = try await node.ask(PushSetupRead(), of: 0) else { throw Problem(Rejection.unavailable) }
         return setup.key
     }
@@ -81,8 +81,8 @@ final class PushRoutes: Sendable {
             let setups = (0..<node.configuration.partitions).map {
                 PushSetup(in: PartitionID(UInt16($0)), key: key, isOn: true)
             }
-            _ = try await concurrently(Array(setups.dropFirst())) { [node] in try await node.apply(.setUpPush($0)) }
-            try await node.apply(.setUpPush(setups[0]))
+            _ = try await concurrently(Array(setups.dropFirst())) { [node] in try await node.apply($0) }
+            try await node.apply(setups[0])
         }
         isOn.store(true, ordering: .relaxed)
     }

@@ -13,7 +13,7 @@ struct AdminReportRoutes {
         table.get("/admin/reports") { _, _ in try await list() }
         table.delete("/admin/reports/:conversation/:seq") { _, context in
             let seq = try context.seq("seq")
-            try await node.apply(.closeReports(.init(of: seq, in: context.id("conversation"))))
+            try await node.apply(CloseReportsCommand(of: seq, in: context.id("conversation")))
             return .object { $0.field("status", "closed") }
         }
     }

@@ -16,7 +16,7 @@ struct ReportRoutes {
         let report = try MessageReport(
             conversation: body.required("conversation_id"), seq: body.required("seq"), reporter: caller.user,
             reason: body.optional("reason") ?? "")
-        try await node.apply(.reportMessage(report))
+        try await node.apply(report)
         return .object { $0.field("status", "reported") }
     }
 }

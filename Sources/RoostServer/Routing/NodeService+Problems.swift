@@ -29,6 +29,11 @@ extension NodeService {
         if case .rejected(let rejection) = result { throw Problem(rejection) }
         return result
     }
+
+    @discardableResult
+    func apply(_ command: some StoredCommand) async throws(Problem) -> CommandResult {
+        try await apply(Command(command))
+    }
 }
 
 extension Problem {

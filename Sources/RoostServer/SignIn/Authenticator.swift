@@ -79,7 +79,7 @@ extension NodeService {
         let account = AccountRecord(
             user: user, username: username, passwordHash: "", role: .user, profile: UserProfile(name: name),
             createdAt: wall())
-        guard case .rejected(let rejection) = await propose(.createAccount(account)) else { return true }
+        guard case .rejected(let rejection) = await propose(Command(account)) else { return true }
         if rejection == .conflict { return false }
         // If the leader changed during the call, a conflict is reported as an unknown outcome.
         guard rejection == .unavailable, try await ask(AccountRead(user)) != nil else { throw Problem(rejection) }

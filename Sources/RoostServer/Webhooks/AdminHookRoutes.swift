@@ -29,7 +29,7 @@ struct AdminHookRoutes {
             throw Problem(.notFound, "unknown_hook", "there is no such hook; GET /admin/hooks lists their names")
         }
         _ = try await concurrently(Array(0..<node.configuration.partitions), width: 64) {
-            try await node.apply(.pauseFeed(PauseFeedCommand(hook.name, because: reason, in: PartitionID(UInt16($0)))))
+            try await node.apply(PauseFeedCommand(hook.name, because: reason, in: PartitionID(UInt16($0))))
         }
         return .object { $0.field("status", reason == nil ? "resumed" : "paused") }
     }

@@ -355,5 +355,5 @@ package final class LogWatch: @unchecked Sendable {
 }
 
 extension Command {
-    fileprivate var creating: AccountRecord? { if case .createAccount(let account) = self { account } else { nil } }
+    fileprivate var creating: AccountRecord? { self.as(AccountRecord.self) }
 }

@@ -61,7 +61,7 @@ package final class Workload {
         let users = random(3...8)
         names = (0..<users).map { "user-\($0)" }
         for name in names + Self.judged {
-            guard case .created? = propose(.createAccount(account(name, salt: "first"))) else { return false }
+            guard case .created? = propose(Command(account(name, salt: "first"))) else { return false }
         }
         let ids = names.map { UserID(foldedUsername: $0) }
         guests = Array(ids.suffix(max(1, users / 3)))
@@ -117,7 +117,7 @@ package final class Workload {
     private func make(_ id: ConversationID, _ type: ConversationType, _ members: [UserID]) -> Bool {
         let command = CreateConversationCommand(
             id: id, type: type, name: nil, creator: owner, members: members.sorted())
-        if case .conversation? = propose(.createConversation(command)) { return true }
+        if case .conversation? = propose(Command(command)) { return true }
         return false
     }
 
@@ -276,7 +276,7 @@ package final class Workload {
         let joins = random(0...1) == 0
         let looks = random(0...1) == 0
         guard let call = history.calls(.write(joins ? 1 : 0), on: .member(group, guest)) else { return }
-        let command = Command.changeMembers(
+        let command = Command(
             ChangeMembersCommand(conversation: group, actor: owner, users: [guest], action: joins ? .add : .remove))
         let newcomers = joins && newcomersSpeak ? devices.filter { $0.user == guest } : []
         cluster.ask(node) {
@@ -319,7 +319,7 @@ package final class Workload {
         let disabled = random(0...1) == 0
         guard let call = history.calls(.write(disabled ? 1 : 0), on: .disabled(user)) else { return }
         ask {
-            await $0.propose(.changeAccount(.init(user, .disabled(disabled))))
+            await $0.propose(Command(ChangeAccountCommand(user, .disabled(disabled))))
         } then: { [history] result in
             if case .done = result { history.answers(call) }
         }
@@ -356,7 +356,7 @@ package final class Workload {
         for salt in ["one", "two"] {
             let record = account(name, salt: salt)
             ask {
-                await $0.propose(.createAccount(record))
+                await $0.propose(Command(record))
             } then: { [watch, history] result in
                 guard case .created = result else { return }
                 watch.made(record)

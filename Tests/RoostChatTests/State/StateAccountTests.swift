@@ -6,47 +6,47 @@ import Testing
 @Suite struct StateAccountTests {
     @Test func aNameIsTakenOnce() {
         var machine = Machine()
-        #expect(machine.apply(.createAccount(account(1))) == .created(at: 5))
+        #expect(machine.apply(Command(account(1))) == .created(at: 5))
         #expect(machine.last.changes == [.account(account(1))])
-        #expect(machine.apply(.createAccount(account(1))) == .created(at: 5))
+        #expect(machine.apply(Command(account(1))) == .created(at: 5))
         #expect(machine.last.changes.isEmpty)
-        #expect(machine.apply(.createAccount(account(1, hash: "other"))) == .rejected(.conflict))
-        #expect(machine.apply(.createAccount(account(1, createdAt: 6))) == .rejected(.conflict))
+        #expect(machine.apply(Command(account(1, hash: "other"))) == .rejected(.conflict))
+        #expect(machine.apply(Command(account(1, createdAt: 6))) == .rejected(.conflict))
         #expect(machine.state.account(user(1)) == account(1))
-        machine.apply(.createAccount(account(0)))
+        machine.apply(Command(account(0)))
         #expect(machine.state.snapshot().accounts == [account(0), account(1)])
     }
 
     @Test func aRetryAfterDisablingIsStillTheSameAccount() {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
-        machine.apply(.changeAccount(.init(user(1), .disabled(true))))
-        #expect(machine.apply(.createAccount(account(1))) == .created(at: 5))
+        machine.apply(Command(account(1)))
+        machine.apply(Command(ChangeAccountCommand(user(1), .disabled(true))))
+        #expect(machine.apply(Command(account(1))) == .created(at: 5))
         #expect(machine.state.account(user(1))?.disabled == true)
     }
 
     @Test func lastSeenIsHiddenAndShown() {
         var machine = Machine()
-        let hide = Command.changeAccount(.init(user(1), .hidesLastSeen(true)))
+        let hide = Command(ChangeAccountCommand(user(1), .hidesLastSeen(true)))
         #expect(machine.apply(hide) == .rejected(.unknownUser))
         #expect(machine.state.rejection(of: hide, known: machine.tables) == .rejected(.unknownUser))
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         #expect(machine.apply(hide) == .done)
         #expect(machine.last.changes.count == 1 && machine.last.revoked.isEmpty)
         #expect(machine.state.lastSeen(of: user(1)) == UserLastSeen(user: user(1), isHidden: true, devices: []))
         #expect(machine.apply(hide) == .done)
         #expect(machine.last.changes.isEmpty)
-        machine.apply(.changeAccount(.init(user(1), .disabled(true))))
+        machine.apply(Command(ChangeAccountCommand(user(1), .disabled(true))))
         #expect(machine.state.account(user(1))?.hidesLastSeen == true)
-        machine.apply(.changeAccount(.init(user(1), .hidesLastSeen(false))))
+        machine.apply(Command(ChangeAccountCommand(user(1), .hidesLastSeen(false))))
         #expect(machine.state.lastSeen(of: user(1))?.isHidden == false && machine.state.lastSeen(of: user(2)) == nil)
     }
 
     @Test func aProfileChangesFieldByField() {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         func change(_ change: ProfileChange) -> CommandResult? {
-            machine.apply(.changeAccount(.init(user(1), .profile(change))))
+            machine.apply(Command(ChangeAccountCommand(user(1), .profile(change))))
         }
         #expect(change(.init(name: "Ada", meta: #"{"theme":"dark"}"#)) == .done)
         #expect(change(.init(avatar: "a.png")) == .done)
@@ -60,10 +60,10 @@ import Testing
 
     @Test func aNewPasswordEndsAllTokens() {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         let token = TokenStamp(id: .zero, generation: 0, expires: .max)
         #expect(machine.state.permits(token, of: user(1), on: nil))
-        #expect(machine.apply(.changeAccount(.init(user(1), .passwordHash("new")))) == .done)
+        #expect(machine.apply(Command(ChangeAccountCommand(user(1), .passwordHash("new")))) == .done)
         #expect(machine.state.account(user(1))?.passwordHash == "new")
         #expect(!machine.state.permits(token, of: user(1), on: nil))
         #expect(machine.last.tokensRevoked.map(\.user) == [user(1)])
@@ -71,46 +71,47 @@ import Testing
 
     @Test func aPasswordChangeDoesNotOverwriteAReset() {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
-        machine.apply(.changeAccount(.init(user(1), .passwordHash("reset"))))
+        machine.apply(Command(account(1)))
+        machine.apply(Command(ChangeAccountCommand(user(1), .passwordHash("reset"))))
         let late = AccountChange.passwordHash("stolen", replacing: account(1).passwordHash)
-        #expect(machine.apply(.changeAccount(.init(user(1), late))) == .rejected(.tokenRevoked))
-        #expect(machine.apply(.changeAccount(.init(user(1), .passwordHash("own", replacing: "reset")))) == .done)
+        #expect(machine.apply(Command(ChangeAccountCommand(user(1), late))) == .rejected(.tokenRevoked))
+        #expect(
+            machine.apply(Command(ChangeAccountCommand(user(1), .passwordHash("own", replacing: "reset")))) == .done)
     }
 
     @Test func aDeletedAccountKeepsItsNameAlone() {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
-        machine.apply(.changeAccount(.init(user(1), .profile(.init(name: "Ada")))))
-        machine.apply(.changeAccount(.init(user(1), .block(user(2)))))
+        machine.apply(Command(account(1)))
+        machine.apply(Command(ChangeAccountCommand(user(1), .profile(.init(name: "Ada")))))
+        machine.apply(Command(ChangeAccountCommand(user(1), .block(user(2)))))
         let token = TokenStamp(id: .zero, generation: 0, expires: .max)
-        #expect(machine.apply(.changeAccount(.init(user(1), .deleted(.removeMessages)))) == .done)
+        #expect(machine.apply(Command(ChangeAccountCommand(user(1), .deleted(.removeMessages)))) == .done)
         #expect(machine.last.revoked == [user(1)] && !machine.state.permits(token, of: user(1), on: nil))
         machine.restart()
         let left = machine.state.account(user(1))
         #expect(left?.username == account(1).username && left?.passwordHash == "" && left?.disabled == true)
         #expect(left?.profile == UserProfile() && left?.blocked == [] && left?.reachability == .nobody)
         #expect(machine.state.cleanups == [user(1): .removeMessages])
-        machine.apply(.changeAccount(.init(user(1), .cleanedUp)))
+        machine.apply(Command(ChangeAccountCommand(user(1), .cleanedUp)))
         #expect(machine.state.cleanups.isEmpty)
         machine.restart()
         for change in [AccountChange.disabled(false), .passwordHash("new"), .profile(.init(name: "Eve"))] {
-            #expect(machine.apply(.changeAccount(.init(user(1), change))) == .rejected(.unknownUser))
+            #expect(machine.apply(Command(ChangeAccountCommand(user(1), change))) == .rejected(.unknownUser))
         }
-        #expect(machine.apply(.createAccount(account(1))) == .rejected(.conflict))
+        #expect(machine.apply(Command(account(1))) == .rejected(.conflict))
     }
 
     @Test func soManyMayBeBlocked() {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         func block(_ number: UInt64) -> CommandResult? {
-            machine.apply(.changeAccount(.init(user(1), .block(user(number)))))
+            machine.apply(Command(ChangeAccountCommand(user(1), .block(user(number)))))
         }
         #expect(block(1) == .rejected(.invalid))
         for number in (2...1_001 as ClosedRange<UInt64>).reversed() { #expect(block(number) == .done) }
         #expect(block(1_002) == .rejected(.limitExceeded) && block(500) == .done)
         #expect(machine.state.account(user(1))?.blocked == (2...1_001).map { user($0) })
-        machine.apply(.changeAccount(.init(user(1), .unblock(user(2)))))
+        machine.apply(Command(ChangeAccountCommand(user(1), .unblock(user(2)))))
         #expect(block(1_002) == .done)
     }
 
@@ -156,37 +157,37 @@ import Testing
 
     @Test func disablingRevokes() {
         var machine = Machine()
-        #expect(machine.apply(.changeAccount(.init(user(1), .disabled(true)))) == .rejected(.unknownUser))
+        #expect(machine.apply(Command(ChangeAccountCommand(user(1), .disabled(true)))) == .rejected(.unknownUser))
         #expect(machine.last.revoked.isEmpty)
-        machine.apply(.createAccount(account(1)))
-        #expect(machine.apply(.changeAccount(.init(user(1), .disabled(true)))) == .done)
+        machine.apply(Command(account(1)))
+        #expect(machine.apply(Command(ChangeAccountCommand(user(1), .disabled(true)))) == .done)
         #expect(machine.last.revoked == [user(1)] && machine.last.changes.count == 1)
-        #expect(machine.apply(.changeAccount(.init(user(1), .disabled(true)))) == .done)
+        #expect(machine.apply(Command(ChangeAccountCommand(user(1), .disabled(true)))) == .done)
         #expect(machine.last.revoked == [user(1)] && machine.last.changes.isEmpty)
-        #expect(machine.apply(.changeAccount(.init(user(1), .disabled(false)))) == .done)
+        #expect(machine.apply(Command(ChangeAccountCommand(user(1), .disabled(false)))) == .done)
         #expect(machine.last.revoked.isEmpty && machine.state.account(user(1))?.disabled == false)
     }
 
     @Test func tokensOfBeforeDisablingNeverHoldAgain() {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         let token = TokenStamp(id: UUID128(high: 1, low: 1), generation: 0, expires: 1_000)
         #expect(machine.state.permits(token, of: user(1), on: nil))
-        machine.apply(.changeAccount(.init(user(1), .disabled(true))))
-        machine.apply(.changeAccount(.init(user(1), .disabled(false))))
+        machine.apply(Command(ChangeAccountCommand(user(1), .disabled(true))))
+        machine.apply(Command(ChangeAccountCommand(user(1), .disabled(false))))
         #expect(!machine.state.permits(token, of: user(1), on: nil))
         #expect(
-            machine.apply(.registerDevice(.init(user: user(1), device: device(1), startAt: 0, token: token)))
+            machine.apply(Command(RegisterDeviceCommand(user: user(1), device: device(1), startAt: 0, token: token)))
                 == .rejected(.tokenRevoked))
     }
 
     @Test func devicesRegisterOnceAndKeepTheirStart() {
         var machine = Machine(limits: StateLimits(devicesPerUser: 2))
         func register(_ number: UInt64, startAt: Int64 = 0) -> Command {
-            .registerDevice(.init(user: user(1), device: device(number), startAt: startAt))
+            Command(RegisterDeviceCommand(user: user(1), device: device(number), startAt: startAt))
         }
         #expect(machine.apply(register(1)) == .rejected(.unknownUser))
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         #expect(machine.apply(register(2, startAt: 70), stamp: 9) == .done)
         #expect(machine.apply(register(2, startAt: 80), stamp: 10) == .done)
         #expect(machine.state.rejection(of: register(2), known: machine.tables) == nil)
@@ -196,13 +197,13 @@ import Testing
         #expect(
             machine.state.devices(of: user(1)).last
                 == DeviceRecord(user: user(1), device: device(2), startAt: 70, createdAt: 9, seenAt: 10))
-        machine.apply(.changeAccount(.init(user(1), .disabled(true))))
+        machine.apply(Command(ChangeAccountCommand(user(1), .disabled(true))))
         #expect(machine.apply(register(2)) == .rejected(.accountDisabled))
     }
 
     @Test func signingKeysOfPartitionZero() {
         func key(_ id: String, _ secret: String = "s") -> Command {
-            .addSigningKey(SigningKey(id: id, secret: ByteBuffer(string: secret), createdAt: 1))
+            Command(SigningKey(id: id, secret: ByteBuffer(string: secret), createdAt: 1))
         }
         var elsewhere = Machine(partition: 1)
         #expect(elsewhere.apply(key("a")) == .rejected(.invalid))

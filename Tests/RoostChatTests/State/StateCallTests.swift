@@ -17,13 +17,13 @@ import Testing
     }
 
     private func change(_ action: MembershipAction) -> Command {
-        .changeMembers(ChangeMembersCommand(conversation: group(1), actor: ada, users: [bob], action: action))
+        Command(ChangeMembersCommand(conversation: group(1), actor: ada, users: [bob], action: action))
     }
 
     private func makeMachine(callsRemembered: Int = 1024) -> Machine {
         var machine = Machine(limits: StateLimits(callsRemembered: callsRemembered))
         machine.apply(
-            .createConversation(
+            Command(
                 CreateConversationCommand(id: group(1), type: .group, name: nil, creator: ada, members: [])))
         return machine
     }
@@ -55,11 +55,11 @@ import Testing
         var machine = makeMachine()
         let make = call(
             3,
-            .createConversation(
+            Command(
                 CreateConversationCommand(id: group(2), type: .group, name: "n", creator: ada, members: [bob])))
         #expect(machine.apply(make) == machine.state.conversation(group(2)).map(CommandResult.conversation))
         machine.apply(
-            .changeMembers(ChangeMembersCommand(conversation: group(2), actor: ada, users: [bob], action: .remove)))
+            Command(ChangeMembersCommand(conversation: group(2), actor: ada, users: [bob], action: .remove)))
         let again = machine.apply(make)
         #expect(again == machine.state.conversation(group(2)).map(CommandResult.conversation))
         #expect(again != nil && machine.state.members(of: group(2)) == [ada])

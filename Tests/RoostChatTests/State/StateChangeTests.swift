@@ -9,7 +9,7 @@ struct StateChangeTests {
     private func machine() -> Machine {
         var machine = Machine()
         machine.apply(
-            .createConversation(
+            Command(
                 CreateConversationCommand(
                     id: group(1), type: .group, name: nil, creator: user(1), members: [user(2), user(3)])))
         return machine
@@ -84,7 +84,7 @@ struct StateChangeTests {
         #expect(read(user(1)) == 1 && read(user(2)) == 2 && read(user(3)) == 0)
         func mark(_ seq: UInt64) {
             machine.apply(
-                .advanceCursors(
+                Command(
                     AdvanceCursorsCommand([
                         CursorAdvance(user: user(3), device: .reader, conversation: group(1), seq: seq)
                     ])))

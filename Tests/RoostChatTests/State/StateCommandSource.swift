@@ -19,16 +19,17 @@ struct StateCommandSource {
         let command: Command =
             switch number(100) {
             case 0..<50: .send(send())
-            case 50..<60: .createConversation(creation())
-            case 60..<80: .changeMembers(change())
-            case 80..<88: .advanceCursors(.init((0..<number(4)).map { _ in advance() }))
-            case 88..<89: .seeDevices(.init([sighting()]))
-            case 89..<91: .forgetDevices(.init([sighting()]))
-            case 91..<92: chance(50) ? .dropCursors(.init([sighting()])) : floors()
-            case 92..<94: .createAccount(account(number(3), createdAt: chance(80) ? 5 : 6))
-            case 94..<95: .registerDevice(.init(user: someUser(), device: someDevice(), startAt: Int64(number(9))))
+            case 50..<60: Command(creation())
+            case 60..<80: Command(change())
+            case 80..<88: Command(AdvanceCursorsCommand((0..<number(4)).map { _ in advance() }))
+            case 88..<89: Command(SeeDevicesCommand([sighting()]))
+            case 89..<91: Command(ForgetDevicesCommand([sighting()]))
+            case 91..<92: chance(50) ? Command(DropCursorsCommand([sighting()])) : floors()
+            case 92..<94: Command(account(number(3), createdAt: chance(80) ? 5 : 6))
+            case 94..<95:
+                Command(RegisterDeviceCommand(user: someUser(), device: someDevice(), startAt: Int64(number(9))))
             case 95..<97: tokens()
-            case 97..<98: .changeAccount(.init(someUser(), .disabled(chance(50))))
+            case 97..<98: Command(ChangeAccountCommand(someUser(), .disabled(chance(50))))
             default: keys()
             }
         let (call, called) = identified(command)
@@ -38,9 +39,9 @@ struct StateCommandSource {
     private mutating func keys() -> Command {
         let id = "k\(number(4))"
         return switch number(4) {
-        case 0: .activateSigningKey(.init(id: id))
-        case 1: .removeSigningKey(.init(id: id))
-        default: .addSigningKey(SigningKey(id: id, secret: ByteBuffer(integer: number(2)), createdAt: 1))
+        case 0: Command(ActivateSigningKeyCommand(id: id))
+        case 1: Command(RemoveSigningKeyCommand(id: id))
+        default: Command(SigningKey(id: id, secret: ByteBuffer(integer: number(2)), createdAt: 1))
         }
     }
 
@@ -48,10 +49,12 @@ struct StateCommandSource {
         let token = TokenStamp(
             id: UUID128(high: 9, low: number(30)), generation: number(4), expires: Int64(number(2)))
         return switch number(5) {
-        case 0: .revokeTokens(.init(user: someUser(), chance(20) ? .all : .token(token)))
-        case 1: .revokeTokens(.init(user: someUser(), .device(someDevice(), keeping: chance(50) ? token.id : nil)))
+        case 0: Command(RevokeTokensCommand(user: someUser(), chance(20) ? .all : .token(token)))
+        case 1:
+            Command(RevokeTokensCommand(user: someUser(), .device(someDevice(), keeping: chance(50) ? token.id : nil)))
         default:
-            .registerDevice(.init(user: someUser(), device: someDevice(), startAt: Int64(number(9)), token: token))
+            Command(
+                RegisterDeviceCommand(user: someUser(), device: someDevice(), startAt: Int64(number(9)), token: token))
         }
     }
 
@@ -124,7 +127,7 @@ struct StateCommandSource {
 
     private mutating func floors() -> Command {
         let raises = [FloorRaise(conversation: someGroup(), seq: number(30))]
-        return chance(60) ? .raiseFloors(.init(raises)) : .raiseIDFloors(.init(raises))
+        return chance(60) ? Command(RaiseFloorsCommand(raises)) : Command(RaiseIDFloorsCommand(raises))
     }
 
     private mutating func sighting() -> DeviceSighting {

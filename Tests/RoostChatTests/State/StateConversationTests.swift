@@ -185,7 +185,7 @@ import Testing
         machine.create(group(1), by: user(1), with: (2...5).map(user))
         machine.change(group(1), .promote, [user(2), user(3)], by: user(1))
         let before = machine.state.snapshot()
-        let command = Command.changeMembers(
+        let command = Command(
             ChangeMembersCommand(
                 conversation: group(1), actor: user(actor), users: users.map(user), action: action))
         #expect(machine.state.rejection(of: command, known: machine.tables) == refusal.map(CommandResult.rejected))

@@ -22,9 +22,11 @@ import Testing
     @Test func cursorsOnlyGoForwardAndNeverBeyondTheHead() {
         var machine = machine()
         #expect(machine.state.cursor(b, device(1), group(1)) == nil)
-        #expect(machine.apply(.advanceCursors(.init([advance(b, 1, 3), advance(b, 1, 2), advance(b, 2, 4)]))) == .done)
+        #expect(
+            machine.apply(Command(AdvanceCursorsCommand([advance(b, 1, 3), advance(b, 1, 2), advance(b, 2, 4)])))
+                == .done)
         #expect(machine.last.changes == [.cursor(advance(b, 1, 3)), .cursor(advance(b, 2, 4))])
-        machine.apply(.advanceCursors(.init([advance(b, 1, 3), advance(b, 1, 6)])))
+        machine.apply(Command(AdvanceCursorsCommand([advance(b, 1, 3), advance(b, 1, 6)])))
         #expect(machine.last.changes.isEmpty)
         #expect(machine.state.cursor(b, device(1), group(1)) == 3)
         #expect(machine.state.cursor(a, device(1), group(1)) == nil)
@@ -32,17 +34,18 @@ import Testing
 
     @Test func strangersAndUnknownConversationsArePassedOver() {
         var machine = machine()
-        machine.apply(.advanceCursors(.init([advance(user(9), 1, 1), advance(b, 1, 1, group(9)), advance(b, 1, 1)])))
+        machine.apply(
+            Command(AdvanceCursorsCommand([advance(user(9), 1, 1), advance(b, 1, 1, group(9)), advance(b, 1, 1)])))
         #expect(machine.last.changes == [.cursor(advance(b, 1, 1))])
         machine.change(group(1), .remove, [b], by: a)
-        machine.apply(.advanceCursors(.init([advance(b, 1, 4)])))
+        machine.apply(Command(AdvanceCursorsCommand([advance(b, 1, 4)])))
         #expect(machine.state.cursor(b, device(1), group(1)) == 4)
     }
 
     @Test func cursorsOfAConversationAreSorted() {
         var machine = machine()
         let unsorted = [advance(b, 9, 1), advance(b, 2, 2), advance(a, 5, 3)]
-        machine.apply(.advanceCursors(.init(unsorted)))
+        machine.apply(Command(AdvanceCursorsCommand(unsorted)))
         let own = CursorAdvance(user: a, device: .reader, conversation: group(1), seq: 5)
         #expect(machine.state.cursors(of: group(1)) == [own] + unsorted.reversed())
         #expect(machine.state.cursors(of: group(2)) == [])
@@ -59,9 +62,9 @@ import Testing
         }
         #expect(unread(1) == [[0, 0, 1], [1, 0, 5]])
         #expect(unread(1, initial: 2) == [[1, 2, 5]])
-        machine.apply(.advanceCursors(.init([advance(b, 1, 4)])))
+        machine.apply(Command(AdvanceCursorsCommand([advance(b, 1, 4)])))
         #expect(unread(1) == [[0, 0, 1], [1, 4, 5]])
-        machine.apply(.advanceCursors(.init([advance(b, 1, 5)])))
+        machine.apply(Command(AdvanceCursorsCommand([advance(b, 1, 5)])))
         #expect(unread(1) == [[0, 0, 1]])
         #expect(unread(2) == [[0, 0, 1], [1, 0, 5]])
         machine.change(group(1), .remove, [b], by: a)
@@ -80,8 +83,8 @@ import Testing
         let c = user(3)
         machine.send(1, to: group(1), from: a)
         machine.send(2, to: group(1), from: a)
-        machine.apply(.advanceCursors(.init([advance(b, 1, 1)])))
-        machine.apply(.advanceCursors(.init([advance(b, 1, 2), advance(a, 1, 1)])))
+        machine.apply(Command(AdvanceCursorsCommand([advance(b, 1, 1)])))
+        machine.apply(Command(AdvanceCursorsCommand([advance(b, 1, 2), advance(a, 1, 1)])))
         machine.change(group(1), .add, [c], by: a)
         machine.change(group(1), .remove, [c], by: a)
         let changes = StateChange.coalesced(machine.output.changes)

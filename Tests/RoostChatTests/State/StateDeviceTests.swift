@@ -8,7 +8,7 @@ import Testing
     private let ada = user(1)
 
     private func register(_ number: UInt64, startAt: Int64 = 0) -> Command {
-        .registerDevice(.init(user: ada, device: device(number), startAt: startAt))
+        Command(RegisterDeviceCommand(user: ada, device: device(number), startAt: startAt))
     }
 
     private func sighting(_ number: UInt64, _ seenAt: Int64) -> DeviceSighting {
@@ -17,7 +17,7 @@ import Testing
 
     private func machine() -> Machine {
         var machine = Machine(limits: StateLimits(devicesPerUser: 2, deviceExpiry: 30 * Self.day))
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         machine.apply(register(1, startAt: 5), stamp: 1 * Self.day)
         machine.apply(register(2), stamp: 2 * Self.day)
         return machine
@@ -39,20 +39,20 @@ import Testing
         #expect(machine.apply(register(1, startAt: 9), stamp: 20 * Self.day) == .done)
         let record = machine.state.devices(of: ada).first
         #expect(record?.seenAt == 20 * Self.day && record?.startAt == 5 && record?.createdAt == 1 * Self.day)
-        machine.apply(.seeDevices(.init([sighting(2, 0), sighting(9, 0)])), stamp: 25 * Self.day)
+        machine.apply(Command(SeeDevicesCommand([sighting(2, 0), sighting(9, 0)])), stamp: 25 * Self.day)
         #expect(machine.state.devices(of: ada).map(\.seenAt) == [20 * Self.day, 25 * Self.day])
         // A clock that went back takes nothing away.
-        machine.apply(.seeDevices(.init([sighting(2, 0)])), stamp: 3 * Self.day)
+        machine.apply(Command(SeeDevicesCommand([sighting(2, 0)])), stamp: 3 * Self.day)
         #expect(machine.state.devices(of: ada).last?.seenAt == 25 * Self.day)
     }
 
     @Test func oneSeenMeanwhileStays() {
         var machine = machine()
-        machine.apply(.seeDevices(.init([sighting(1, 0)])), stamp: 31 * Self.day)
+        machine.apply(Command(SeeDevicesCommand([sighting(1, 0)])), stamp: 31 * Self.day)
         machine.apply(
-            .forgetDevices(.init([sighting(1, 1 * Self.day), sighting(2, 2 * Self.day)])), stamp: 33 * Self.day)
+            Command(ForgetDevicesCommand([sighting(1, 1 * Self.day), sighting(2, 2 * Self.day)])), stamp: 33 * Self.day)
         #expect(machine.state.devices(of: ada).map(\.device) == [device(1)])
-        machine.apply(.forgetDevices(.init([sighting(1, .max)])), stamp: 33 * Self.day)
+        machine.apply(Command(ForgetDevicesCommand([sighting(1, .max)])), stamp: 33 * Self.day)
         #expect(machine.state.devices(of: ada).isEmpty && machine.last.forgotten.count == 1)
     }
 
@@ -62,10 +62,12 @@ import Testing
         for number in UInt64(1)...3 { machine.send(number, to: group(1), from: ada) }
         for number in UInt64(1)...2 {
             machine.apply(
-                .advanceCursors(
-                    .init([CursorAdvance(user: ada, device: device(number), conversation: group(1), seq: 2)])))
+                Command(
+                    AdvanceCursorsCommand([
+                        CursorAdvance(user: ada, device: device(number), conversation: group(1), seq: 2)
+                    ])))
         }
-        machine.apply(.dropCursors(.init([sighting(1, 0)])))
+        machine.apply(Command(DropCursorsCommand([sighting(1, 0)])))
         #expect(machine.state.cursors(of: group(1)).map(\.device) == [.reader, device(2)])
         #expect(machine.state.cursor(ada, device(1), group(1)) == nil)
         let dropped = StateChange.cursorsDropped([ada: [device(1)]])
@@ -80,9 +82,9 @@ import Testing
         let creation = CreateConversationCommand(
             id: group(1), type: .group, name: nil, creator: ada, members: [user(2), user(3)])
         let commands: [Command] =
-            [.createAccount(account(1)), .createConversation(creation)] + (UInt64(1)...4).map { register($0) }
+            [Command(account(1)), Command(creation)] + (UInt64(1)...4).map { register($0) }
             + [
-                .changeMembers(
+                Command(
                     ChangeMembersCommand(conversation: group(1), actor: ada, users: [user(4)], action: .add))
             ]
         for command in commands {

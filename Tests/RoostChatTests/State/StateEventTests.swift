@@ -18,7 +18,7 @@ import Testing
         #expect(kinds == [])
         machine.change(group(1), .remove, [ada], by: ada)
         #expect(kinds == [.members(MembersChange(removed: [ada], roles: [RoleChange(user: bob, role: .owner)]))])
-        machine.apply(.changeConversation(.init(group(1), by: bob, name: "Tea")))
+        machine.apply(Command(ChangeConversationCommand(group(1), by: bob, name: "Tea")))
         #expect(kinds == [.conversation(name: "Tea", avatar: nil)])
         #expect(
             (1...3).map { machine.state.readers(of: group(1), $0) } == [
@@ -62,7 +62,7 @@ import Testing
         machine.restart()
         let refusal = machine.apply(hide(last))
         #expect(refusal == .rejected(.limitExceeded))
-        machine.apply(.setMemberSettings(.init(group(1), of: bob, clearedTo: 1)))
+        machine.apply(Command(SetMemberSettingsCommand(group(1), of: bob, clearedTo: 1)))
         machine.apply(hide(last))
         #expect(machine.state.readers(of: group(1), last) == [ada])
     }

@@ -20,7 +20,7 @@ import Testing
             machine.apply(.send(send), stamp: seconds * 1_000_000)
         }
         func set(_ ttl: UInt32) -> CommandResult? {
-            machine.apply(.changeConversation(.init(group(1), by: user(1), ttl: ttl)))
+            machine.apply(Command(ChangeConversationCommand(group(1), by: user(1), ttl: ttl)))
         }
         try send(1, at: 1)
         #expect(expiry(machine) == 0)
@@ -45,7 +45,7 @@ import Testing
         let direct = ConversationID(direct: user(1), user(2))
         machine.create(direct, .direct, by: user(1), with: [user(2)])
         func set(_ id: ConversationID, by number: UInt64, _ ttl: UInt32, name: String?? = nil) -> CommandResult? {
-            machine.apply(.changeConversation(.init(id, by: user(number), name: name, ttl: ttl)))
+            machine.apply(Command(ChangeConversationCommand(id, by: user(number), name: name, ttl: ttl)))
         }
         #expect(set(group(1), by: 1, 60) == .done && set(group(1), by: 2, 60) == .rejected(.notAllowed))
         #expect(set(group(1), by: 1, 4) == .rejected(.invalid))

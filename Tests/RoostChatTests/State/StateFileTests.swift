@@ -4,7 +4,9 @@ import Testing
 
 @Suite struct StateFileTests {
     private func file(_ number: UInt64) -> FileID { FileID(UUID128(high: 0xf000, low: number)) }
-    private func step(_ step: FileCommand.Step, of number: UInt64 = 1) -> Command { .file(.init(file(number), step)) }
+    private func step(_ step: FileCommand.Step, of number: UInt64 = 1) -> Command {
+        Command(FileCommand(file(number), step))
+    }
     private func use(_ number: UInt64, at time: Int64 = 0) -> FileUse {
         FileUse(conversation: group(1), sender: user(1), message: message(number), claimedAt: time)
     }

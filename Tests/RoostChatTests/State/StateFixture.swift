@@ -99,7 +99,7 @@ struct Machine {
         name: String? = nil
     ) -> CommandResult? {
         apply(
-            .createConversation(
+            Command(
                 CreateConversationCommand(id: id, type: type, name: name, creator: creator, members: members)))
     }
 
@@ -108,7 +108,7 @@ struct Machine {
         _ conversation: ConversationID, _ action: MembershipAction, _ users: [UserID], by actor: UserID
     ) -> CommandResult? {
         apply(
-            .changeMembers(
+            Command(
                 ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: action)))
     }
 

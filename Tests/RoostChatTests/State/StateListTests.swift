@@ -37,7 +37,7 @@ import Testing
         var machine = Machine()
         for number in 1...9 as ClosedRange<UInt64> {
             machine.apply(
-                .createConversation(
+                Command(
                     CreateConversationCommand(
                         id: group(number), type: .group, name: nil, creator: victim, members: [friend])),
                 stamp: Int64(number) * 10)

@@ -39,8 +39,8 @@ import Testing
 
     @Test func anEntryOfVersionOneKeepsItsResult() throws {
         var machine = machine(.channel)
-        let leaving = Command.changeMembers(.init(conversation: group(1), actor: ada, users: [ada], action: .remove))
-        let archiving = Command.setMemberSettings(.init(group(1), of: ada, isArchived: true))
+        let leaving = Command(ChangeMembersCommand(conversation: group(1), actor: ada, users: [ada], action: .remove))
+        let archiving = Command(SetMemberSettingsCommand(group(1), of: ada, isArchived: true))
         let stored = try [leaving, archiving].map { try Command.decoded(#require($0.spoken(in: 1)).encoded) }
         #expect(stored.map(\.since) == [1, 1] && stored.map { $0.encoded.readableBytesView.first } == [6, 22])
         #expect(stored.map { machine.apply($0) } == [.done, .rejected(.unknownConversation)])
@@ -72,7 +72,9 @@ import Testing
         machine.send(1, to: group(1), from: ada)
         machine.change(group(1), .remove, [bob], by: ada)
         machine.send(2, to: group(1), from: ada)
-        #expect(machine.apply(.setMemberSettings(.init(group(1), of: bob, isArchived: true, clearedTo: 99))) == .done)
+        #expect(
+            machine.apply(Command(SetMemberSettingsCommand(group(1), of: bob, isArchived: true, clearedTo: 99)))
+                == .done)
         machine.restart()
         #expect(machine.state.settings(ofFormer: bob, in: group(1)) == MemberSettings(isArchived: true, clearedTo: 2))
         #expect(machine.state.readable(bob, group(1), after: 0).isEmpty)

@@ -92,7 +92,7 @@ import Testing
             let context: Comment = "seed \(seed) step \(step): \(stamped.command)"
             if let expected {
                 #expect(result == expected, context)
-            } else if stamped.call == nil, case .createConversation(let command) = stamped.command {
+            } else if stamped.call == nil, let command = stamped.command.as(CreateConversationCommand.self) {
                 #expect(result == machine.state.conversation(command.id).map(CommandResult.conversation), context)
             }
             if step % 7 == 0 { machine.flush() }

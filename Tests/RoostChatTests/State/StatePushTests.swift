@@ -9,15 +9,15 @@ import Testing
     }
 
     private static func subscribe(_ number: UInt64, _ text: String) -> Command {
-        .subscribePush(
-            .init(
+        Command(
+            SubscribePushCommand(
                 RegisterDeviceCommand(user: user(1), device: device(number), startAt: 0, token: token(number)),
                 PushSubscription(.webhook, token: text)))
     }
 
     private func subscribed(after commands: Command...) -> [PushRecipient.Device] {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         machine.apply(Self.subscribe(1, "one"), stamp: 10)
         machine.apply(Self.subscribe(2, "two"), stamp: 10)
         for command in commands { machine.apply(command, stamp: 20) }
@@ -26,18 +26,18 @@ import Testing
     }
 
     @Test func signingOutEndsASubscription() {
-        let logout = Command.revokeTokens(.init(user: user(1), .token(Self.token(1))))
+        let logout = Command(RevokeTokensCommand(user: user(1), .token(Self.token(1))))
         #expect(subscribed(after: logout, Self.subscribe(1, "late")).map(\.id) == [device(2)])
-        let removal = Command.revokeTokens(.init(user: user(1), .device(device(2), keeping: nil)))
+        let removal = Command(RevokeTokensCommand(user: user(1), .device(device(2), keeping: nil)))
         #expect(subscribed(after: removal).map(\.id) == [device(1)])
-        #expect(subscribed(after: .revokeTokens(.init(user: user(1), .all))).isEmpty)
-        #expect(subscribed(after: .changeAccount(.init(user(1), .passwordHash("new")))).isEmpty)
-        #expect(subscribed(after: .changeAccount(.init(user(1), .disabled(true)))).isEmpty)
-        #expect(subscribed(after: .changeAccount(.init(user(1), .hidesLastSeen(true)))).count == 2)
+        #expect(subscribed(after: Command(RevokeTokensCommand(user: user(1), .all))).isEmpty)
+        #expect(subscribed(after: Command(ChangeAccountCommand(user(1), .passwordHash("new")))).isEmpty)
+        #expect(subscribed(after: Command(ChangeAccountCommand(user(1), .disabled(true)))).isEmpty)
+        #expect(subscribed(after: Command(ChangeAccountCommand(user(1), .hidesLastSeen(true)))).count == 2)
     }
 
     @Test func aNewTokenKeepsWhatIsOwedAndOutlivesTheRejectionOfTheOld() {
-        let rejection = Command.unsubscribePush(.init(user: user(1), device: device(1), token: "one"))
+        let rejection = Command(UnsubscribePushCommand(user: user(1), device: device(1), token: "one"))
         #expect(subscribed(after: rejection).map(\.id) == [device(2)])
         let renewed = subscribed(after: Self.subscribe(1, "new"), rejection).first?.subscription
         #expect(renewed == PushSubscription(.webhook, token: "new", since: 10))
@@ -50,7 +50,7 @@ import Testing
     @Test func theFirstKeyStays() {
         var machine = Machine()
         for (key, isOn) in [("a", false), ("b", true), ("c", false)] {
-            machine.apply(.setUpPush(PushSetup(in: 0, key: ByteBuffer(string: key), isOn: isOn)))
+            machine.apply(Command(PushSetup(in: 0, key: ByteBuffer(string: key), isOn: isOn)))
         }
         #expect(machine.state.pushSetup == PushSetup(in: 0, key: ByteBuffer(string: "a"), isOn: true))
     }
@@ -60,10 +60,12 @@ import Testing
         machine.create(group(1), by: user(1), with: [user(2)])
         let target = PushTarget(conversation: group(1), user: user(1), device: device(1))
         machine.apply(
-            .advancePushMarks(
-                .init([PushMark(target, settled: 5, shown: 4), PushMark(target, settled: 2, cleared: 1)])))
+            Command(
+                AdvancePushMarksCommand([
+                    PushMark(target, settled: 5, shown: 4), PushMark(target, settled: 2, cleared: 1),
+                ])))
         #expect(machine.state.pushMark(target) == PushMark(target, settled: 5, shown: 4, cleared: 1))
-        machine.apply(.dropCursors(.init([DeviceSighting(user: user(1), device: device(1), seenAt: 0)])))
+        machine.apply(Command(DropCursorsCommand([DeviceSighting(user: user(1), device: device(1), seenAt: 0)])))
         #expect(
             machine.last.changes == [.cursorsDropped([target.user: [target.device]])]
                 && machine.state.snapshot().pushMarks.isEmpty)

@@ -58,8 +58,8 @@ struct StateReference {
         if let identity = stamped.call { return call(identity, stamped.command, index, stamped.stamp) }
         return switch stamped.command {
         case .send(let command): send(command, index, stamped.stamp)
-        case .createConversation(let command): create(command)
-        case .changeMembers(let command): change(command, stamped.stamp)
+        case .other(let command as CreateConversationCommand): create(command)
+        case .other(let command as ChangeMembersCommand): change(command, stamped.stamp)
         default: other(stamped.command)
         }
     }
@@ -84,8 +84,8 @@ struct StateReference {
 
     private mutating func other(_ command: Command) -> CommandResult? {
         switch command {
-        case .raiseFloors(let command): raise(command.raises)
-        case .raiseIDFloors(let command): raiseIDs(command.raises)
+        case .other(let command as RaiseFloorsCommand): raise(command.raises)
+        case .other(let command as RaiseIDFloorsCommand): raiseIDs(command.raises)
         default: break
         }
         return nil

@@ -13,8 +13,8 @@ import Testing
     private func machine() -> Machine {
         var machine = Machine()
         for number in UInt64(1)...2 {
-            machine.apply(.createAccount(account(number)))
-            machine.apply(.registerDevice(.init(user: user(number), device: device(1), startAt: 0)), stamp: 1)
+            machine.apply(Command(account(number)))
+            machine.apply(Command(RegisterDeviceCommand(user: user(number), device: device(1), startAt: 0)), stamp: 1)
         }
         machine.create(group(1), by: a, with: [b])
         for number in UInt64(1)...10 { machine.send(number, to: group(1), from: a, stamp: Int64(number) * 100) }
@@ -22,11 +22,14 @@ import Testing
     }
 
     private func raise(_ seq: UInt64) -> Command {
-        .raiseFloors(.init([FloorRaise(conversation: group(1), seq: seq), FloorRaise(conversation: group(9), seq: 5)]))
+        Command(
+            RaiseFloorsCommand([
+                FloorRaise(conversation: group(1), seq: seq), FloorRaise(conversation: group(9), seq: 5),
+            ]))
     }
 
     private func forget(_ seq: UInt64) -> Command {
-        .raiseIDFloors(.init([FloorRaise(conversation: group(1), seq: seq)]))
+        Command(RaiseIDFloorsCommand([FloorRaise(conversation: group(1), seq: seq)]))
     }
 
     @Test func whatIsBelowTheFloorIsRead() {
@@ -113,7 +116,10 @@ import Testing
         }
         func acknowledge(_ user: UserID, _ seq: UInt64) {
             machine.apply(
-                .advanceCursors(.init([CursorAdvance(user: user, device: device(1), conversation: group(1), seq: seq)]))
+                Command(
+                    AdvanceCursorsCommand([
+                        CursorAdvance(user: user, device: device(1), conversation: group(1), seq: seq)
+                    ]))
             )
         }
         #expect(machine.state.readers(of: group(1), aboveFloorThrough: 3) == [a, b])

@@ -102,32 +102,32 @@ import Testing
 
     @Test func decidedWhenApplied() {
         var machine = Machine()
-        #expect(machine.apply(.changeRing(.leaveAt(version: 1, "node-1"))) == .rejected(.unavailable))
-        #expect(machine.apply(.foundRing(founding)) == .done)
+        #expect(machine.apply(Command(RingChange.leaveAt(version: 1, "node-1"))) == .rejected(.unavailable))
+        #expect(machine.apply(Command(founding)) == .done)
         #expect(machine.last.ring == founding && machine.last.changes == [.ring(founding)])
         // A second founding changes nothing.
-        #expect(machine.apply(.foundRing(Ring(version: 1, members: []))) == .done)
+        #expect(machine.apply(Command(Ring(version: 1, members: []))) == .done)
         #expect(machine.last.ring == nil && machine.state.ring == founding)
-        #expect(machine.apply(.changeRing(.join(member(4)))) == .done)
+        #expect(machine.apply(Command(RingChange.join(member(4)))) == .done)
         #expect(machine.last.ring?.version == 2)
-        #expect(machine.apply(.changeRing(.join(member(4)))) == .done)
+        #expect(machine.apply(Command(RingChange.join(member(4)))) == .done)
         #expect(machine.last.changes.isEmpty)
-        #expect(machine.apply(.changeRing(.remove("node-7"))) == .rejected(.invalid))
+        #expect(machine.apply(Command(RingChange.remove("node-7"))) == .rejected(.invalid))
         #expect(machine.state.snapshot().ring?.version == 2)
     }
 
     /// The end of the log was lost for good, and the nodes heard what stood there.
     @Test func aNewerRingThanTheLogHasIsTaken() {
         var machine = Machine()
-        #expect(machine.apply(.foundRing(founding)) == .done)
+        #expect(machine.apply(Command(founding)) == .done)
         var heard = founding
         for number in [4, 5] {
             if case .changed(let next) = heard.changed(by: .join(member(number))) { heard = next }
         }
         #expect(heard.version == founding.version + 2)
-        #expect(machine.apply(.foundRing(heard)) == .done)
+        #expect(machine.apply(Command(heard)) == .done)
         #expect(machine.last.ring == heard && machine.state.ring == heard)
-        #expect(machine.apply(.foundRing(founding)) == .done)
+        #expect(machine.apply(Command(founding)) == .done)
         #expect(machine.state.ring == heard)
     }
 }

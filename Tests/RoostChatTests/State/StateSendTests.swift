@@ -156,11 +156,11 @@ import Testing
         machine.send(2, to: group(1), from: a, order: order(1, 1, base: 1, session: 8))
         machine.send(3, to: group(1), from: a, order: order(3, 2, base: 1))
         for index in 5...7 as ClosedRange<UInt64> {
-            machine.apply(.advanceCursors(.init([])))
+            machine.apply(Command(AdvanceCursorsCommand([])))
             #expect(machine.state.appliedIndex == index && machine.last.changes.isEmpty)
         }
         machine.state.pass(index: 8, term: 1)
-        machine.apply(.advanceCursors(.init([])))
+        machine.apply(Command(AdvanceCursorsCommand([])))
         #expect(
             machine.last.changes == [
                 .sendOrderExpired(session: SessionID(8), conversation: group(1))

@@ -9,7 +9,7 @@ import Testing
         machine.create(group(1), by: user(1), with: [user(2), user(3)], name: "old")
         machine.change(group(1), .promote, [user(2)], by: user(1))
         func rename(by number: UInt64, name: String?? = nil, avatar: String?? = nil) -> CommandResult? {
-            machine.apply(.changeConversation(.init(group(1), by: user(number), name: name, avatar: avatar)))
+            machine.apply(Command(ChangeConversationCommand(group(1), by: user(number), name: name, avatar: avatar)))
         }
         #expect(rename(by: 3, name: "x") == .rejected(.notAllowed) && rename(by: 4, name: "x") == .rejected(.notMember))
         #expect(rename(by: 2, name: "new", avatar: "a.png") == .done)
@@ -21,14 +21,14 @@ import Testing
         let direct = ConversationID(direct: user(1), user(2))
         machine.create(direct, .direct, by: user(1), with: [user(2)])
         let support = ChangeConversationCommand(direct, by: user(1), name: "Support")
-        #expect(machine.apply(.changeConversation(support)) == .rejected(.notAllowed))
+        #expect(machine.apply(Command(support)) == .rejected(.notAllowed))
     }
 
     @Test func membersArrangeItForThemselves() {
         var machine = Machine()
         machine.create(group(1), by: user(1), with: [user(2)])
         for id in 1...5 as ClosedRange<UInt64> { machine.send(id, to: group(1), from: user(1)) }
-        func set(_ command: SetMemberSettingsCommand) -> CommandResult? { machine.apply(.setMemberSettings(command)) }
+        func set(_ command: SetMemberSettingsCommand) -> CommandResult? { machine.apply(Command(command)) }
         #expect(set(.init(group(1), of: user(3), isPinned: true)) == .rejected(.unknownConversation))
         #expect(set(.init(group(1), of: user(2), mutedUntil: 77, isArchived: true)) == .done)
         #expect(set(.init(group(1), of: user(2), isPinned: true, clearedTo: 3)) == .done)
@@ -47,7 +47,7 @@ import Testing
         let users = [user(1), user(2), user(3)]
         machine.create(group(1), by: user(1), with: [user(2), user(3)])
         for number in 1...3 as ClosedRange<UInt64> { machine.send(number, to: group(1), from: user(number)) }
-        func hide(_ isHidden: Bool) { machine.apply(.hideReceipts(.init(user(2), isHidden, in: 0))) }
+        func hide(_ isHidden: Bool) { machine.apply(Command(HideReceiptsCommand(user(2), isHidden, in: 0))) }
         func read(by viewer: UserID?) -> [UInt64] {
             machine.state.marks(of: group(1), users, for: viewer).map(\.read)
         }
@@ -77,14 +77,14 @@ import Testing
     @Test func whatIsWrittenWhileBlockedIsNeverSeen() {
         var machine = Machine()
         machine.send(1, to: direct, from: eve, peer: ada)
-        #expect(machine.apply(.setBlocked(.init(eve, by: ada, true))) == .done)
+        #expect(machine.apply(Command(SetBlockedCommand(eve, by: ada, true))) == .done)
         #expect(machine.send(2, to: direct, from: eve, peer: ada)?.seq == 2, "eve does not notice")
         #expect(machine.state.receivers(of: direct) == [eve])
         #expect(readable(machine, by: ada) == [1] && readable(machine, by: eve) == [1, 2])
         #expect(machine.send(1, to: direct, from: ada, peer: eve) == .rejected(.blocked))
         #expect(machine.state.unread(user: ada, device: device(1)) { _ in 0 }.map(\.head) == [1])
         machine.restart()
-        #expect(machine.apply(.setBlocked(.init(eve, by: ada, false))) == .done)
+        #expect(machine.apply(Command(SetBlockedCommand(eve, by: ada, false))) == .done)
         machine.send(3, to: direct, from: eve, peer: ada)
         #expect(readable(machine, by: ada) == [1, 3])
         #expect(machine.state.receivers(of: direct) == [ada, eve].sorted())
@@ -94,15 +94,15 @@ import Testing
     /// Somebody blocked before they ever wrote.
     @Test func whoIsBlockedOpensWhatTheOtherDoesNotSee() {
         var machine = Machine()
-        #expect(machine.apply(.setBlocked(.init(eve, by: ada, true))) == .done)
+        #expect(machine.apply(Command(SetBlockedCommand(eve, by: ada, true))) == .done)
         #expect(machine.state.conversation(direct) == nil)
-        #expect(machine.apply(.setBlocked(.init(eve, by: ada, true, opens: true))) == .done)
+        #expect(machine.apply(Command(SetBlockedCommand(eve, by: ada, true, opens: true))) == .done)
         #expect(machine.send(1, to: direct, from: eve, peer: ada)?.seq == 1)
         #expect(machine.state.conversations(of: ada, limit: 9).isEmpty)
         #expect(machine.state.conversations(of: eve, limit: 9).map(\.conversation) == [direct])
         #expect(machine.state.unread(user: ada, device: device(1)) { _ in 0 }.isEmpty)
         #expect(machine.state.checkInvariants().isEmpty)
-        machine.apply(.setBlocked(.init(eve, by: ada, false)))
+        machine.apply(Command(SetBlockedCommand(eve, by: ada, false)))
         machine.send(2, to: direct, from: eve, peer: ada)
         #expect(readable(machine, by: ada) == [2])
         #expect(machine.state.conversations(of: ada, limit: 9).map(\.conversation) == [direct])
@@ -114,7 +114,7 @@ import Testing
         for id in 1...20 as ClosedRange<UInt64> { machine.send(id, to: group(1), from: user(1)) }
         func report(_ seq: UInt64, by number: UInt64) -> CommandResult? {
             let report = MessageReport(conversation: group(1), seq: seq, reporter: user(number), reason: "spam")
-            return machine.apply(.reportMessage(report), stamp: Int64(seq))
+            return machine.apply(Command(report), stamp: Int64(seq))
         }
         #expect(report(1, by: 3) == .rejected(.unknownMessage) && report(21, by: 2) == .rejected(.unknownMessage))
         for seq in 1...16 as ClosedRange<UInt64> { #expect(report(seq, by: 2) == .done) }
@@ -122,7 +122,7 @@ import Testing
         #expect(report(1, by: 1) == .done)
         machine.restart()
         #expect(machine.state.reports.count == 17 && machine.state.reports.map(\.reportedAt).first == 1)
-        machine.apply(.closeReports(.init(of: 1, in: group(1))))
+        machine.apply(Command(CloseReportsCommand(of: 1, in: group(1))))
         #expect(machine.state.reports.map(\.seq) == Array(2...16))
     }
 }

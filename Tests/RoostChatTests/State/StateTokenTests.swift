@@ -13,12 +13,12 @@ import Testing
 
     private func machine() -> Machine {
         var machine = Machine()
-        machine.apply(.createAccount(account(1)))
+        machine.apply(Command(account(1)))
         return machine
     }
 
     private func register(_ number: UInt64, _ token: TokenStamp) -> Command {
-        .registerDevice(.init(user: ada, device: device(number), startAt: 0, token: token))
+        Command(RegisterDeviceCommand(user: ada, device: device(number), startAt: 0, token: token))
     }
 
     private func permits(_ machine: Machine, _ token: TokenStamp, _ number: UInt64? = nil) -> Bool {
@@ -27,8 +27,8 @@ import Testing
 
     @Test func aTokenLoggedOutIsRefusedAndNoOther() {
         var machine = machine()
-        #expect(machine.apply(.revokeTokens(.init(user: user(2), .all))) == .rejected(.unknownUser))
-        #expect(machine.apply(.revokeTokens(.init(user: ada, .token(token(1))))) == .done)
+        #expect(machine.apply(Command(RevokeTokensCommand(user: user(2), .all))) == .rejected(.unknownUser))
+        #expect(machine.apply(Command(RevokeTokensCommand(user: ada, .token(token(1))))) == .done)
         #expect(machine.last.tokensRevoked.map(\.user) == [ada])
         #expect(!permits(machine, token(1)) && permits(machine, token(2)))
         #expect(machine.apply(register(1, token(1))) == .rejected(.tokenRevoked))
@@ -38,7 +38,7 @@ import Testing
 
     @Test func allTokensSoFar() {
         var machine = machine()
-        machine.apply(.revokeTokens(.init(user: ada, .all)))
+        machine.apply(Command(RevokeTokensCommand(user: ada, .all)))
         #expect(!permits(machine, token(1)))
         let generation = machine.state.account(ada)?.revocations.generation ?? 0
         #expect(permits(machine, token(2, generation: generation)))
@@ -50,7 +50,7 @@ import Testing
         machine.apply(register(1, token(1)), stamp: 5)
         machine.apply(register(1, token(2)), stamp: 5)
         machine.apply(register(2, token(3)), stamp: 5)
-        let remove = Command.revokeTokens(.init(user: ada, .device(device(1), keeping: token(2).id)))
+        let remove = Command(RevokeTokensCommand(user: ada, .device(device(1), keeping: token(2).id)))
         #expect(machine.apply(remove, stamp: 9) == .done)
         #expect(machine.last.forgotten == [DeviceSighting(user: ada, device: device(1), seenAt: 5)])
         #expect(machine.state.devices(of: ada).map(\.device) == [device(2)])
@@ -60,7 +60,7 @@ import Testing
         let generation = machine.state.account(ada)?.revocations.generation ?? 0
         #expect(machine.apply(register(1, token(4, generation: generation))) == .done)
         #expect(
-            machine.apply(.revokeTokens(.init(user: ada, .device(device(9), keeping: nil))))
+            machine.apply(Command(RevokeTokensCommand(user: ada, .device(device(9), keeping: nil))))
                 == .rejected(.unknownDevice))
     }
 
@@ -69,17 +69,18 @@ import Testing
         var machine = machine()
         for number in 0..<UInt64(TokenRevocations.capacity) + 1 {
             let generation = machine.state.account(ada)?.revocations.generation ?? 0
-            machine.apply(.revokeTokens(.init(user: ada, .token(token(number, generation: generation)))))
+            machine.apply(Command(RevokeTokensCommand(user: ada, .token(token(number, generation: generation)))))
         }
         let revocations = machine.state.account(ada)?.revocations ?? TokenRevocations()
         #expect(revocations.tokens.count == TokenRevocations.capacity && revocations.floor == 1)
         #expect(!permits(machine, token(0)) && !permits(machine, token(999)))
         #expect(permits(machine, token(999, generation: 1)) && !permits(machine, token(1, generation: 1)))
         // Once they have expired they are forgotten.
-        machine.apply(.revokeTokens(.init(user: ada, .token(token(500, expires: 3_000)))), stamp: 2_000_000_000)
+        machine.apply(Command(RevokeTokensCommand(user: ada, .token(token(500, expires: 3_000)))), stamp: 2_000_000_000)
         #expect(machine.state.account(ada)?.revocations.tokens.count == 0)
         machine.apply(
-            .revokeTokens(.init(user: ada, .token(token(501, generation: 70, expires: 3_000)))), stamp: 2_000_000_000)
+            Command(RevokeTokensCommand(user: ada, .token(token(501, generation: 70, expires: 3_000)))),
+            stamp: 2_000_000_000)
         #expect(machine.state.account(ada)?.revocations.tokens.count == 1)
     }
 
@@ -88,7 +89,7 @@ import Testing
         var machine = machine()
         for number in 0...UInt64(DeviceTokens.capacity) { machine.apply(register(1, token(number))) }
         machine.apply(register(2, token(90)))
-        machine.apply(.revokeTokens(.init(user: ada, .device(device(1), keeping: nil))), stamp: 9)
+        machine.apply(Command(RevokeTokensCommand(user: ada, .device(device(1), keeping: nil))), stamp: 9)
         #expect(!permits(machine, token(0)) && !permits(machine, token(90), 2))
         let generation = machine.state.account(ada)?.revocations.generation ?? 0
         #expect(permits(machine, token(91, generation: generation), 1))
@@ -108,7 +109,7 @@ import Testing
     // MARK: Keys
 
     private func key(_ id: String) -> Command {
-        .addSigningKey(SigningKey(id: id, secret: ByteBuffer(string: "s"), createdAt: 1))
+        Command(SigningKey(id: id, secret: ByteBuffer(string: "s"), createdAt: 1))
     }
 
     private func signer(_ machine: Machine) -> String? { SigningKey.signing(among: machine.state.signingKeys)?.id }
@@ -118,22 +119,22 @@ import Testing
         machine.apply(key("b"))
         machine.apply(key("a"))
         #expect(signer(machine) == "b")
-        #expect(machine.apply(.activateSigningKey(.init(id: "c"))) == .rejected(.unknownKey))
-        #expect(machine.apply(.activateSigningKey(.init(id: "a")), stamp: 50) == .done)
+        #expect(machine.apply(Command(ActivateSigningKeyCommand(id: "c"))) == .rejected(.unknownKey))
+        #expect(machine.apply(Command(ActivateSigningKeyCommand(id: "a")), stamp: 50) == .done)
         #expect(signer(machine) == "a" && machine.last.signingKeysChanged)
         // Once more changes nothing.
-        #expect(machine.apply(.activateSigningKey(.init(id: "b")), stamp: 60) == .done)
+        #expect(machine.apply(Command(ActivateSigningKeyCommand(id: "b")), stamp: 60) == .done)
         #expect(signer(machine) == "a" && machine.last.changes.isEmpty)
     }
 
     @Test func theKeyThatSignsStays() {
         var machine = Machine()
         machine.apply(key("a"))
-        #expect(machine.apply(.removeSigningKey(.init(id: "a"))) == .rejected(.notAllowed))
+        #expect(machine.apply(Command(RemoveSigningKeyCommand(id: "a"))) == .rejected(.notAllowed))
         machine.apply(key("b"))
-        machine.apply(.activateSigningKey(.init(id: "b")), stamp: 50)
-        #expect(machine.apply(.removeSigningKey(.init(id: "a"))) == .done)
+        machine.apply(Command(ActivateSigningKeyCommand(id: "b")), stamp: 50)
+        #expect(machine.apply(Command(RemoveSigningKeyCommand(id: "a"))) == .done)
         #expect(machine.state.signingKeys.map(\.id) == ["b"] && machine.last.signingKeysChanged)
-        #expect(machine.apply(.removeSigningKey(.init(id: "a"))) == .rejected(.unknownKey))
+        #expect(machine.apply(Command(RemoveSigningKeyCommand(id: "a"))) == .rejected(.unknownKey))
     }
 }

@@ -109,7 +109,7 @@ final class FakeNode: NodeService {
             state.proposals.append(command)
             if let answer = state.onPropose?(command) { return answer }
             switch command {
-            case .createConversation(let command):
+            case .other(let command as CreateConversationCommand):
                 let members =
                     [MemberSnapshot(user: command.creator, role: .owner, current: true)]
                     + command.members.map { MemberSnapshot(user: $0, role: .member, current: true) }
@@ -120,8 +120,8 @@ final class FakeNode: NodeService {
                     reading: ReadingState(readSeq: 0, unread: 0, mentions: 0, lastMessage: nil))
                 state.conversations[command.id] = snapshot
                 return .conversation(snapshot)
-            case .changeMembers: return .done
-            case .setUpPush(let setup):
+            case .other(is ChangeMembersCommand): return .done
+            case .other(let setup as PushSetup):
                 state.pushSetup = setup
                 return .done
             default: return Self.decide(command, &state)

@@ -1,0 +1,94 @@
+package import RoostCore
+package import RoostModel
+
+/// One kind of command: its fields and their encoding, where it goes, how it is applied and how it is erased. Its
+/// feature lists it.
+package protocol StoredCommand: WireValue, Sendable, Equatable {
+    static var tag: CommandTag { get }
+    /// The protocol version that introduced it. It is proposed only once every node speaks that version.
+    static var since: UInt16 { get }
+    /// Whether applying a late duplicate could undo later commands. Idempotent commands need no identity: a send has an
+    /// id, an account has its salt, and cursors and floors only rise.
+    static var needsIdentity: Bool { get }
+    /// The partition whose log records it.
+    var home: HomePartition { get }
+    /// Whether its outcome depends on `CommandLimits`.
+    var isLimited: Bool { get }
+    /// The conversation that it looks at, and the user at whose expense the leader loads it.
+    var loads: (conversation: ConversationID, user: UserID)? { get }
+    /// The conversation in which it may take a seq.
+    var extendedConversation: ConversationID? { get }
+
+    /// Decides it from the state and its fields alone. `stamp` is the time of its entry.
+    func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    /// The answer, if the leader can tell it without an entry. `now` is the entry's would-be stamp.
+    func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult?
+
+    /// The command without what must not stay in the log. It replays with the same result. Nil if there is nothing to
+    /// remove. `StateChange.entryStripped` puts it in the entry's place.
+    var stripped: Self? { get }
+}
+
+extension StoredCommand {
+    package static var since: UInt16 { 1 }
+    package static var needsIdentity: Bool { false }
+    package var isLimited: Bool { false }
+    package var loads: (conversation: ConversationID, user: UserID)? { nil }
+    package var extendedConversation: ConversationID? { nil }
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
+    package var stripped: Self? { nil }
+}
+
+/// The first byte of an encoded command, and its name in the protocol's documents and vectors. It is stored on disk:
+/// never reuse a number, and take a new one when a command's fields change.
+package struct CommandTag: Sendable {
+    let number: UInt8
+    let name: StaticString
+
+    init(_ number: UInt8, _ name: StaticString) {
+        self.number = number
+        self.name = name
+    }
+}
+
+/// A command that version 2 of the protocol decides by other rules. Its fields are the same, but it has a second tag,
+/// because an entry must give the same result whenever it is replayed.
+protocol RevisedCommand: StoredCommand {
+    static var revisedTag: CommandTag { get }
+    /// False for an entry with the first tag.
+    var isRevised: Bool { get set }
+    /// Whether the former rules would not do what it asks for.
+    var needsRevision: Bool { get }
+}
+
+extension RevisedCommand {
+    var needsRevision: Bool { false }
+
+    var unrevised: Self {
+        var command = self
+        command.isRevised = false
+        return command
+    }
+}
+
+/// Which partition something belongs to.
+package enum HomePartition {
+    /// The partition that this id hashes to.
+    case of(UUID128)
+    /// Partition 0, which holds cluster-wide state.
+    case first
+    case at(PartitionID)
+    /// The caller names the partition.
+    case given
+
+    static func of<Kind>(_ id: Identifier<Kind>) -> Self { .of(id.uuid) }
+
+    func among(_ count: Int) -> PartitionID? {
+        switch self {
+        case .of(let uuid): PartitionID(of: uuid, count: count)
+        case .first: 0
+        case .at(let partition): partition.value < count ? partition : nil
+        case .given: nil
+        }
+    }
+}
