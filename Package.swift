@@ -61,7 +61,7 @@ let package = Package(
         .target(name: "RoostProtocol", dependencies: ["RoostModel", nioCore], swiftSettings: hot),
         .target(name: "RoostCore", dependencies: ["RoostBase", nioCore, deque], swiftSettings: hot),
         .target(
-            name: "RoostChat", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", nioCore, deque],
+            name: "RoostChat", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", nioCore, deque, ordered],
             swiftSettings: hot),
         .target(
             name: "RoostStorage",

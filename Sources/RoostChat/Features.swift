@@ -9,6 +9,9 @@ extension Feature {
     static var reads: [any DeclaredRead.Type] { [] }
 }
 
+/// What leaders' duties read from the tables of their partition.
+package protocol DutyTables: DeviceTables, ExpiryTables, FeedTables, PushTables, RetentionTables {}
+
 enum Features {
     static let all: [any Feature.Type] = [
         AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self, CursorsFeature.self,

@@ -18,6 +18,8 @@ extension PlantedFaults {
     package static let callsApplyTwice = Self(bit: 29)
     /// Former members can read everything.
     package static let rangesIgnored = Self(bit: 16)
+    /// Messages are old by the clock of the node that leads, right or wrong.
+    package static let floorByLocalClock = Self(bit: 31)
 
     // Changes of messages, and what is read.
     /// What has become of a message is not recorded.

@@ -253,6 +253,8 @@ package struct ClusterConfig: Sendable, Equatable {
     package var durability: Durability
     package var hooks: [HookConfig] = []
     package var beforeSend: BeforeSendConfig?
+    /// Nanoseconds that the application has to judge a send, beyond the time of its call. Nil if it judges none.
+    var judgingTime: UInt64? { beforeSend.map { UInt64($0.timeoutMilliseconds) * 1_000_000 } }
     /// Whether messages can be searched: every node then keeps an index of those it has.
     package var searches = true
     package var push = PushConfig()

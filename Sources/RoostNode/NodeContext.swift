@@ -10,8 +10,8 @@ package final class NodeContext: Sendable {
     package let clock: any NodeClock
     package let transport: any Transport
     package let storage: any Storage
-    package let webhooks: any WebhookSender
-    let hasBeforeSend: Bool
+    /// See `ClusterConfig.judgingTime`. Every send asks for it.
+    let judgingTime: UInt64?
     package let logger: Logger
     /// Username -> user id; nil if it can't be a username. (Folding needs Unicode tables that pure modules lack.)
     package let userID: @Sendable (String) -> UserID?
@@ -28,7 +28,7 @@ package final class NodeContext: Sendable {
 
     package init(
         configuration: ClusterConfig, id: NodeID, clock: any NodeClock, transport: any Transport,
-        storage: any Storage, webhooks: any WebhookSender, logger: Logger,
+        storage: any Storage, logger: Logger,
         userID: @escaping @Sendable (String) -> UserID?,
         secretBytes: @escaping @Sendable (Int) -> [UInt8], executor: any SerialExecutor
     ) {
@@ -37,8 +37,7 @@ package final class NodeContext: Sendable {
         self.clock = clock
         self.transport = transport
         self.storage = storage
-        self.webhooks = webhooks
-        hasBeforeSend = configuration.beforeSend != nil
+        judgingTime = configuration.judgingTime
         self.logger = logger
         self.userID = userID
         self.secretBytes = secretBytes

@@ -13,10 +13,6 @@ extension PlantedFaults {
     /// The applied index is written one too high.
     package static let appliedAhead = Self(bit: 11)
 
-    // Messages.
-    /// Messages are old by the clock of the node that leads, right or wrong.
-    package static let floorByLocalClock = Self(bit: 31)
-
     // Changes of messages, and what is read.
     /// Read marks end with the process.
     package static let marksNotStored = Self(bit: 35)

@@ -1,3 +1,5 @@
+import RoostNode
+
 /// The features of a node that reach beyond the cluster: the world that they talk to, and who checks them.
 package struct SimulatedFeatures: Sendable {
     static var watches: [any FeatureWatch.Type] { [HookWatch.self] }
@@ -5,4 +7,10 @@ package struct SimulatedFeatures: Sendable {
     package let webhooks: SimulationWebhooks
 
     init(executor: SimulationExecutor) { webhooks = SimulationWebhooks(executor: executor) }
+
+    /// Call on the node's executor, before it starts.
+    func connect(_ node: Node, clock: SimulationClock) {
+        let sender = SimulationWebhooks.Sender(server: webhooks, node: node.nodeID, clock: clock)
+        node.assumeIsolated { $0.features.webhooks }.assumeIsolated { $0.post(by: sender) }
+    }
 }

@@ -1,20 +1,7 @@
 import GRDB
-internal import RoostChat
+package import RoostChat
 package import RoostCore
-package import RoostModel
-
-/// Expired messages that have not been deleted yet.
-package struct ExpiringMessages: Sendable {
-    package struct Item: Sendable, Equatable {
-        package var conversation: ConversationID
-        package var seq: UInt64
-        package var sender: UserID
-    }
-    package var due: [Item] = []
-    /// The earliest expiry time, including those in `due`. Nil if nothing expires.
-    package var next: Int64?
-    package init() {}
-}
+internal import RoostModel
 
 extension SQLiteStore {
     package func expiring(

@@ -6,6 +6,7 @@ internal import RoostModel
 /// and its owner must check `failure` before it acts on anything that the state has said.
 package final class StoredState: StateSource {
     package private(set) var failure: StoreError?
+    package private(set) var rowsRead = 0
     private let store: any NodeStore
     private let partition: PartitionID
     private let onRead: (_ cost: Int) -> Void
@@ -20,6 +21,7 @@ package final class StoredState: StateSource {
         guard failure == nil else { return nil }
         do {
             let rows = try store.lookUp(request, of: partition)
+            rowsRead += rows.cost
             onRead(rows.cost)
             return rows
         } catch {

@@ -141,7 +141,7 @@ extension SendPipelineTests {
 
     @Test func refusalsAreRememberedUpToABound() {
         var refusals = RecentRefusals(limit: 2)
-        func origin(_ id: UInt64) -> Partition.ProposalOrigin { .init(node: "node-1", id: id) }
+        func origin(_ id: UInt64) -> ProposalOrigin { .init(node: "node-1", id: id) }
         for id in 1...3 as ClosedRange<UInt64> { refusals.note(.rejected(.notMember), to: origin(id)) }
         refusals.note(.rejected(.outOfOrder), to: origin(4))
         refusals.note(.done, to: origin(5))

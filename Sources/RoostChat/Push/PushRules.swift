@@ -92,3 +92,34 @@ package struct PushRules: Sendable {
         return subscription.clears ? .push(.read(read), then: cleared) : .skip(cleared)
     }
 }
+
+extension PartitionState {
+    /// For each subscribed device, by the state of now. Cursors count before they are committed.
+    package func pushRules(
+        in conversation: ConversationID, for recipients: [PushRecipient], activeDevices: [UserID: [DeviceID]],
+        pending: PendingCursors
+    ) -> [PushRules] {
+        guard let head = lastSeq(of: conversation) else { return [] }
+        return recipients.flatMap { recipient -> [PushRules] in
+            let user = recipient.user
+            func seq(_ device: DeviceID) -> UInt64 {
+                max(cursor(user, device, conversation) ?? 0, pending[user, device, conversation] ?? 0)
+            }
+            let isReceiver = changesEnd(for: user, in: conversation) == .max
+            let hidden = isReceiver ? unreadRange(of: user, in: conversation)?.after : nil
+            return recipient.devices.map { device in
+                let target = PushTarget(conversation: conversation, user: user, device: device.id)
+                let mark = limits.planted.contains(.pushMarksIgnored) ? PushMark(target) : pushMark(target)
+                var rules = PushRules(mark, device.subscription)
+                rules.acknowledged = seq(device.id)
+                rules.read = min(seq(.reader), head)
+                rules.hidden = hidden ?? head
+                rules.deleted = self.hidden(by: user, in: conversation)
+                rules.mutedUntil = mutedUntil(user, in: conversation)
+                rules.blocked = recipient.blocked
+                rules.activeDevices = activeDevices[user] ?? []
+                return rules
+            }
+        }
+    }
+}

@@ -16,6 +16,13 @@ package typealias ReadAnswer = Result<ByteBuffer, Rejection>
 
 extension PartitionRead {
     package func answer(_ answer: Answer) -> ReadAnswer { .success(Self.encode(answer)) }
+
+    /// An answer that cannot be decoded counts as no answer.
+    package func result(_ answer: ReadAnswer) -> Result<Answer, Rejection> {
+        answer.flatMap { bytes in
+            Result { () throws(PeerCodecError) in try Self.decode(bytes) }.mapError { _ in .unavailable }
+        }
+    }
 }
 
 /// One kind of read: its fields, its encoding and its traits.

@@ -25,6 +25,8 @@ package struct ApplyOutput: Sendable {
     package var ring: Ring?
     /// Removed devices, whose cursors in other partitions can be dropped.
     package var forgotten: [DeviceSighting] = []
+    /// Readers of the log that an operator has told to go on, by name.
+    var resumed: [String] = []
 
     package init() {}
 
@@ -41,6 +43,7 @@ package struct ApplyOutput: Sendable {
         signingKeysChanged = false
         ring = nil
         forgotten = []
+        resumed = []
     }
 }
 

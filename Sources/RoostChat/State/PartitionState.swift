@@ -19,11 +19,15 @@ package struct PartitionState {
     package internal(set) var appliedIndex: UInt64
     /// The term of the last entry applied; 0 after restoring until there is one.
     package internal(set) var appliedTerm: UInt64 = 0
+    /// No applied entry above it is an event: see `Command.mayBeEvent`.
+    package private(set) var lastEventIndex: UInt64
     /// The newest HLC stamp in the log up to `appliedIndex`, in microseconds.
     package internal(set) var lastStamp: Int64
 
     /// Nil if everything is in memory.
     let source: (any StateSource)?
+    /// Grows by what it costs to load rows from there.
+    var rowsRead: Int { source?.rowsRead ?? 0 }
     let users = RowCache<UserID, AccountState>()
     let conversations = RowCache<ConversationID, ConversationState>()
     let memberships = RowCache<UserID, Memberships>()
@@ -70,6 +74,7 @@ package struct PartitionState {
         self.partition = partition
         self.limits = limits
         appliedIndex = snapshot.appliedIndex
+        lastEventIndex = snapshot.appliedIndex
         lastStamp = snapshot.lastStamp
         restore(snapshot)
     }
@@ -82,6 +87,7 @@ package struct PartitionState {
         guard index > appliedIndex else { return }
         pass(index: index, term: term)
         lastStamp = max(lastStamp, stamped.stamp)
+        if stamped.command.mayBeEvent { lastEventIndex = index }
         expireSendOrders(into: &output)
         let own = limits
         defer { limits = own }

@@ -4,7 +4,7 @@ internal import RoostModel
 /// Limits on a partition's state. They affect decisions, so they must be equal on all replicas: configurable ones are
 /// recorded in the entry (`CommandLimits`), and these apply otherwise.
 package struct StateLimits: Sendable, Equatable {
-    private let partitions: Int
+    let partitions: Int
     /// Current members of a group or channel.
     package var members: Int
     /// With more members than this, signals go out in steps, and news goes only to those whom it concerns.
@@ -32,6 +32,8 @@ package struct StateLimits: Sendable, Equatable {
     package var callsRemembered: Int
     /// Rules broken on purpose, in simulations.
     package var planted: PlantedFaults = []
+
+    var allPartitions: [PartitionID] { (0..<partitions).map { PartitionID(UInt16($0)) } }
 
     /// `conversationsPerUser` is for the whole cluster here; its share of one partition, rounded up, is what counts.
     package init(

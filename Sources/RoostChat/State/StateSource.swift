@@ -6,6 +6,8 @@ package import RoostModel
 package protocol StateSource: AnyObject {
     /// Synchronous. Nil if the tables cannot be read; whatever the state says from then on is void.
     func rows(for request: StateRequest) -> StateRows?
+    /// The sum of their `cost` so far.
+    var rowsRead: Int { get }
     /// A request for all accounts and conversations. For tests and simulations.
     func everything() -> StateRequest
 }

@@ -26,6 +26,7 @@ extension PartitionState {
     mutating func pauseFeed(_ command: PauseFeedCommand, into output: inout ApplyOutput) {
         var cursor = feeds[command.name] ?? FeedCursor(name: command.name, index: appliedIndex)
         cursor.pauseReason = command.reason
+        if command.reason == nil { output.resumed.append(command.name) }
         store(cursor, into: &output)
     }
 

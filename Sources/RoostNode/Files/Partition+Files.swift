@@ -3,39 +3,7 @@ internal import RoostCore
 import RoostModel
 import RoostStorage
 
-/// A leader's walk through its files, in search of those that nobody needs any more.
-struct FileSweep: Sendable {
-    var last: FileID?
-    var pending = 0
-    /// On the node's clock.
-    var restsUntil: UInt64 = 0
-}
-
 extension Partition {
-    /// In one step of a sweep, which comes once a second.
-    private static let filesAStep = 8
-
-    func sweepFiles() {
-        let now = context.clock.now()
-        guard isLeader, fileSweep.pending == 0, fileSweep.restsUntil <= now else { return }
-        let records = state.files.page(after: fileSweep.last, limit: Self.filesAStep)
-        fileSweep.last = records.last?.id
-        fileSweep.pending = records.count
-        if records.isEmpty {
-            fileSweep.restsUntil = now + UInt64(context.configuration.files.sweepSeconds) * 1_000_000_000
-        }
-        for record in records {
-            node.onCore { $0.review(record) { [weak self] in self?.onCore { $0.fileSweep.pending -= 1 } } }
-        }
-    }
-
-    /// A deletion names the files of its message, so that they need not wait for the sweep.
-    func reviewFiles(deletedBy events: [CommittedMessage]) {
-        for index in events.indices where events[index].message.change?.kind == .delete {
-            for attachment in events[index].message.attachments { node.onCore { $0.review(attachment.file) } }
-        }
-    }
-
     func files(_ read: FilesRead) -> [FileRecord] {
         read.among.isEmpty
             ? state.files.page(after: read.after, limit: FilesRead.limit)
@@ -47,8 +15,10 @@ extension Partition {
         guard let record = state.files[read.file], record.stage == .stored else {
             return finish(self, .failure(.unknownFile))
         }
-        node.onCore {
-            $0.standings(of: record.uses, record.id, for: read.reader) { [self] found in
+        let inquiry = UseInquiry(record, for: read.reader, partitions: context.configuration.partitions)
+        node.onCore { $0.features.files }.onCore {
+            $0.complete(inquiry) { [self] inquiry in
+                let found = inquiry.found
                 let isUnsent = record.uses.isEmpty || found.contains { $0.standing == .unsent }
                 let isAllowed = found.contains { $0.standing == .readable } || read.reader == record.owner && isUnsent
                 let refusal: Rejection = found.count < record.uses.count ? .unavailable : .unknownFile

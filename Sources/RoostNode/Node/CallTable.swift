@@ -1,6 +1,6 @@
 import DequeModule
 import NIOCore
-package import RoostChat
+internal import RoostChat
 internal import RoostCore
 import RoostModel
 
@@ -18,15 +18,6 @@ enum CallOutcome: Sendable {
 
     var result: CommandResult { if case .applied(let result) = self { result } else { .rejected(.unavailable) } }
     var answer: ReadAnswer { if case .read(let answer) = self { answer } else { .failure(.unavailable) } }
-}
-
-extension PartitionRead {
-    /// An answer that cannot be decoded counts as no answer.
-    package func result(_ answer: ReadAnswer) -> Result<Answer, Rejection> {
-        answer.flatMap { bytes in
-            Result { () throws(PeerCodecError) in try Self.decode(bytes) }.mapError { _ in .unavailable }
-        }
-    }
 }
 
 /// Proposals and reads of this node that are not answered yet. Sent again, in their order, when a leader is lost or does

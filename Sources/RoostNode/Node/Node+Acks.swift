@@ -2,16 +2,6 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 
-struct CursorKey: Hashable, Sendable {
-    var user: UserID
-    var device: DeviceID
-    var conversation: ConversationID
-
-    func advanced(to seq: UInt64) -> CursorAdvance {
-        CursorAdvance(user: user, device: device, conversation: conversation, seq: seq)
-    }
-}
-
 /// Acknowledgements not yet sent to a leader: the highest per device and conversation.
 struct AckBuffer: Sendable {
 

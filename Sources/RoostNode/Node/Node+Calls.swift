@@ -10,6 +10,12 @@ extension Node {
         Int(partition.value) < receivers.count ? receivers[Int(partition.value)].leader : nil
     }
 
+    /// The conversation's replica here, if that leads.
+    func ledPartition(of conversation: ConversationID) -> Partition? {
+        let partition = partitions[PartitionID(of: conversation.uuid, count: partitionCount)]
+        return partition?.onCore { $0.isLeader } == true ? partition : nil
+    }
+
     /// - Parameters:
     ///   - target: the node to ask; nil for the partition's leader.
     ///   - deadline: on the node's clock. The call never takes longer than `proposal_timeout_ms`.

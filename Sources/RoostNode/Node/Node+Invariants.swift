@@ -158,7 +158,7 @@ extension Node {
         if flying > 0 { found.append("\(flying) writes not synced") }
         for partition in sortedPartitions {
             partition.onCore { partition in
-                if !partition.waiting.isEmpty || !partition.proposing.isEmpty || !partition.reads.isEmpty {
+                if partition.proposals.hasAppended || partition.proposals.hasGathered || !partition.reads.isEmpty {
                     found.append("partition \(partition.id): proposals or reads not answered")
                 }
                 if partition.raft.commitIndex < partition.raft.lastIndex {

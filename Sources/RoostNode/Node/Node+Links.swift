@@ -163,12 +163,10 @@ extension Node {
             for result in results { received(result, from: node) }
         case .read(let reads):
             for call in reads {
-                if passToFileHost(call, from: node) { continue }
+                if features.all.contains(where: { $0.answer(call, from: node) }) { continue }
                 if case .keysHeld(let read) = call.request {
                     let answer = read.answer(holdsKeys(read.digest))
                     send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: node)
-                } else if case .activeDevices(let read) = call.request {
-                    send(reply: ReadReply(id: call.id, outcome: .answered(activeDevices(read))), to: node)
                 } else if case .nodeStatus(let read) = call.request {
                     tellStatus(call.id, read, to: node)
                 } else if let partition = partitions[call.partition] {

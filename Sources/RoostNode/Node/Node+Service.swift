@@ -16,21 +16,16 @@ extension Node: NodeService {
         if let parent = TraceParent.current, let send = command.sending {
             beginTrace(TracedMessage(parent, sender: send.sender, id: send.id))
         }
-        guard let given = command.sending, given.needsChecks(context) else {
+        guard let given = command.sending, given.needsScreening(context) else {
             return await propose(command, deadline: CallDeadline.current)
         }
-        let (send, verdict) = await withCheckedContinuation {
-            (continuation: CheckedContinuation<(SendCommand, SendVerdict), Never>) in
-            check(given, deadline: CallDeadline.current) { continuation.resume(returning: ($0, $1)) }
-        }
-        // The hook has a time of its own.
-        let deadline = CallDeadline.current.map {
-            $0 + UInt64(configuration.beforeSend?.timeoutMilliseconds ?? 0) * 1_000_000
+        let verdict = await withCheckedContinuation { (continuation: CheckedContinuation<Screening.Verdict, Never>) in
+            Screening.screen(given, at: self, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
         }
         switch verdict {
-        case .accept: return await propose(.send(send), deadline: deadline)
-        case .replace(let content): return await propose(.send(send.replacing(content: content)), deadline: deadline)
-        case .reject: return .rejected(.rejectedByHook)
+        case .accept(let send):
+            return await propose(.send(send), deadline: CallDeadline.current.map { $0 + (context.judgingTime ?? 0) })
+        case .reject(let rejection, _): return .rejected(rejection)
         case .settled(let result): return result
         }
     }
@@ -47,6 +42,19 @@ extension Node: NodeService {
                 continuation.resume(returning: $0.answer)
             }
         }
+    }
+
+    package func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer {
+        guard isReachable(node) else { return .failure(.unavailable) }
+        return await withCheckedContinuation { continuation in
+            call(.read(request), to: node, deadline: CallDeadline.current) { continuation.resume(returning: $0.answer) }
+        }
+    }
+
+    package func partitionPlacement() async -> PartitionPlacement {
+        PartitionPlacement(
+            ringVersion: ring?.version ?? 0, holders: layout, peers: peers.keys.filter { $0 != me }.sorted(),
+            led: Set(partitions.keys.filter { leader(of: $0) == me }))
     }
 
     package func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer] {

@@ -116,6 +116,6 @@ extension Node {
             .gauge("roost_storage_queue_writes", "Writes waiting.", Double(metrics.queuedWrites)),
             .gauge("roost_storage_queue_bytes", "Bytes waiting to be written.", Double(metrics.queuedBytes)),
             .gauge("roost_storage_queue_reads", "Reads waiting.", Double(metrics.queuedReads)),
-        ] + damageFamilies() + retentionFamilies() + pushFamilies + cacheFamilies
+        ] + damageFamilies() + retentionFamilies() + cacheFamilies
     }
 }

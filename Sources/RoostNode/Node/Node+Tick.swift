@@ -21,7 +21,6 @@ extension Node {
         feelLag(since: tickDue)
         retryCalls()
         sendHeartbeats()
-        if !hooks.isEmpty { for partition in sortedPartitions { partition.onCore { $0.tendFeeds() } } }
         if ticks % 5 == 0 { reopenStreams() }
         if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
         if ticks % 20 == 0 { balanceLeaders() }
@@ -43,8 +42,11 @@ extension Node {
             mendReplicas()
             leaveOn()
         }
-        sweepDevices(tick: ticks)
-        tickPush(ticks)
+        for (place, partition) in sortedPartitions.enumerated() {
+            partition.onCore { [ticks, count = sortedPartitions.count] in $0.tickDuties(ticks, place: place, of: count)
+            }
+        }
+        for feature in features.all { feature.tick(ticks) }
         trimCaches(tick: ticks)
         renewNames()
         if ticks % 5 == 0 { tickRepairs() }
@@ -53,17 +55,7 @@ extension Node {
             indexOn(second: ticks / 10)
         }
         // Each once a second.
-        for partition in partitionsDue(at: ticks, period: 10) {
-            partition.onCore {
-                $0.sweepExpired()
-                $0.sweepDeletedAccounts()
-                $0.sweepFiles()
-                $0.flushState(urgent: false)
-            }
-        }
+        for partition in partitionsDue(at: ticks, period: 10) { partition.onCore { $0.flushState(urgent: false) } }
         for partition in partitionsDue(at: ticks, period: 600) { partition.onCore { $0.filter.dropIdle() } }
-        // One partition after the other.
-        let led = sortedPartitions
-        if !led.isEmpty { led[Int(ticks % UInt64(led.count))].onCore { $0.sweepRetention() } }
     }
 }

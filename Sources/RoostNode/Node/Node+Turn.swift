@@ -56,7 +56,7 @@ extension Node {
                 let hasRowsDue = partition.onCore {
                     $0.isMarked = false
                     $0.flushProposals()
-                    return $0.hasRowsDue
+                    return inPlace(&$0.rows) { $0.isDue }
                 }
                 if hasRowsDue { turn.unflushed.insert(partition.id) }
             }

@@ -30,7 +30,7 @@ extension Node {
         view.ring = ring?.members ?? []
         // Combine what nodes report with what local leaders see.
         view.unfilledEverywhere = max(
-            neighbours.values.reduce(unfilledWithFiles) { $0 + $1.unfitness.unfilled },
+            neighbours.values.reduce(unfilledHere) { $0 + $1.unfitness.unfilled },
             view.filling.reduce(0) { $0 + $1.replicas })
         view.leaderless = receivers.indices.map { PartitionID(UInt16($0)) }.filter { !hasWorkingLeader($0) }
         (view.unsettled, view.awaited) = unsettledView
@@ -187,8 +187,7 @@ extension Node {
                 presence.versions.map { Sample(labels: [("node", $0.node.name)], value: Double($0.version)) }),
             .gauge("roost_presence_devices", "Devices online in the cluster.", Double(presence.onlineDevices)),
         ]
-        families += webhookFamilies()
-        families += fileHost?.metrics ?? []
+        families += features.all.flatMap(\.metrics)
         families += storageFamilies(context.storage.metrics())
         return MetricsView(families: families)
     }

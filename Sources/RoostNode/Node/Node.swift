@@ -30,8 +30,7 @@ package actor Node: CoreActor {
     var generator: SeededGenerator
     /// Nil if there is no admin port.
     var statusWriter: StatusWriter?
-    /// Nil in simulations, which have the records of files but not their bytes.
-    var fileHost: (any FileHost)?
+    package private(set) lazy var features = NodeFeatures(of: self)
 
     // The ring.
     /// The newest ring seen. Nil until the cluster is founded.
@@ -73,9 +72,6 @@ package actor Node: CoreActor {
     var repairs = RepairTable()
     var disk: DiskState
     var cache: CacheState
-    /// The webhooks that have a feed in each partition.
-    nonisolated let hooks: [HookConfig]
-    var webhookActivity = WebhookActivity()
 
     // Sessions.
     var users: [UserID: UserSessions] = [:]
@@ -93,7 +89,6 @@ package actor Node: CoreActor {
     var openings: StreamOpenings
     var acks = AckBuffer()
     var ackAlarm = Alarm()
-    var push = PushState()
 
     // The turn.
     var turn = Turn()
@@ -124,7 +119,6 @@ package actor Node: CoreActor {
         let configuration = context.configuration
         me = context.id
         cache = CacheState(configuration)
-        hooks = configuration.hooks.filter(\.followsLog)
         calls = CallTable(epoch: facts.epoch)
         openings = StreamOpenings(nextID: CallTable.firstID(epoch: facts.epoch))
         generator = SeededGenerator(seed: seed)
@@ -173,9 +167,8 @@ package actor Node: CoreActor {
     package func stop() {
         isStopped = true
         statusWriter = nil
-        fileHost = nil
         emptyEntrance()
-        push.sender = nil
+        for feature in features.all { feature.stop() }
         for partition in partitions.values { partition.onCore { $0.stop() } }
         partitions.removeAll()
         swimAlarm.cancel()

@@ -14,7 +14,7 @@ struct ChangeDesk: Sendable {
     struct Job: Sendable {
         var command: SendCommand
         var change: MessageChange
-        var origin: Partition.ProposalOrigin
+        var origin: ProposalOrigin
     }
 
     enum Step: Sendable {
@@ -43,7 +43,7 @@ struct ChangeDesk: Sendable {
     private var queues: [Target: Queue] = [:]
     private var waiting = 0
     /// For each proposed entry: its target, and the other proposals whose reactions were merged into it.
-    private var entries: [Partition.ProposalOrigin: (target: Target, others: [Partition.ProposalOrigin])] = [:]
+    private var entries: [ProposalOrigin: (target: Target, others: [ProposalOrigin])] = [:]
 
     /// False if too many wait.
     mutating func add(_ job: Job, to target: Target) -> Bool {
@@ -86,7 +86,7 @@ struct ChangeDesk: Sendable {
     mutating func woke(_ target: Target) { queues[target]?.isScheduled = false }
 
     /// A decision is on its way into the log.
-    mutating func began(_ target: Target, _ origin: Partition.ProposalOrigin, with others: [Partition.ProposalOrigin]) {
+    mutating func began(_ target: Target, _ origin: ProposalOrigin, with others: [ProposalOrigin]) {
         entries[origin] = (target, others)
     }
 
@@ -95,13 +95,13 @@ struct ChangeDesk: Sendable {
 
     /// Call when a proposal is answered. Returns its target and the proposals merged into it.
     mutating func ended(
-        _ origin: Partition.ProposalOrigin
-    ) -> (target: Target, others: [Partition.ProposalOrigin])? {
+        _ origin: ProposalOrigin
+    ) -> (target: Target, others: [ProposalOrigin])? {
         entries.isEmpty ? nil : entries.removeValue(forKey: origin)
     }
 
     /// Call on losing leadership. Returns the waiting proposals, which must go to the new leader.
-    mutating func clear() -> [Partition.ProposalOrigin] {
+    mutating func clear() -> [ProposalOrigin] {
         let origins = queues.values.flatMap { $0.jobs.map(\.origin) }
         queues = [:]
         waiting = 0

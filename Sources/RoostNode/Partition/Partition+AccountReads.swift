@@ -56,7 +56,8 @@ extension Partition {
         }
         // A new or long unseen device must be recorded first, so that it does not expire while it has a session.
         guard let record = state.devices(of: read.user).first(where: { $0.device == read.device }),
-            record.seenAt >= clusterTime - sightingInterval, read.token.map({ record.tokens.contains($0.id) }) ?? true
+            record.seenAt >= clusterTime - state.limits.sightingInterval,
+            read.token.map({ record.tokens.contains($0.id) }) ?? true
         else { return .success(nil) }
         generations += 1
         return .success(
@@ -81,7 +82,7 @@ extension Partition {
         var counts: [ConversationID: UInt64] = [:]
         for unread in state.unread(
             user: user, device: device.device,
-            initialCursor: { initialCursor(of: $0, for: user, startAt: device.startAt) ?? 0 })
+            initialCursor: { state.initialCursor(of: $0, for: user, startAt: device.startAt) ?? 0 })
         {
             for range in state.readable(user, unread.conversation, after: unread.cursor) {
                 counts[unread.conversation, default: 0] += (range.through ?? unread.head) - range.after

@@ -33,13 +33,13 @@ extension Partition {
             }
             hlc.advance(to: stamped.stamp)
             state.apply(index: entry.index, term: entry.term, stamped, known: known, into: &output)
-            noteForFeeds(stamped.command, at: entry.index)
         }
         if abandonsDistrusted() { return }
-        unwritten.append(contentsOf: output.changes)
-        if !output.changes.allSatisfy(\.isRoutine) { promptIndex = state.appliedIndex }
+        let areRoutine = output.changes.allSatisfy(\.isRoutine)
+        rows.add(output.changes, through: state.appliedIndex, areRoutine: areRoutine)
+        if !areRoutine { for feature in node.onCore({ $0.features.all }) { feature.applied(output.changes) } }
         for change in output.changes { note(change) }
-        if isLeader || !waiting.isEmpty {
+        if isLeader || proposals.hasAppended {
             let term = entries.last?.term ?? raft.term
             for (index, result) in output.results {
                 // Entries of one batch may span terms; the exact term is looked up only where it matters.
@@ -47,15 +47,8 @@ extension Partition {
                 answer(index: index, term: entryTerm, result: result)
             }
         }
-        if isLeader && !output.committed.isEmpty {
-            deliver(output.committed)
-            reviewFiles(deletedBy: output.committed)
-        }
-        if isLeader && output.hasReceipts { tellReceipts(output.changes) }
-        if isLeader && inPlace(&state, { $0.isPushOn }) { schedulePushes(after: output.changes) }
-        if isLeader { for news in output.news { tellNews(of: news.conversation, to: news.users) } }
+        if isLeader { streamApplied() }
         if isLeader && !output.profiles.isEmpty { node.onCore { [new = output.profiles] in $0.spread(new) } }
-        if isLeader && !output.forgotten.isEmpty { dropCursors(of: output.forgotten) }
         let leads = isLeader
         for user in output.revoked { node.onCore { $0.revokedHere(user, announce: leads) } }
         for revoked in output.tokensRevoked { node.onCore { $0.tokensRevokedHere(revoked, announce: leads) } }
@@ -68,24 +61,19 @@ extension Partition {
             $0.traceApplied(committed, in: self.id, asLeader: leads)
             $0.mark(self)
         }
+        tellDutiesApplied()
         serveReads()
     }
 
     private func note(_ change: StateChange) {
         func length(_ range: SeqRange) -> UInt64 { (range.through ?? range.after) - range.after }
         switch change {
-        case .message(let row):
-            filter.insert(row.id, seq: row.seq, in: row.conversation, at: row.index)
-            typing.remove(row.sender, in: row.conversation)
-            if row.expiresAt > 0 { expiry.next = min(expiry.next, row.expiresAt) }
+        case .message(let row): filter.insert(row.id, seq: row.seq, in: row.conversation, at: row.index)
         case .stripped(_, let range):
             context.counters.floorsRaised.increment()
             context.counters.messagesRemoved.increment(by: length(range))
-        case .file(let record): node.onCore { $0.fileHost?.changed(record.id) }
         case .idsForgotten(_, let range): context.counters.idsForgotten.increment(by: length(range))
-        case .cursorsDropped(let devices):
-            // A new device with the same name must not inherit a pending acknowledgement.
-            cursors.removeAll { devices[$0.key.user]?.contains($0.key.device) == true }
+        case .cursorsDropped(let devices): cursors.drop(devices)
         default: break
         }
     }
@@ -98,7 +86,7 @@ extension Partition {
         else { return false }
         isAbandoned = true
         output.clear()
-        unwritten = []
+        rows.discard()
         node.onCore { node in
             switch failure {
             case .internalError(let text), .full(let text):
@@ -111,7 +99,7 @@ extension Partition {
 
     /// Loads the stored message ids of conversations that have become active. Until then, each id is looked up.
     private func fillFilter() {
-        let requests = filter.takeRequests(writtenThrough: writtenIndex)
+        let requests = filter.takeRequests(writtenThrough: rows.writtenIndex)
         guard !requests.isEmpty else { return }
         let partition = id
         readStorage({ (store: any NodeStore) throws(StoreError) -> [BloomFilter] in
@@ -127,28 +115,18 @@ extension Partition {
         }
     }
 
-    /// Whether rows must go to the writer now. Routine rows wait up to a second, and then share pages.
-    var hasRowsDue: Bool { promptIndex > submittedIndex || unwritten.count >= Self.maxUnwrittenRows }
-    private static let maxUnwrittenRows = 1_024
-
     /// Whether the tables have everything that was applied to these conversations' messages.
     func areWritten(_ conversations: [ConversationID]) -> Bool {
-        writtenIndex >= promptIndex && !state.hasPendingMessages(in: conversations)
+        rows.lacksOnlyRoutine && !state.hasPendingMessages(in: conversations)
     }
 
     /// Hands the rows of what was applied to the writer; they ride along with the next log entries.
     func flushState(urgent: Bool) {
-        guard state.appliedIndex > submittedIndex, !isRetired, !isAbandoned else { return }
         let index = state.appliedIndex
-        let changes = isPlanted(.marksNotStored) ? withoutMarks(unwritten) : unwritten
-        unwritten = []
-        submittedIndex = index
-        let said = isPlanted(.appliedAhead) ? index + 1 : index
+        guard !isRetired, !isAbandoned, let (taken, urgency) = rows.take(through: index, urgent: urgent) else { return }
         let write = PartitionWrite(
-            partition: id, changes: changes, appliedIndex: said, lastStamp: state.lastStamp)
-        let mayWait = !urgent && changes.allSatisfy { if case .cursor = $0 { true } else { false } }
-        if !urgent { waitingIndex = index }
-        let urgency: PendingWrite.Urgency = urgent ? .now : mayWait ? .whenever : .soon
+            partition: id, changes: isPlanted(.marksNotStored) ? withoutMarks(taken) : taken,
+            appliedIndex: isPlanted(.appliedAhead) ? index + 1 : index, lastStamp: state.lastStamp)
         node.onCore {
             $0.write(write, urgency) { [weak self] in
                 self?.onCore { $0.stateWritten(through: index) }
@@ -157,11 +135,9 @@ extension Partition {
     }
 
     private func stateWritten(through index: UInt64) {
-        writtenIndex = max(writtenIndex, index)
+        let ready = rows.written(through: index)
         state.stateDurable(through: index)
         fillFilter()
-        let ready = writeWaiters.filter { $0.index <= index }
-        writeWaiters.removeAll { $0.index <= index }
         for waiter in ready { waiter.body(self) }
     }
 
@@ -175,17 +151,13 @@ extension Partition {
             return
         }
         let index = state.appliedIndex
-        if writtenIndex >= index {
+        if rows.writtenIndex >= index {
             body(self)
             return
         }
-        writeWaiters.append(WriteWaiter(index: index, body: body, failed: failed))
+        rows.add(RowBacklog.Waiter(index: index, body: body, failed: failed))
         flushState(urgent: true)
-        if writtenIndex < waitingIndex {
-            // The rows are already queued, but at low urgency.
-            waitingIndex = 0
-            hurryWriter()
-        }
+        if rows.needsHurry() { hurryWriter() }
         node.onCore { $0.mark(self) }
     }
 }

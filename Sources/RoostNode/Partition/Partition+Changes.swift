@@ -7,7 +7,7 @@ import RoostStorage
 extension Partition {
     func change(_ command: SendCommand, _ change: MessageChange, from origin: ProposalOrigin) {
         let target = ChangeDesk.Target(conversation: command.conversation, seq: change.target)
-        inFlight.insert(origin)
+        proposals.begin(origin)
         guard desk.add(.init(command: command, change: change, origin: origin), to: target) else {
             return reply(.rejected(.rateLimited), to: origin)
         }
@@ -98,7 +98,7 @@ extension Partition {
         var encoded = ByteBuffer()
         ProposedCommand(.send(command)).encode(into: &encoded)
         desk.began(target, last.origin, with: accepted.dropLast().map(\.origin))
-        inFlight.remove(last.origin)
+        proposals.end(last.origin)
         append(encoded, .send(command), origin: last.origin)
     }
 

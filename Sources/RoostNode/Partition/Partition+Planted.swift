@@ -8,7 +8,7 @@ extension Partition {
     nonisolated func isPlanted(_ fault: PlantedFaults) -> Bool { context.configuration.planted.contains(fault) }
 
     /// Answers sends that were only just appended.
-    func acceptEarly(_ batch: [Proposing]) {
+    func acceptEarly(_ batch: [ProposalTable.Gathered]) {
         for item in batch {
             guard let send = (try? ProposedCommand.decoded(item.command))?.command.sending,
                 let last = state.lastSeq(of: send.conversation)
@@ -18,7 +18,7 @@ extension Partition {
     }
 
     /// Answers changes that were only just appended.
-    func answerEarly(_ batch: [Proposing]) {
+    func answerEarly(_ batch: [ProposalTable.Gathered]) {
         for item in batch {
             switch (try? ProposedCommand.decoded(item.command))?.command {
             case .other(is ChangeMembersCommand): reply(.done, to: item.origin)

@@ -13,7 +13,7 @@ extension Partition {
             return
         }
         // A duplicate of a proposal in progress, which will be answered.
-        guard !inFlight.contains(key) else { return }
+        guard !proposals.contains(key) else { return }
         if let known = refusals[key] { return reply(known, to: key) }
         var body = proposal.command
         guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
@@ -25,7 +25,7 @@ extension Partition {
         // Stripped sends exist only in the log and cannot be proposed.
         guard command.sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
         if command.sending?.importedTime != nil { return append(proposal.command, command, origin: key) }
-        guard load(for: command), !mustWaitForFanOut(command) else {
+        guard load(for: command), !inPlace(&streams, { $0.putsOff(command) }) else {
             // Only the log may refuse a call, because a copy of it may be there. Its node will send it again.
             if command.sending != nil { reply(.rejected(.rateLimited), to: key) }
             return
@@ -38,7 +38,7 @@ extension Partition {
             if case .rejected = early, !isPlanted(.refusesUnproven) {
                 // A "no" comes from the applied state of a proven leader. While entries are under way one of them may
                 // change the answer: then the log decides.
-                if raft.lastIndex == state.appliedIndex && proposing.isEmpty {
+                if raft.lastIndex == state.appliedIndex && !proposals.hasGathered {
                     ask(.refusal(proposal, key))
                     return
                 }
@@ -59,7 +59,7 @@ extension Partition {
     /// Charges the sender for the fan-out: each member's connected devices, and at least one per member. In a large
     /// conversation, devices are not counted.
     func mayDeliver(_ send: SendCommand) -> Bool {
-        guard !isFanOutBehind(send.conversation) else { return false }
+        guard !inPlace(&streams, { $0.refusesSends(to: send.conversation) }) else { return false }
         var count = inPlace(&state) { $0.memberCount(of: send.conversation) }
         if count <= StateLimits.largeConversation {
             let subscriptions = subscriptions
@@ -84,16 +84,16 @@ extension Partition {
     }
 
     func append(_ encoded: ByteBuffer, _ command: Command, origin: ProposalOrigin) {
-        if inFlight.insert(origin).inserted {
-            proposing.append((encoded, limits(of: command), origin))
+        if proposals.begin(origin) {
+            proposals.gather((encoded, limits(of: command), origin))
             node.onCore { $0.mark(self) }
         }
     }
 
     /// Stamps what was gathered in this turn and gives it to the log, as one batch.
     func flushProposals() {
-        guard !proposing.isEmpty else { return }
-        let batch = exchange(&proposing, with: [])
+        let batch = proposals.takeGathered()
+        guard !batch.isEmpty else { return }
         let wall = clusterTime
         let payloads = batch.map { item in
             var payload = ByteBufferAllocator().buffer(capacity: item.command.readableBytes + 32)
@@ -108,47 +108,31 @@ extension Partition {
             return
         }
         // With a single voter the entries may be committed already: then they were applied without an origin.
-        for (item, index) in zip(batch, indexes) { waiting.append((index, term, item.origin)) }
+        for (item, index) in zip(batch, indexes) { proposals.noteAppended(item.origin, index: index, term: term) }
         if isPlanted(.acceptBeforeCommit) { acceptEarly(batch) }
         if isPlanted(.answersUncommitted) { answerEarly(batch) }
-        answerApplied()
+        // `persisted` always comes as a later event, so nothing proposed in this turn can have been applied in it.
+        while let lost = proposals.takeAppended(through: state.appliedIndex) { refuse(lost.origin) }
     }
 
     /// Answers the proposal at this index. Proposals whose entry was overwritten in another term are refused.
     func answer(index: UInt64, term: UInt64, result: CommandResult) {
-        while let first = waiting.first, first.index < index {
-            waiting.removeFirst()
-            refuse(first.origin)
-        }
-        guard let first = waiting.first, first.index == index else { return }
-        waiting.removeFirst()
-        if first.term == term {
-            inFlight.remove(first.origin)
-            reply(result, to: first.origin)
-        } else {
-            refuse(first.origin)
-        }
-    }
-
-    private func answerApplied() {
-        // `persisted` always comes as a later event, so nothing proposed in this turn can have been applied in it.
-        while let first = waiting.first, first.index <= state.appliedIndex {
-            waiting.removeFirst()
-            refuse(first.origin)
+        while let first = proposals.takeAppended(through: index) {
+            if first.index == index, first.term == term {
+                reply(result, to: first.origin)
+            } else {
+                refuse(first.origin)
+            }
         }
     }
 
     /// Call on losing leadership. Proposers retry at the next leader.
     func failWaiting() {
-        let items = waiting.map(\.origin) + proposing.map(\.origin) + desk.clear()
-        waiting.removeAll()
-        proposing.removeAll()
-        for origin in items { refuse(origin) }
-        inFlight.removeAll()
+        for origin in proposals.removeAll() + desk.clear() { refuse(origin) }
     }
 
     func refuse(_ origin: ProposalOrigin) {
-        inFlight.remove(origin)
+        proposals.end(origin)
         changeEnded(origin) { refuse($0) }
         let hint = raft.leader?.node
         let result = ProposalResult(
@@ -157,7 +141,7 @@ extension Partition {
     }
 
     func reply(_ result: CommandResult, to origin: ProposalOrigin) {
-        inFlight.remove(origin)
+        proposals.end(origin)
         changeEnded(origin) { reply(result, to: $0) }
         refusals.note(result, to: origin)
         node.onCore { $0.send(result: ProposalResult(id: origin.id, outcome: .applied(result)), to: origin.node) }

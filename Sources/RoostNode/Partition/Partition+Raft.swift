@@ -136,13 +136,10 @@ extension Partition {
         if role == .candidate { context.counters.elections.increment() }
         endStreams()
         if role == .leader { generations = 0 } else { failWaiting() }
-        if role == .leader { resumePushes() }
-        openings.removeAll()
-        coldOpenings.removeAll()
-        retentionSweep = nil
-        resetFeeds()
+        renewDuties()
         let partition = id
         node.onCore { $0.leaderChanged(partition, term: term, leader: leader?.node) }
-        if let leader, leader.node != context.id, !cursors.isEmpty { forwardCursors(to: leader.node) }
+        guard let leader, leader.node != context.id else { return }
+        for advances in cursors.takeAll() { forward(advances, to: leader.node) }
     }
 }

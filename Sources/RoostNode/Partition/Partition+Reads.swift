@@ -9,10 +9,11 @@ import RoostStorage
 enum PendingRead: Sendable {
     case call(ReadCall, from: NodeID)
     /// A proposal that the applied state would refuse.
-    case refusal(Proposal, Partition.ProposalOrigin)
+    case refusal(Proposal, ProposalOrigin)
     case changes(ChangeDesk.Target, [ChangeDesk.Job])
-    case events(after: UInt64, through: UInt64, Partition.EventsHandler)
-    case open(request: UInt64, sessions: [SubscribedSession], from: NodeID)
+    /// Only the proof is wanted, or the word that it has failed.
+    case proof(@Sendable (_ isProven: Bool) -> Void)
+    case open(OpenRequest, from: NodeID)
 }
 
 /// Identifies a read: the node that asked, and its id there.
@@ -38,7 +39,7 @@ extension Partition {
         if case .replica(let read) = call.request { return tellReplica(call.id, read, to: origin) }
         guard isLeader else { return refuse(call, from: origin) }
         if case .events(let read) = call.request, read.isPolling, let after = read.after,
-            after >= lastEventIndex, after <= state.appliedIndex
+            after >= state.lastEventIndex, after <= state.appliedIndex
         {
             return serve(call, from: origin)
         }
@@ -59,17 +60,14 @@ extension Partition {
 
     func failRead(_ request: UInt64) {
         guard let read = reads.removeValue(forKey: request) else { return }
-        let hint = isLeader ? nil : raft.leader?.node
         switch read {
         case .call(let call, let origin):
             refuse(call, from: origin)
         case .refusal(_, let origin):
             refuse(origin)
         case .changes(let target, let jobs): giveUp(jobs, of: target)
-        case .events(_, _, let done): done(self, nil)
-        case .open(let request, let sessions, let origin):
-            let reply = OpenReply(id: request, partition: id, slots: sessions.map(\.slot), outcome: .notLeader(hint))
-            node.onCore { $0.send(stream: .opened([reply]), to: origin) }
+        case .proof(let done): done(false)
+        case .open(let request, let origin): refuse(request, from: origin)
         }
     }
 
@@ -82,16 +80,15 @@ extension Partition {
             case .call(let call, let origin): serve(call, from: origin)
             case .refusal(let proposal, let origin): decideRefusal(proposal, origin)
             case .changes(let target, let jobs): decide(jobs, of: target)
-            case .events(let after, let through, let done): loadEvents(after: after, through: through, done)
-            case .open(let request, let sessions, let origin):
-                answerOpen(request: request, sessions: sessions, from: origin)
+            case .proof(let done): done(true)
+            case .open(let request, let origin): answer(request, from: origin)
             }
         }
     }
 
     private func decideRefusal(_ proposal: Proposal, _ origin: ProposalOrigin) {
         // A duplicate may have entered the log, or been refused, in the meantime.
-        guard !inFlight.contains(origin) else { return }
+        guard !proposals.contains(origin) else { return }
         if let known = refusals[origin] { return reply(known, to: origin) }
         var body = proposal.command
         guard isLeader, let proposed = try? ProposedCommand(decoding: &body) else {

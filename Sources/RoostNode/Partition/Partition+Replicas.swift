@@ -90,6 +90,9 @@ extension Node {
         }
     }
 
+    /// A replica is not filled until what the features keep beside its log is here too.
+    var unfilledHere: Int { features.all.reduce(unfilledReplicas) { max($0, $1.unfilledPartitions) } }
+
     /// Partitions led here whose replicas are not yet on the right nodes.
     private var unsettledPartitions: [Partition] {
         sortedPartitions.filter { partition in

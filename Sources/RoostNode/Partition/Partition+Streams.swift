@@ -1,9 +1,9 @@
-import OrderedCollections
-internal import RoostChat
+import RoostChat
 internal import RoostCore
 import RoostModel
-import RoostStorage
+import RoostProtocol
 
+/// Connects the leader's `LeaderStreams` and `OpeningQueue` with the node.
 extension Partition {
     var subscriptions: SubscriptionTable.View { node.onCore { $0.subscriptions[self.id] } }
 
@@ -11,57 +11,118 @@ extension Partition {
         node.onCore { $0.subscriptions.stream(of: self.id, to: target) }
     }
 
+    /// The nodes will open their streams again, and learn then what is unread.
+    func endStreams() {
+        (streams, openings) = (LeaderStreams(), OpeningQueue())
+        stepAlarm.cancel()
+        node.onCore { $0.subscriptions.end(self.id) }
+    }
+
+    // MARK: Opening
+
     /// Subscribes the sessions first, then proves leadership, then answers: whatever is committed in between comes by
     /// the stream.
     func open(_ request: OpenRequest, from origin: NodeID) {
-        guard isLeader else {
-            let reply = OpenReply(
-                id: request.id, partition: id, slots: request.sessions.map(\.slot),
-                outcome: .notLeader(raft.leader?.node))
-            node.onCore { $0.send(stream: .opened([reply]), to: origin) }
-            return
-        }
+        guard isLeader else { return refuse(request, from: origin) }
         if isPlanted(.subscribesLate) {
             subscribeLate(request, from: origin)
         } else {
             subscribe(request.sessions, at: origin, reset: request.reset)
         }
-        ask(.open(request: request.id, sessions: request.sessions, from: origin))
+        ask(.open(request, from: origin))
+    }
+
+    func refuse(_ request: OpenRequest, from origin: NodeID) {
+        let reply = OpenReply(
+            id: request.id, partition: id, slots: request.sessions.map(\.slot),
+            outcome: .notLeader(isLeader ? nil : raft.leader?.node))
+        node.onCore { $0.send(stream: .opened([reply]), to: origin) }
     }
 
     func subscribe(_ sessions: [SubscribedSession], at origin: NodeID, reset: Bool) {
         node.onCore { $0.subscriptions.open(self.id, to: origin, sessions: sessions, reset: reset) }
     }
 
-    /// The nodes will open their streams again, and learn then what is unread.
-    func endStreams() {
-        fanOuts.removeAll()
-        broadcasts.removeAll()
-        node.onCore { $0.subscriptions.end(self.id) }
+    func answer(_ request: OpenRequest, from origin: NodeID) {
+        answerOpenings { $0.add(request: request.id, sessions: request.sessions, from: origin) }
     }
 
-    /// Where a device without a cursor starts: after the last message sent before `startAt`. Nil if that needs the
-    /// database; the device then starts at 0, and its backlog read skips the earlier messages.
-    func initialCursor(of conversation: ConversationID, for user: UserID, startAt: Int64) -> UInt64? {
-        startAt > 0 ? state.lastSeq(of: conversation, sentBefore: startAt, for: user) : 0
+    /// Answers at once, unless a timer is set for those that wait already.
+    private func answerOpenings(after change: (inout OpeningQueue) -> Void) {
+        let wasIdle = openings.isIdle
+        change(&openings)
+        if wasIdle { answerSlice() }
     }
 
-    /// A subscriber's cursor for a delivery, including acknowledgements that are not committed yet.
-    func cursor(of user: UserID, _ subscriber: SubscriptionTable.Subscriber, _ item: CommittedMessage) -> UInt64 {
-        let conversation = item.message.conversation
-        let key = CursorKey(user: user, device: subscriber.device, conversation: conversation)
-        let waiting = cursors.isEmpty ? nil : cursors[key]
-        if let committed = inPlace(&state, { $0.cursor(user, subscriber.device, conversation) }) {
-            return max(committed, waiting ?? 0)
+    private func answerSlice() {
+        let term = inPlace(&raft) { $0.term }
+        let slice = inPlace(&state) { state in
+            openings.answerSlice(state, cursors, term: term) { isLeader ? stream(to: $0)?.position : nil }
         }
-        if let waiting { return waiting }
-        // The device's first message here. Commit its starting point now, while memory can still tell it.
-        let isFirst = item.previousSentAt < subscriber.startAt
-        var start = isFirst ? item.message.seq - 1 : 0
-        if let range = state.readableRanges(user, conversation).first { start = max(start, range.after) }
-        if start > 0 {
-            note([CursorAdvance(user: user, device: subscriber.device, conversation: conversation, seq: start)])
+        if abandonsDistrusted() { return }
+        for (frame, target) in slice.frames { node.onCore { $0.send(stream: frame, to: target) } }
+        if !openings.isIdle { schedule(afterMilliseconds: 1) { $0.answerSlice() } }
+        for user in slice.coldUsers {
+            let resume: @Sendable (isolated Partition) -> Void = { $0.answerOpenings { $0.loaded(user) } }
+            withCached(StateRequest(memberships: [user]), for: user, failed: resume, resume)
         }
-        return start
+    }
+
+    // MARK: Events and signals
+
+    func streamApplied() {
+        stream { state, now, sent in
+            inPlace(&output) { streams.applied($0, state, &cursors, now: now, into: &sent) }
+        }
+    }
+
+    /// Signals travel from a session's node to the conversation's leader, and from there to the members' sessions.
+    func signal(_ signal: ClientSignal, from user: UserID) {
+        guard isLeader, load(signal.conversation, for: user) else { return }
+        stream { state, now, sent in
+            streams.signal(signal, from: user, state, now: now, charge: { mayDeliver(of: $0, to: $1) }, into: &sent)
+        }
+    }
+
+    /// Covers the user's most recently active conversations, except large ones.
+    /// - Parameter isHome: the account is in this partition, so it tells the user's own devices.
+    func tellProfile(_ person: Person, isHome: Bool) {
+        guard isLeader, !subscriptions.isEmpty else { return }
+        let user = person.user
+        if isHome { tell([user], of: person) }
+        withCached(StateRequest(memberships: [user]), for: user, failed: { _ in }) { partition in
+            let shared = partition.state.conversations(of: user, limit: Self.maxConversations).map(\.conversation)
+            partition.withCached(StateRequest(conversations: shared), for: user, failed: { _ in }) { partition in
+                let members = shared.filter { !partition.state.isLarge($0) }.flatMap { partition.state.members(of: $0) }
+                partition.tell(Set(members).subtracting([user]).sorted(), of: person)
+            }
+        }
+    }
+
+    private func tell(_ users: [UserID], of person: Person) {
+        stream { _, _, sent in sent.tell(users, of: person) { mayDeliver(of: $0, to: $1) } }
+    }
+
+    /// Sends what `body` gathers, and sets the timers that it has made necessary.
+    private func stream(_ body: (PartitionState, _ now: UInt64, inout StreamOutput) -> Void) {
+        var sent = StreamOutput(to: subscriptions)
+        inPlace(&state) { body($0, context.clock.now(), &sent) }
+        let (partition, term) = (id, inPlace(&raft) { $0.term })
+        for (target, items) in sent.deliveries {
+            node.onCore {
+                let position = $0.subscriptions.advance(partition, to: target)
+                let batch = DeliverBatch(partition: partition, term: term, position: position, items: items)
+                $0.send(stream: .deliver([batch]), to: target)
+            }
+        }
+        for (target, news) in sent.news { node.onCore { $0.send(signal: .news([news]), to: target) } }
+        if !sent.deliveries.isEmpty { scheduleCursorCommit() }
+        guard let due = inPlace(&streams, { $0.nextStep }), !stepAlarm.rings(by: due) else { return }
+        stepAlarm.set(due, context.clock) { [weak self] in self?.onCore { $0.takeStep() } }
+    }
+
+    private func takeStep() {
+        stepAlarm.hasRung()
+        stream { state, now, sent in streams.step(state, &cursors, now: now, into: &sent) }
     }
 }

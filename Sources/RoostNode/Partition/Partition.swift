@@ -28,23 +28,9 @@ actor Partition: CoreActor {
     var isMarked = false
 
     // Proposals.
-    typealias Proposing = (command: ByteBuffer, limits: CommandLimits?, origin: ProposalOrigin)
-    var proposing: [Proposing] = []
-    var waiting: Deque<(index: UInt64, term: UInt64, origin: ProposalOrigin)> = []
-    var inFlight: Set<ProposalOrigin> = []
+    var proposals = ProposalTable()
     var refusals = RecentRefusals()
-
-    /// As leader.
-    var typing = TypingTable()
     var desk = ChangeDesk()
-    var expiry = ExpiryWatch()
-    var cleanupJobs: [UserID: CleanupJob] = [:]
-    var fileSweep = FileSweep()
-
-    /// One for each of the node's hooks; empty unless this leads.
-    var feedProgress: [FeedProgress] = []
-    /// No applied entry above it is of interest to feeds.
-    var lastEventIndex: UInt64
 
     // Reads that wait for a proof of leadership, then for the state to be as new.
     var reads: [UInt64: PendingRead] = [:]
@@ -60,54 +46,24 @@ actor Partition: CoreActor {
     /// Spares most lookups of message ids.
     let filter: MessageFilter
 
-    // State rows on their way to the tables.
+    /// Of the entries that are being applied.
     var output = ApplyOutput()
-    var unwritten: [StateChange] = []
-    var writtenIndex: UInt64
-    var submittedIndex: UInt64
-    /// The last applied entry with a row that is not routine (see `StateChange.isRoutine`).
-    var promptIndex: UInt64 = 0
-    /// The last index whose state rows were submitted for a lazy sync.
-    var waitingIndex: UInt64 = 0
+    var rows: RowBacklog
     /// The last log entry that was submitted for a lazy sync.
     var waitingEntry: UInt64 = 0
-    var writeWaiters: [WriteWaiter] = []
     /// A retired replica sends and writes nothing.
     private(set) var isRetired = false
     /// Its state is void, and it is about to be retired.
     var isAbandoned = false
 
-    // Streams; empty unless this leads.
-    var fanOuts: OrderedDictionary<ConversationID, FanOut> = [:]
-    var isFanOutScheduled = false
-    var broadcasts: OrderedDictionary<Broadcast.Subject, Broadcast> = [:]
-    var isBroadcastScheduled = false
-    var openings: Deque<Opening> = []
-    /// Sessions that wait for their user's conversations to be loaded.
-    var coldOpenings: [UserID: [Opening]] = [:]
-    /// Where the sweeps go on; nil at the beginning.
-    var devicePlace: DeviceSighting?
-    var retentionPlace: ConversationID?
-    var retentionSweeps: UInt64 = 0
-    var retentionSweep: RetentionSweep?
-    var cursors: OrderedDictionary<CursorKey, UInt64> = [:]
-    /// How many of each user's `cursors` wait until the user may load their conversations.
-    var deferredCursors: [UserID: Int] = [:]
-    var cursorCommitScheduled = false
-    /// Cursor entries in progress. No more are proposed until they are answered.
-    var cursorEntries = 0
-
-    struct ProposalOrigin: Hashable, Sendable {
-        var node: NodeID
-        var id: UInt64
-    }
-
-    struct WriteWaiter: Sendable {
-        var index: UInt64
-        var body: @Sendable (isolated Partition) -> Void
-        /// Called if the replica is retired or the disk is full. If nil, the waiter waits out a full disk.
-        var failed: (@Sendable (isolated Partition) -> Void)?
-    }
+    // Empty unless this leads.
+    var streams = LeaderStreams()
+    var stepAlarm = Alarm()
+    var openings = OpeningQueue()
+    var duties: [any AnyAssignment] = []
+    let dutySeed: UInt64
+    /// Kept until the next leader is known.
+    var cursors = PendingCursors()
 
     init(
         id: PartitionID, me: RaftPeer, founding: RaftConfiguration, restored: RestoredPartition, node: Node,
@@ -132,9 +88,8 @@ actor Partition: CoreActor {
         let shares = max(1, context.configuration.partitions)
         filter = MessageFilter(
             capacity: max(64, 32_768 / shares), budget: context.filterBudget, known: context.storage.store)
-        writtenIndex = restored.state.appliedIndex
-        submittedIndex = restored.state.appliedIndex
-        lastEventIndex = restored.state.appliedIndex
+        rows = RowBacklog(writtenThrough: restored.state.appliedIndex)
+        dutySeed = seed
         var configurations = [RaftConfigurationRecord(index: 0, configuration: founding)]
         for entry in restored.configurations {
             guard let configuration = entry.configuration else { continue }
@@ -171,7 +126,8 @@ actor Partition: CoreActor {
     func stop() {
         alarm.cancel()
         reads.removeAll()
-        writeWaiters.removeAll()
+        duties.removeAll()
+        _ = rows.takeWaiters { _ in true }
     }
 
     /// Stops this replica while the node keeps running: steps down and fails everything that waits.
@@ -181,7 +137,7 @@ actor Partition: CoreActor {
         endStreams()
         failWaiting()
         for request in reads.keys.sorted() { failRead(request) }
-        let waiters = writeWaiters
+        let waiters = rows.takeWaiters { _ in true }
         stop()
         isRetired = true
         for waiter in waiters { waiter.failed?(self) }
@@ -190,8 +146,6 @@ actor Partition: CoreActor {
     /// The disk is full. Fails reads that wait for unwritten rows, so that they go to another replica.
     func storageFull() {
         receive(.storageFull)
-        let waiters = writeWaiters.filter { $0.failed != nil }
-        writeWaiters.removeAll { $0.failed != nil }
-        for waiter in waiters { waiter.failed?(self) }
+        for waiter in rows.takeWaiters(where: { $0.failed != nil }) { waiter.failed?(self) }
     }
 }

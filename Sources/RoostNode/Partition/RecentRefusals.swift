@@ -7,15 +7,15 @@ import RoostModel
 struct RecentRefusals: Sendable {
     /// Per partition; the oldest are dropped. Duplicates arrive within seconds, so a few thousand are enough.
     private let limit: Int
-    private var results: [Partition.ProposalOrigin: CommandResult] = [:]
-    private var order: Deque<Partition.ProposalOrigin> = []
+    private var results: [ProposalOrigin: CommandResult] = [:]
+    private var order: Deque<ProposalOrigin> = []
 
     init(limit: Int = 4_096) { self.limit = max(1, limit) }
 
-    subscript(origin: Partition.ProposalOrigin) -> CommandResult? { results[origin] }
+    subscript(origin: ProposalOrigin) -> CommandResult? { results[origin] }
 
     /// Ignores refusals that ask for a retry.
-    mutating func note(_ result: CommandResult, to origin: Partition.ProposalOrigin) {
+    mutating func note(_ result: CommandResult, to origin: ProposalOrigin) {
         guard case .rejected(let rejection) = result, rejection != .outOfOrder, rejection != .unavailable,
             results.updateValue(result, forKey: origin) == nil
         else { return }

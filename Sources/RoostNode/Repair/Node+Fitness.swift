@@ -24,7 +24,7 @@ extension Node {
         let unfit = Set(holed).union(replicas.rebuilding.keys).sorted()
         // Tell the group directly: a rebuild shorter than a tick never shows up in the comparison below.
         for id in rebuilt.sorted() where !unfit.contains(id) { partitions[id]?.onCore { $0.receive(.fitness(true)) } }
-        let said = Unfitness(isFull: disk.isFull, partitions: unfit, unfilled: unfilledWithFiles)
+        let said = Unfitness(isFull: disk.isFull, partitions: unfit, unfilled: unfilledHere)
         guard said != disk.unfitness else { return }
         let before = Set(disk.unfitness.partitions)
         disk.unfitness = said

@@ -170,7 +170,7 @@ extension Node {
             context.logger.notice("leaving", metadata: ["replicas": "\(count)", "sessions": "\(sessions.count)"])
         }
         guard partitions.isEmpty, replicas.loading.isEmpty, sessions.isEmpty, !proposingRing else { return }
-        guard fileHost?.hasHandedOver(ring: ring?.version ?? 0) ?? true else { return }
+        guard features.all.allSatisfy({ $0.hasHandedOver(ring: ring?.version ?? 0) }) else { return }
         proposingRing = true
         call(.propose(Command(RingChange.remove(me))), partition: 0) { [weak self] outcome in
             self?.onCore { node in

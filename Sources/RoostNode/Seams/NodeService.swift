@@ -21,7 +21,7 @@ package protocol NodeService: Sendable {
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus?
     /// Asks one node, whoever leads. `.unavailable` if it does not answer in time.
     func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer
-    func filePlacement() async -> FilePlacement
+    func partitionPlacement() async -> PartitionPlacement
     /// Another node's status report, as a JSON object. Nil if it does not answer in time.
     func status(of node: NodeID) async -> ByteBuffer?
     /// The cached keys. Asks partition 0 if there are none.
@@ -73,6 +73,17 @@ extension NodeService {
     package func readAll<Read: PartitionRead>(_ read: Read) async -> [Result<Read.Answer, Rejection>] {
         await readAll { _ in read.request }.map(read.result)
     }
+}
+
+/// Where the partitions belong.
+package struct PartitionPlacement: Sendable, Equatable {
+    package var ringVersion: UInt64
+    /// By partition. Empty until the cluster is founded.
+    package var holders: [[NodeID]]
+    /// All other nodes. Any of them may still have a copy of something.
+    package var peers: [NodeID]
+    /// The partitions that this node leads.
+    package var led: Set<PartitionID>
 }
 
 package struct SessionRequest: Sendable {

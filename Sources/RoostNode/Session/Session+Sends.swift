@@ -203,7 +203,7 @@ extension Session {
         let result = outcome.result
         var abandoned: [UInt64] = []
         let reason = SendHalt.Reason(result)
-        let behind = reason == nil ? nil : screening.removeValue(forKey: conversation)
+        let behind = reason == nil ? [] : screening.takeAll(in: conversation)
         if let reason {
             abandoned = pipelines[conversation]?.giveUp(counter, for: reason) ?? []
             if socket != nil { noteRefused(given, reason, in: conversation) }
@@ -213,7 +213,7 @@ extension Session {
         if socket != nil { tell(result, id: id, given: given, answerWanted: answerWanted) }
         // Each abandoned send returns here as unavailable, in order.
         if !abandoned.isEmpty { node.onCore { $0.giveUp(abandoned) } }
-        if let reason, let behind { turnBack(behind, reason) }
+        if let reason { turnBack(behind, reason) }
     }
 
     func tell(_ result: CommandResult, id: MessageID, given: MessageID?, answerWanted: Bool) {

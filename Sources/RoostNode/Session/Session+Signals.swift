@@ -35,8 +35,8 @@ extension Session {
         node.onCore { $0.signal(signal, from: self.request.user) }
     }
 
-    /// Pushes to the user's other devices wait while they are busy here. What a client sends by itself does not count, or
-    /// an idle desktop would delay every push.
+    /// Tells the features that the user is busy here. What a client sends by itself does not count, or an idle desktop
+    /// would seem to be in use.
     func noteActivity(_ frame: ClientFrame) {
         switch frame {
         case .send, .change, .signal, .read: break
@@ -45,7 +45,7 @@ extension Session {
         let now = context.clock.now()
         guard now >= activityNotedUntil else { return }
         activityNotedUntil = now + 10_000_000_000
-        node.onCore { $0.push.activity.note(self.request.user, self.request.device, now: now) }
+        for feature in node.onCore({ $0.features.all }) { feature.noteActivity(of: request.user, on: request.device) }
     }
 
     func tell(_ told: SessionNews) {

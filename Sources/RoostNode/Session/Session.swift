@@ -35,9 +35,7 @@ actor Session: CoreActor {
     /// Sends that wait until it is known that the other user exists.
     var held: [ConversationID: [HeldSend]] = [:]
     var barriers = SendBarriers()
-    /// Sends that wait for `before_send`.
-    var screening: [ConversationID: Deque<ScreenedSend>] = [:]
-    var screeningTickets: UInt64 = 0
+    var screening = ScreeningQueue()
     var pendingSends = 0
     /// Whether the client has ever sent a `traceparent`.
     var hasTraced = false

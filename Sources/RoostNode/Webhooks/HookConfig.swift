@@ -1,3 +1,5 @@
+internal import RoostChat
+
 package struct WebhookEndpoint: Sendable, Equatable {
     package var url: String
     /// Requests are signed with each. There are two while a secret is being replaced.

@@ -19,7 +19,7 @@ extension FileStore {
     /// A majority of the partition's voters will do too, as it does for the message. They differ from the holders while
     /// replicas move, and after `roost recover` or `roost restore`, when one node may be the only voter.
     func replicate(_ record: FileRecord) async throws {
-        let holders = await node.filePlacement().holders(of: record.id)
+        let holders = await node.partitionPlacement().holders(of: record.id)
         var outcome = try await awaitMajority(of: holders, with: record)
         if outcome != .held {
             let partition = PartitionID(of: record.id.uuid, count: node.configuration.partitions)
@@ -121,7 +121,7 @@ extension FileStore {
     func block(_ number: Int, of file: FileID, preferring source: NodeID? = nil) async throws -> ByteBuffer {
         if let bytes = await ownBlock(number, of: file) { return bytes }
         try Task.checkCancellation()
-        let placement = await node.filePlacement()
+        let placement = await node.partitionPlacement()
         var asked: Set = [node.nodeID]
         for other in [source ?? node.nodeID] + placement.holders(of: file) + placement.peers
         where asked.insert(other).inserted {

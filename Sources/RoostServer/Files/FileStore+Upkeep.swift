@@ -21,7 +21,7 @@ extension FileStore {
     func keepUp() async {
         async let checked: Void = checkBucket()
         while (try? await Task.sleep(for: .seconds(1))) != nil {
-            let placement = await node.filePlacement()
+            let placement = await node.partitionPlacement()
             if !placement.holders.isEmpty { await round(placement) }
         }
         await checked
@@ -37,7 +37,7 @@ extension FileStore {
             metadata: ["remedy": "\(check.remedy)"])
     }
 
-    private func round(_ placement: FilePlacement) async {
+    private func round(_ placement: PartitionPlacement) async {
         let surveys = state.withLockedValue {
             $0.agenda.begin(partitions: placement.holders.count, ring: placement.ringVersion, now: node.now())
         }
@@ -77,7 +77,7 @@ extension FileStore {
 
     /// The disk is listed before the leader is asked. A record is committed before any copy is made, so a copy without
     /// one can only be of a removed file.
-    private func jobs(of survey: FileAgenda.Survey, _ placement: FilePlacement) async throws -> [Job] {
+    private func jobs(of survey: FileAgenda.Survey, _ placement: PartitionPlacement) async throws -> [Job] {
         let partition = survey.partition
         var copies = try await copies(of: survey)
         let days = node.configuration.durability.scrubDays
@@ -117,7 +117,7 @@ extension FileStore {
         return copies
     }
 
-    private func perform(_ job: Job, _ placement: FilePlacement) async throws {
+    private func perform(_ job: Job, _ placement: PartitionPlacement) async throws {
         switch (job.chore, job.record) {
         case (.delete, _), (_, nil): try await deleteCopy(of: job.file)
         case (.forget, let record?):
@@ -139,7 +139,7 @@ extension FileStore {
         }
     }
 
-    private func handOver(_ record: FileRecord, _ placement: FilePlacement) async throws {
+    private func handOver(_ record: FileRecord, _ placement: PartitionPlacement) async throws {
         if let bucket {
             if try await bucket.get(0..<1, of: record.id) == nil {
                 try await move(record, to: bucket, for: FilePace.upkeep)

@@ -123,7 +123,6 @@ struct NodeProcess: Sendable {
         }
         let context = NodeContext(
             configuration: config, id: own.id, clock: NIOClock(loop: loop), transport: transport, storage: storage,
-            webhooks: SignedWebhookSender(core: loop, maxContent: config.limits.maxContent),
             logger: logger, userID: UsernameRules.userID(of:), secretBytes: Self.secretBytes, executor: loop.executor)
         let node = Node(
             context: context, facts: opened.facts, seed: seeds.next(), onLeft: left, onFailure: failed)
@@ -161,7 +160,7 @@ struct NodeProcess: Sendable {
                 """)
         }
         files.start()
-        await node.keepFiles(in: files)
+        await node.features.files.keep(in: files)
         let client = try await listen(
             own.boundHost, own.clientPort, key: "client_port", loop, config, tls: certificates.client,
             connections: connections, proxies: TrustedProxies(security.trustedProxies) ?? TrustedProxies(),
@@ -178,7 +177,8 @@ struct NodeProcess: Sendable {
         let status = NodeStatus(node: node, loop: monitor, certificates: certificates)
         await node.tellStatus(by: status.writer(on: loop))
         let pushes = PushDispatcher(node: node, core: loop, logger: logger).start()
-        await node.sendPushes(by: pushes.sender)
+        await node.features.push.send(by: pushes.sender)
+        await node.features.webhooks.post(by: SignedWebhookSender(core: loop, maxContent: config.limits.maxContent))
         await node.start()
         return NodeProcess(
             node: node, own: own, config: config, storage: storage, transport: transport,
@@ -226,7 +226,7 @@ struct NodeProcess: Sendable {
 
     /// Drains, then shuts down in dependency order. Returns whether the node was removed in the meantime.
     func stop() async -> Bool {
-        await node.finishPushes()
+        await node.features.push.finish()
         pushes.cancel()
         await pushes.value
         await node.drain()

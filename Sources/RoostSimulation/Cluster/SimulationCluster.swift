@@ -115,14 +115,14 @@ package final class SimulationCluster: @unchecked Sendable {
         let secrets = SecretBytes(seed: seed)
         let context = NodeContext(
             configuration: configuration(of: id), id: id, clock: clock, transport: network.transport(of: id),
-            storage: storage, webhooks: SimulationWebhooks.Sender(server: features.webhooks, node: id, clock: clock),
-            logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
+            storage: storage, logger: logger, userID: { UserID(foldedUsername: $0.lowercased()) },
             secretBytes: { secrets.take($0) }, executor: executor)
         let node = Node(
             context: context, facts: facts, seed: seed, onLeft: { [weak self] in self?.left(id) },
             onFailure: { [weak self] in self?.ended(id, $0) })
         running[id] = Running(node: node, clock: clock, storage: storage, gate: gate)
         executor.perform {
+            features.connect(node, clock: clock)
             node.assumeIsolated { $0.start() }
             network.attach(id, node)
         }

@@ -254,7 +254,9 @@ final class FakeNode: NodeService {
         return await answer?(request) ?? .failure(.unavailable)
     }
 
-    func filePlacement() async -> FilePlacement { FilePlacement(ringVersion: 0, holders: [], peers: [], led: []) }
+    func partitionPlacement() async -> PartitionPlacement {
+        PartitionPlacement(ringVersion: 0, holders: [], peers: [], led: [])
+    }
 
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus? {
         state.withLockedValue { $0.replicas[node] }

@@ -1,4 +1,3 @@
-package import RoostChat
 package import RoostModel
 
 /// Something in a partition's log that feeds are told about.
@@ -22,6 +21,12 @@ package struct LogEvent: Sendable, Equatable {
     package var time: Int64
     package var kind: Kind
 
+    package init(index: UInt64, time: Int64, kind: Kind) {
+        self.index = index
+        self.time = time
+        self.kind = kind
+    }
+
     package var message: Message? { if case .message(let message) = kind { message } else { nil } }
 }
 
@@ -34,7 +39,7 @@ package struct EventPage: Sendable, Equatable {
     package init(through: UInt64) { self.through = through }
 
     /// Ends the page before the entry at `index`.
-    mutating func cut(before index: UInt64) {
+    package mutating func cut(before index: UInt64) {
         events.removeAll { $0.index >= index }
         through = index - 1
     }
@@ -42,9 +47,9 @@ package struct EventPage: Sendable, Equatable {
 
 extension Command {
     /// Whether feeds have a reason to read the entry. Cursors are no such reason, so an idle cluster stays idle.
-    package var mayBeEvent: Bool { extendedConversation != nil || eventWithoutSeq != nil }
+    var mayBeEvent: Bool { extendedConversation != nil || eventWithoutSeq != nil }
 
-    var eventWithoutSeq: LogEvent.Kind? {
+    package var eventWithoutSeq: LogEvent.Kind? {
         if let send = sending { return send.peer.map { Self.opening(send.conversation, by: send.sender, with: $0) } }
         if let command = self.as(SetBlockedCommand.self), command.opens {
             return Self.opening(command.conversation, by: command.other, with: command.user)

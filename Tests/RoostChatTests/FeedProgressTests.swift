@@ -1,6 +1,6 @@
 import Testing
 
-@testable import RoostNode
+@testable import RoostChat
 
 @Suite struct FeedProgressTests {
     private let second: UInt64 = 1_000_000_000

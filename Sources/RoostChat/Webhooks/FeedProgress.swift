@@ -1,4 +1,4 @@
-enum FeedOutcome: Sendable, Equatable {
+package enum FeedOutcome: Sendable, Equatable {
     case delivered
     /// The same entries are tried again, not before `retryAfter` nanoseconds.
     case failed(String, retryAfter: UInt64? = nil)

@@ -1,11 +1,9 @@
 import NIOCore
-internal import RoostChat
 import RoostModel
 import RoostProtocol
-import RoostStorage
 
 /// The events that come from the log.
-enum EventType: String, CaseIterable {
+package enum EventType: String, CaseIterable {
     case messageCreated = "message.created"
     case messageEdited = "message.edited"
     case messageDeleted = "message.deleted"
@@ -25,7 +23,7 @@ enum EventType: String, CaseIterable {
 
 extension PartitionState {
     /// What applications are told about an event of the log. Nil if its command was refused.
-    func webhookEvent(for event: LogEvent) -> WebhookEvent? {
+    package func webhookEvent(for event: LogEvent) -> WebhookEvent? {
         guard let (type, data) = describe(event) else { return nil }
         // An entry can make two events, and another cluster has other entries at the same place.
         let mark = StableHash.mix(StableHash.of(type.rawValue) ^ UInt64(bitPattern: event.time))
@@ -95,23 +93,6 @@ extension PartitionState {
         case .conversation: .conversationUpdated
         // What users delete for themselves is their own business.
         case .hide: nil
-        }
-    }
-}
-
-extension Partition {
-    private static let entriesAnAnswer: UInt64 = 100
-
-    func events(_ read: EventsRead, _ finish: @escaping Finish) {
-        let after = read.after ?? state.appliedIndex
-        guard after <= state.appliedIndex else { return finish(self, .failure(.invalid)) }
-        guard after < lastEventIndex else { return finish(self, read.answer(EventsAnswer(through: after))) }
-        loadEvents(after: after, through: after + Self.entriesAnAnswer) { partition, page in
-            guard let page, page.through > after else { return finish(partition, .failure(.unavailable)) }
-            let answer = EventsAnswer(
-                events: page.events.compactMap(partition.state.webhookEvent), through: page.through,
-                hasMore: page.through < partition.lastEventIndex)
-            finish(partition, read.answer(answer))
         }
     }
 }

@@ -1,0 +1,85 @@
+package import RoostModel
+
+/// Expired messages that have not been deleted yet.
+package struct ExpiringMessages: Sendable {
+    package struct Item: Sendable, Equatable {
+        package var conversation: ConversationID
+        package var seq: UInt64
+        package var sender: UserID
+        package init(conversation: ConversationID, seq: UInt64, sender: UserID) {
+            self.conversation = conversation
+            self.seq = seq
+            self.sender = sender
+        }
+    }
+    package var due: [Item] = []
+    /// The earliest expiry time, including those in `due`. Nil if nothing expires.
+    package var next: Int64?
+    package init() {}
+}
+
+package protocol ExpiryTables {
+    /// Up to `limit` messages that have expired by `time`, and the earliest expiry time.
+    func expiring(by time: Int64, newestFirst: Bool, limit: Int) throws -> ExpiringMessages
+}
+
+/// Expired messages are unreadable at once. Soon after, the leader deletes them as their sender would, which removes
+/// the content from every disk and notifies clients.
+package struct ExpiryDuty: Duty {
+    package enum Answer: Sendable {
+        case found(ExpiringMessages)
+        case unreadable
+        case deleted
+    }
+
+    package typealias Errand = Never
+
+    private static let messagesASweep = 256
+
+    /// The earliest possible expiry, in microseconds since 1970. 0 if unknown.
+    private var next: Int64 = 0
+    /// Deletions that are not answered yet, or the search for them.
+    private var pending = 0
+    private var takesNewest = false
+    private var generator: SeededGenerator
+
+    package var pace: DutyPace { .everySecond }
+
+    package init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
+
+    package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { earliest(in: output) < next }
+
+    package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
+        switch event {
+        case .elected: break
+        case .applied(let output): next = min(next, earliest(in: output))
+        case .tick:
+            guard pending == 0, next <= now.cluster, let time = now.removal else { return }
+            (pending, next) = (1, .max)
+            // Alternate between both ends, so that one user's many messages do not delay everybody else's.
+            takesNewest.toggle()
+            effects.append(
+                .read(.current, failed: .unreadable) { [takesNewest] in
+                    .found(try $0.expiring(by: time, newestFirst: takesNewest, limit: Self.messagesASweep))
+                })
+        case .answered(.unreadable): (pending, next) = (0, 0)
+        case .answered(.found(let found)):
+            (pending, next) = (found.due.count, min(next, found.next ?? .max))
+            // May be refused if the message is already deleted or the sender is over the fan-out limit. A later sweep
+            // retries.
+            for message in found.due {
+                let id = MessageID(.version4(using: &generator))
+                let command = SendCommand(
+                    .delete, of: message.seq, in: message.conversation, by: message.sender, id: id)
+                effects.append(.propose(.send(command), to: state.partition, then: .deleted))
+            }
+        case .answered(.deleted): pending -= 1
+        }
+    }
+
+    private func earliest(in output: ApplyOutput) -> Int64 {
+        var earliest = Int64.max
+        for case .message(let row) in output.changes where row.expiresAt > 0 { earliest = min(earliest, row.expiresAt) }
+        return earliest
+    }
+}

@@ -1,0 +1,78 @@
+package import RoostModel
+
+package protocol PushTables {
+    /// Of a page of conversations, those with a message since `stamp` or a notification to take back.
+    func conversationsToPush(
+        activeSince stamp: Int64, after id: ConversationID?, limit: Int
+    ) throws -> (ids: [ConversationID], next: ConversationID?)
+}
+
+/// Tells the node in which of the partition's conversations a push may be owed, and when to look.
+package struct PushDuty: Duty {
+    package enum Answer: Sendable {
+        case readPage(after: ConversationID?)
+        case page([ConversationID], next: ConversationID?)
+        case failed(after: ConversationID?)
+    }
+
+    /// The delay is in microseconds.
+    package typealias Errand = [(conversation: ConversationID, delay: Int64)]
+
+    /// Microseconds in which a former leader that is still alive can record the pushes it had under way.
+    private static let takeoverDelay: Int64 = 2_000_000
+    private static let conversationsAPage = 1_024
+
+    package var pace: DutyPace { .never }
+
+    package init() {}
+
+    package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { state.isPushOn }
+
+    package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
+        let since = now.cluster - PushRules.lifetime
+        switch event {
+        case .elected:
+            guard state.isPushOn, !state.limits.planted.contains(.pushesNotResumed) else { return }
+            // The most recent conversations are cached, and so are all that the tables lack.
+            effects += [resume(state.conversationsToPush(activeSince: since)), readPage(after: nil, since: since)]
+        case .applied(let output):
+            let due = due(after: output.changes, state)
+            if !due.isEmpty { effects.append(.hand(due)) }
+        case .tick: break
+        case .answered(.readPage(let place)): effects.append(readPage(after: place, since: since))
+        case .answered(.failed(let place)): effects.append(.wake(afterMilliseconds: 1_000, .readPage(after: place)))
+        case .answered(.page(let ids, let next)):
+            effects.append(resume(ids))
+            if let next { effects.append(.wake(afterMilliseconds: max(250, ids.count * 5), .readPage(after: next))) }
+        }
+    }
+
+    private func due(after changes: [StateChange], _ state: PartitionState) -> Errand {
+        var due: Errand = []
+        func clear(_ user: UserID, in conversation: ConversationID) {
+            if state.needsClearing(user, in: conversation) { due.append((conversation, 0)) }
+        }
+        for change in changes {
+            switch change {
+            case .message(let row) where row.target == 0: due.append((row.conversation, PushRules.delay))
+            case .cursor(let cursor) where cursor.device == .reader: clear(cursor.user, in: cursor.conversation)
+            // The message may have been read while its push was under way.
+            case .pushMark(let mark): clear(mark.target.user, in: mark.target.conversation)
+            default: break
+            }
+        }
+        return due
+    }
+
+    /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through between.
+    private func resume(_ conversations: [ConversationID]) -> Effects.Element {
+        .hand(conversations.enumerated().map { ($1, Self.takeoverDelay + Int64($0) * 5_000) })
+    }
+
+    private func readPage(after place: ConversationID?, since: Int64) -> Effects.Element {
+        .read(.lagging, failed: .failed(after: place)) { tables in
+            let page = try tables.conversationsToPush(activeSince: since, after: place, limit: Self.conversationsAPage)
+            return .page(page.ids, next: page.next)
+        }
+    }
+}

@@ -1,0 +1,166 @@
+internal import RoostCore
+package import RoostModel
+
+package protocol RetentionTables {
+    /// Sorted by id. `next` is nil on the last page.
+    func conversations(after id: ConversationID?, limit: Int) throws -> (rows: [ConversationRow], next: ConversationID?)
+    /// The highest seq whose message was sent before `stamp`; 0 if there is none.
+    func lastSeq(of conversation: ConversationID, sentBefore stamp: Int64) throws -> UInt64
+    /// The highest seq whose entry is at or below `index`; 0 if there is none.
+    func lastSeq(of conversation: ConversationID, throughIndex index: UInt64) throws -> UInt64
+}
+
+/// What retention must spare: entries above `index`, unless they are older than `since`.
+package struct RetentionHold: Sendable {
+    var index: UInt64
+    var since: Int64
+}
+
+/// A reader of the log other than a device.
+package protocol RetentionHolder: Sendable {
+    func hold(in state: PartitionState, at now: Int64) -> RetentionHold?
+}
+
+/// The leader's side of retention. A few conversations at a time, it finds messages older than `retention_seconds` that
+/// every reader's devices have acknowledged, and proposes a new floor. `PartitionState.raiseFloors` applies it.
+package struct RetentionDuty: Duty {
+    package enum Answer: Sendable {
+        case page([ConversationRow], next: ConversationID?, now: Int64)
+        /// The floors that age and holds allow.
+        case old([FloorRaise])
+        case unreadable
+        case devices(Result<[DeviceRecord], Rejection>, sweep: UInt64)
+    }
+
+    package typealias Errand = Never
+
+    /// It asks the users' leaders for their devices before it proposes new floors.
+    private struct Sweep {
+        var raises: [FloorRaise] = []
+        var devices: [DeviceRecord] = []
+        /// Answers that are not here yet.
+        var missing = 0
+    }
+
+    /// Conversations looked at in one sweep.
+    private static let conversationsASweep = 64
+    /// Messages removed by one entry, which each replica does in the transaction that records it.
+    private static let messagesAnEntry: UInt64 = 1_000
+    /// A sweep ends early once it has loaded this many rows.
+    private static let rowsASweep = 2_048
+    /// Users asked about in one read.
+    private static let usersARead = 256
+
+    /// How long contents are kept, and their ids after that, in microseconds.
+    private let retention: Int64
+    private let idRetention: Int64
+    private let holders: [any RetentionHolder]
+    /// Where the next sweep goes on; nil at the beginning.
+    private var place: ConversationID?
+    private var sweep: Sweep?
+    /// Tells the answers of this sweep from those of one that was given up.
+    private var sweeps: UInt64 = 0
+
+    package var pace: DutyPace { retention > 0 ? .inTurn : .never }
+
+    package init(seconds: Int, idSeconds: Int, holders: [any RetentionHolder]) {
+        retention = Int64(seconds) * 1_000_000
+        idRetention = Int64(idSeconds) * 1_000_000
+        self.holders = holders
+    }
+
+    package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
+        switch event {
+        case .elected, .applied: break
+        case .tick:
+            guard sweep == nil, let now = state.limits.planted.contains(.floorByLocalClock) ? now.wall : now.removal
+            else { return }
+            (sweep, sweeps) = (Sweep(), sweeps + 1)
+            effects.append(
+                .read(.lagging, failed: .unreadable) { [place] tables in
+                    let page = try tables.conversations(after: place, limit: Self.conversationsASweep)
+                    return .page(page.rows, next: page.next, now: now)
+                })
+        case .answered(.page(let rows, let next, let now)):
+            place = next
+            let ids = PartitionState.forgettableIDs(
+                in: rows, removedBefore: now - idRetention, limit: Self.messagesAnEntry)
+            if !ids.isEmpty { effects.append(.propose(Command(RaiseIDFloorsCommand(ids)), to: state.partition)) }
+            findOld(in: rows, state, now: now, into: &effects)
+        case .answered(.old(let found)): askForDevices(found, state, into: &effects)
+        case .answered(.unreadable): sweep = nil
+        case .answered(.devices(_, let number)) where number != sweeps: break
+        // The user's devices are unknown, so leave it to a later sweep.
+        case .answered(.devices(.failure, _)): sweep = nil
+        case .answered(.devices(.success(let devices), _)):
+            sweep?.devices += devices
+            sweep?.missing -= 1
+            if sweep?.missing == 0 { raiseFloors(state, into: &effects) }
+        }
+    }
+
+    private mutating func findOld(
+        in page: [ConversationRow], _ state: PartitionState, now: Int64, into effects: inout Effects
+    ) {
+        let cutoff = now - retention
+        let candidates = page.filter { $0.retention.floor < $0.lastSeq && $0.createdAt < cutoff }
+        guard !candidates.isEmpty else { return sweep = nil }
+        let holds = holders.compactMap { $0.hold(in: state, at: now) }.filter { $0.since < cutoff }
+        // Lagging tables are safe: they only make the sweep remove less.
+        effects.append(
+            .read(.lagging, failed: .unreadable) { tables in
+                var found: [FloorRaise] = []
+                for row in candidates {
+                    var seq = try tables.lastSeq(of: row.id, sentBefore: cutoff)
+                    for hold in holds {
+                        let read = try tables.lastSeq(of: row.id, throughIndex: hold.index)
+                        seq = min(seq, max(read, try tables.lastSeq(of: row.id, sentBefore: hold.since)))
+                    }
+                    if seq > row.retention.floor { found.append(FloorRaise(conversation: row.id, seq: seq)) }
+                }
+                return .old(found)
+            })
+    }
+
+    private mutating func askForDevices(_ found: [FloorRaise], _ state: PartitionState, into effects: inout Effects) {
+        var left = Self.messagesAnEntry
+        var raises: [FloorRaise] = []
+        var users: Set<UserID> = []
+        let rowsRead = state.rowsRead
+        for (number, item) in found.enumerated() where left > 0 {
+            guard state.rowsRead - rowsRead < Self.rowsASweep else {
+                place = found[number - 1].conversation
+                break
+            }
+            let floor = state.retention(of: item.conversation).floor
+            let seq = min(item.seq, floor + left)
+            guard seq > floor else { continue }
+            left -= seq - floor
+            raises.append(FloorRaise(conversation: item.conversation, seq: seq))
+            users.formUnion(state.readers(of: item.conversation, aboveFloorThrough: seq))
+        }
+        let byPartition = Dictionary(grouping: users.sorted()) {
+            PartitionID(of: $0.uuid, count: state.limits.partitions)
+        }
+        let reads: Effects = byPartition.sorted { $0.key < $1.key }.flatMap { [sweeps] partition, users in
+            users.chunks(of: Self.usersARead).map {
+                .ask(KnownDevicesRead(of: $0), of: partition) { .devices($0, sweep: sweeps) }
+            }
+        }
+        sweep = Sweep(raises: raises, missing: reads.count)
+        if reads.isEmpty { raiseFloors(state, into: &effects) } else { effects += reads }
+    }
+
+    private mutating func raiseFloors(_ state: PartitionState, into effects: inout Effects) {
+        guard let sweep = sweep.take() else { return }
+        let raises = sweep.raises.compactMap { raise -> FloorRaise? in
+            let floor = state.retention(of: raise.conversation).floor
+            let seq = state.clearedFloor(of: raise.conversation, towards: raise.seq, devices: sweep.devices) { device in
+                // Uses only the state in memory. If in doubt, keep everything.
+                state.lastSeq(of: raise.conversation, sentBefore: device.startAt) ?? 0
+            }
+            return seq > floor ? FloorRaise(conversation: raise.conversation, seq: seq) : nil
+        }
+        if !raises.isEmpty { effects.append(.propose(Command(RaiseFloorsCommand(raises)), to: state.partition)) }
+    }
+}

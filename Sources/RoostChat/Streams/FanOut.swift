@@ -1,0 +1,85 @@
+import RoostModel
+
+/// Events of one conversation that have more receivers than one step can serve. Most events need only one step.
+struct FanOut: Sendable {
+    private static let eventsAPass = 16
+    private static let bytesAPass = 32_768
+
+    /// These go to the members together, so that a socket is written once for all of them.
+    private var current: [CommittedMessage]
+    /// They have gone to the members up to this one.
+    private var last: UserID?
+    private var waiting: [CommittedMessage] = []
+
+    var waitingCount: Int { waiting.count }
+
+    /// Takes the first step. Nil if that was all.
+    init?(
+        _ events: ArraySlice<CommittedMessage>, _ state: PartitionState, _ cursors: inout PendingCursors,
+        into output: inout StreamOutput
+    ) {
+        guard let last = Self.address(events, after: nil, state, &cursors, into: &output) else { return nil }
+        current = Array(events)
+        self.last = last
+    }
+
+    mutating func add(_ event: CommittedMessage) {
+        // Old content must not go out after its edit or deletion was accepted. Sessions fill the gap from the log.
+        if let change = event.message.change, change.kind == .edit || change.kind == .delete {
+            func isOvertaken(_ former: CommittedMessage) -> Bool {
+                guard let earlier = former.message.change else { return former.message.seq == change.target }
+                return earlier.kind == .edit && earlier.target == change.target
+            }
+            current.removeAll(where: isOvertaken)
+            waiting.removeAll(where: isOvertaken)
+        }
+        waiting.append(event)
+    }
+
+    /// False once all events have gone to all members.
+    mutating func step(_ state: PartitionState, _ cursors: inout PendingCursors, into output: inout StreamOutput)
+        -> Bool
+    {
+        last = Self.address(current[...], after: last, state, &cursors, into: &output)
+        if last == nil {
+            var bytes = 0
+            current = Array(
+                waiting.prefix(Self.eventsAPass).prefix { event in
+                    defer { bytes += event.message.payloadBytes }
+                    return bytes < Self.bytesAPass
+                })
+            waiting.removeFirst(current.count)
+        }
+        return !current.isEmpty
+    }
+
+    /// Addresses events of one conversation to its next members. Returns the last of those, or nil if no more follow.
+    private static func address(
+        _ events: ArraySlice<CommittedMessage>, after: UserID?, _ state: PartitionState,
+        _ cursors: inout PendingCursors, into output: inout StreamOutput
+    ) -> UserID? {
+        guard let first = events.first?.message else { return nil }
+        let conversation = first.conversation
+        var connected: [(user: UserID, sessions: [SubscriptionTable.Subscriber])] = []
+        var size = StepSize()
+        let last = state.visitMembers(of: conversation, since: first.seq, after: after) { user in
+            let found = output.subscriptions.subscribers(of: user)
+            if !found.isEmpty { connected.append((user, found)) }
+            return size.add(sessions: found.count)
+        }
+        for event in events {
+            // A change reveals something about its message, so it goes only to those who may read that. A deletion for
+            // one user goes to all, and the others step over it: a gap would cost each of them a read.
+            let revealed = event.message.change.flatMap { $0.kind == .hide ? nil : $0.target }
+            for (user, sessions) in connected where state.canRead(user, conversation, event.message.seq) {
+                if let revealed, !state.canRead(user, conversation, revealed) { continue }
+                for session in sessions {
+                    let cursor = cursors.cursor(of: user, session, event, state)
+                    output.add(DeliverTarget(slot: session.slot, cursor: cursor), of: event, to: session.node)
+                }
+            }
+            output.end(event)
+        }
+        return last
+    }
+}

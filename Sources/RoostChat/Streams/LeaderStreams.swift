@@ -1,0 +1,181 @@
+import OrderedCollections
+package import RoostModel
+package import RoostProtocol
+
+/// What a leader sends to the sessions that subscribe to its partition: events, and signals such as typing and receipts.
+/// It lasts for one term.
+///
+/// Large conversations are served in steps, with pauses in which other conversations' messages pass. The leader sets the
+/// pace for the receiving nodes too, where writing to sockets is most of the work. Signals go at a tenth of the pace of
+/// events, in a lane of their own, so that no event waits for one. Times are in nanoseconds.
+package struct LeaderStreams: Sendable {
+    /// With so many events waiting, changes of members, name or avatar wait, which leaves room for messages.
+    private static let busyAnnouncements = 64
+    /// With so many, sends to the conversation are refused.
+    private static let busyEvents = 256
+    /// With so many, there are no more pauses.
+    private static let maxEvents = 1_024
+    private static let broadcastPause: UInt64 = 5_000_000
+    /// Groups up to this size get receipts per member. Larger ones get counts.
+    private static let receiptMembers = 100
+
+    private var fanOuts = StepQueue<ConversationID, FanOut>()
+    private var broadcasts = StepQueue<Broadcast.Subject, Broadcast>()
+    private var typing = TypingTable()
+
+    package init() {}
+
+    package func refusesSends(to conversation: ConversationID) -> Bool { waiting(in: conversation) >= Self.busyEvents }
+
+    package func putsOff(_ command: Command) -> Bool {
+        guard case .other(let command) = command, let conversation = command.extendedConversation else { return false }
+        return waiting(in: conversation) >= Self.busyAnnouncements
+    }
+
+    private func waiting(in conversation: ConversationID) -> Int { fanOuts[conversation]?.waitingCount ?? 0 }
+
+    package mutating func applied(
+        _ applied: ApplyOutput, _ state: PartitionState, _ cursors: inout PendingCursors, now: UInt64,
+        into output: inout StreamOutput
+    ) {
+        for place in applied.committed.indices {
+            typing.remove(applied.committed[place].message.sender, in: applied.committed[place].message.conversation)
+        }
+        guard !output.subscriptions.isEmpty else { return fanOuts.removeAll() }
+        deliver(applied.committed, state, &cursors, into: &output)
+        if applied.hasReceipts { tellReceipts(applied.changes, state, into: &output) }
+        for news in applied.news { output.tell(news.users, .changed, in: news.conversation) }
+        pause(now: now, after: output)
+    }
+
+    // MARK: Steps
+
+    /// When `step` is to be called.
+    package var nextStep: UInt64? { fanOuts.due.map { min($0, broadcasts.due ?? .max) } ?? broadcasts.due }
+
+    package mutating func step(
+        _ state: PartitionState, _ cursors: inout PendingCursors, now: UInt64, into output: inout StreamOutput
+    ) {
+        if let conversation = fanOuts.next(now: now) { continueFanOut(conversation, state, &cursors, into: &output) }
+        if let subject = broadcasts.next(now: now) { continueBroadcast(subject, state, now: now, into: &output) }
+        pause(now: now, after: output)
+    }
+
+    private mutating func pause(now: UInt64, after output: StreamOutput) {
+        fanOuts.pause(until: now + output.pause)
+        broadcasts.pause(until: now + Self.broadcastPause)
+    }
+
+    private mutating func continueFanOut(
+        _ conversation: ConversationID, _ state: PartitionState, _ cursors: inout PendingCursors,
+        into output: inout StreamOutput
+    ) {
+        guard var fanOut = fanOuts.remove(conversation) else { return }
+        if fanOut.step(state, &cursors, into: &output) { fanOuts[conversation] = fanOut }
+    }
+
+    private mutating func continueBroadcast(
+        _ subject: Broadcast.Subject, _ state: PartitionState, now: UInt64, into output: inout StreamOutput
+    ) {
+        let conversation = subject.conversation
+        // A signal is not worth loading a large conversation again.
+        guard var broadcast = broadcasts.remove(subject), state.isCached(conversation) else { return }
+        if broadcast.step(in: conversation, state, typists: typing.users(in: conversation, now: now), into: &output) {
+            broadcasts[subject] = broadcast
+        } else if broadcast.isStale {
+            broadcasts[subject] = Broadcast(subject.kind)
+        }
+    }
+
+    // MARK: Events
+
+    private mutating func deliver(
+        _ committed: [CommittedMessage], _ state: PartitionState, _ cursors: inout PendingCursors,
+        into output: inout StreamOutput
+    ) {
+        for place in committed.indices {
+            let conversation = committed[place].message.conversation
+            if fanOuts[conversation] != nil {
+                fanOuts[conversation]?.add(committed[place])
+                while waiting(in: conversation) > Self.maxEvents {
+                    continueFanOut(conversation, state, &cursors, into: &output)
+                }
+            } else if let fanOut = FanOut(committed[place...place], state, &cursors, into: &output) {
+                fanOuts[conversation] = fanOut
+            }
+        }
+    }
+
+    // MARK: Signals
+
+    package mutating func signal(
+        _ signal: ClientSignal, from user: UserID, _ state: PartitionState, now: UInt64, charge: StreamOutput.Charge,
+        into output: inout StreamOutput
+    ) {
+        let conversation = signal.conversation
+        // A user who has blocked the other does not reveal what they are doing.
+        guard state.isMember(user, of: conversation), state.changesEnd(for: user, in: conversation) == .max
+        else { return }
+        let isLarge = state.isLarge(conversation)
+        let listeners = output.listeners(isLarge ? [] : state.receivers(of: conversation))
+        // A charge for every member of a large one would leave nothing for the message that is being typed.
+        let cost = isLarge ? StateLimits.largeConversation : listeners.count
+        guard !isLarge || state.mayPost(user, in: conversation), charge(user, cost) else { return }
+        switch signal.kind {
+        case .typing(let isTyping):
+            guard let users = typing.note(user, isTyping: isTyping, in: conversation, now: now) else { return }
+            if isLarge { broadcast(.typing, in: conversation) }
+            output.tell(listeners, .typing(users), in: conversation)
+        }
+        pause(now: now, after: output)
+    }
+
+    private mutating func broadcast(_ kind: Broadcast.Kind, in conversation: ConversationID) {
+        let subject = Broadcast.Subject(kind: kind, conversation: conversation)
+        if broadcasts[subject] == nil {
+            broadcasts[subject] = Broadcast(kind)
+        } else {
+            broadcasts[subject]?.isStale = true
+        }
+    }
+
+    /// For cursors that advanced. Cursors are committed at most once a second.
+    private mutating func tellReceipts(
+        _ changes: [StateChange], _ state: PartitionState, into output: inout StreamOutput
+    ) {
+        var moved: OrderedDictionary<ConversationID, Set<UserID>> = [:]
+        for case .cursor(let cursor) in changes {
+            moved[cursor.conversation, default: []].insert(cursor.user)
+            if cursor.device == .reader { tellOwnDevices(of: cursor, state, into: &output) }
+        }
+        for (conversation, users) in moved {
+            if state.isLarge(conversation) {
+                broadcast(.receipts, in: conversation)
+                continue
+            }
+            let members = state.members(of: conversation)
+            let isLarge = members.count > Self.receiptMembers
+            func tell(_ viewers: [UserID], as viewer: UserID?) {
+                let listeners = output.listeners(viewers)
+                guard listeners.count > 0 else { return }
+                let marks = state.marks(of: conversation, isLarge ? members : users.sorted(), for: viewer)
+                let frame = ReceiptsFrame(
+                    conversation: conversation, isLarge ? .count(ReceiptCount(of: marks)) : .marks(marks))
+                output.tell(listeners, .text(frame.text, needsFocus: isLarge), in: conversation)
+            }
+            tell(members.filter { !state.hidesReceipts($0) }, as: nil)
+            // Users who hide their receipts see only their own read mark.
+            if !isLarge { for user in members where state.hidesReceipts(user) { tell([user], as: user) } }
+        }
+    }
+
+    /// What was read on one device changes the counts on the others. Users with a single device are spared the read.
+    private func tellOwnDevices(of mark: CursorAdvance, _ state: PartitionState, into output: inout StreamOutput) {
+        let connected = output.subscriptions.subscribers(of: mark.user)
+        guard let listener = connected.first(where: \.signals) else { return }
+        let known = state.cursors(of: mark.conversation, [mark.user]).map(\.device) + connected.map(\.device)
+        if known.contains(where: { $0 != .reader && $0 != listener.device }) {
+            output.tell([mark.user], .changed, in: mark.conversation)
+        }
+    }
+}

@@ -1,0 +1,40 @@
+import RoostChat
+import RoostModel
+
+/// What a feature adds to a node. A feature is an actor on the core executor, and is called there. It implements only
+/// what it needs.
+protocol NodeFeature: Sendable {
+    /// Every 100 ms.
+    func tick(_ tick: UInt64)
+    /// Nothing is called back after it.
+    func stop()
+    var metrics: [MetricsView.Family] { get }
+    /// For a partition that was just elected here.
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment]
+
+    /// For reads that a node answers by itself, whoever leads. False if this is not one of the feature's.
+    func answer(_ call: ReadCall, from origin: NodeID) -> Bool
+    /// The user has written, typed or read on a device that is connected here.
+    func noteActivity(of user: UserID, on device: DeviceID)
+    /// A replica here has applied these rows, and not all of them are routine.
+    func applied(_ changes: [StateChange])
+    /// Called once for each stage, for a send that `needsScreening`.
+    func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion)
+
+    /// Partitions that lack something here which the feature keeps beside their logs.
+    var unfilledPartitions: Int { get }
+    /// Whether the nodes that should have it, by this version of the ring, have all that the feature keeps here.
+    func hasHandedOver(ring version: UInt64) -> Bool
+}
+
+extension NodeFeature {
+    func tick(_ tick: UInt64) {}
+    func answer(_ call: ReadCall, from origin: NodeID) -> Bool { false }
+    func noteActivity(of user: UserID, on device: DeviceID) {}
+    func applied(_ changes: [StateChange]) {}
+    func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
+        done(.accept(send))
+    }
+    var unfilledPartitions: Int { 0 }
+    func hasHandedOver(ring version: UInt64) -> Bool { true }
+}

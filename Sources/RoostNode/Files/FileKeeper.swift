@@ -1,0 +1,118 @@
+package import RoostChat
+internal import RoostCore
+package import RoostModel
+
+/// Keeps the bytes of files for a node, which itself knows only their records. Called on the core executor, so no method
+/// may wait for the disk.
+package protocol FileHost: Sendable {
+    /// A replica here has applied a change of the file's record.
+    func changed(_ file: FileID)
+    /// Answers a `FileCopyRead` or `FileBlockRead`. `reply` must be called on the core executor.
+    func answer(_ request: ReadRequest, _ reply: @escaping @Sendable (ReadAnswer) -> Void)
+    /// Whether the nodes that should have them, by this version of the ring, have all files that are kept here.
+    func hasHandedOver(ring version: UInt64) -> Bool
+    /// Partitions of which files are known to be missing here.
+    var unfilledPartitions: Int { get }
+    var metrics: [MetricsView.Family] { get }
+}
+
+extension PartitionPlacement {
+    /// Files belong with the replicas of their partition.
+    package func holders(of file: FileID) -> [NodeID] {
+        holders.isEmpty ? [] : holders[Int(PartitionID(of: file.uuid, count: holders.count).value)]
+    }
+}
+
+/// A node's work on files: it ties sends to the files that they name, and connects the node with its `FileHost`.
+package actor FileKeeper: CoreActor {
+    nonisolated let context: NodeContext
+    package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
+    private unowned let node: Node
+    /// Nil in simulations, which have the records of files but not their bytes.
+    private var host: (any FileHost)?
+
+    init(_ node: Node) {
+        self.node = node
+        context = node.context
+    }
+
+    package func keep(in host: any FileHost) { self.host = host }
+
+    /// Checks that the sender may read the files, and fills in what the uploaders said.
+    private func lookUpFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
+        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
+        node.onCore {
+            _ = $0.ask(FileRead(file, for: send.sender)) { [weak self] answer in
+                var send = send
+                switch answer {
+                case .success(let attachment): send.details?.attachments[index] = attachment
+                case .failure(let rejection): return done(.settled(.rejected(rejection)))
+                }
+                self?.onCore { [send] in $0.lookUpFiles(of: send, from: index + 1, done) }
+            }
+        }
+    }
+
+    /// Records the uses. This comes before the send, so that no message ever names a file that is free to be removed.
+    private func claimFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
+        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
+        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
+        node.onCore {
+            _ = $0.call(.propose(Command(FileCommand(file, .use(use))))) { [weak self] outcome in
+                switch outcome {
+                case .applied(.done): self?.onCore { $0.claimFiles(of: send, from: index + 1, done) }
+                case .applied(.rejected(let rejection)): done(.settled(.rejected(rejection)))
+                default: done(.settled(.rejected(.unavailable)))
+                }
+            }
+        }
+    }
+
+    /// Asks until the inquiry has no more questions.
+    func complete(_ inquiry: UseInquiry, _ completion: @escaping @Sendable (UseInquiry) -> Void) {
+        guard let read = inquiry.question else { return completion(inquiry) }
+        node.onCore {
+            _ = $0.ask(read) { [weak self] answer in
+                self?.onCore { $0.complete(inquiry.answered(answer), completion) }
+            }
+        }
+    }
+}
+
+// Safe: only code on the core executor calls it, which debug builds check.
+extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
+    func enter<T: Sendable>(_ body: (isolated FileKeeper) -> T) -> T { body(self) }
+
+    func stop() { host = nil }
+    var metrics: [MetricsView.Family] { host?.metrics ?? [] }
+    var unfilledPartitions: Int { host?.unfilledPartitions ?? 0 }
+    func hasHandedOver(ring version: UInt64) -> Bool { host?.hasHandedOver(ring: version) ?? true }
+
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
+        let settings = context.configuration.files
+        return [Assignment(FileDuty(unusedSeconds: settings.unusedSeconds, sweepSeconds: settings.sweepSeconds))]
+    }
+
+    func applied(_ changes: [StateChange]) {
+        for case .file(let record) in changes { host?.changed(record.id) }
+    }
+
+    func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
+        switch call.request {
+        case .fileCopy, .fileBlock:
+            host?.answer(call.request) { [weak node] answer in
+                node?.onCore { $0.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
+            }
+            return true
+        default: return false
+        }
+    }
+
+    func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
+        switch stage {
+        case .complete: lookUpFiles(of: send, done)
+        case .judge: done(.accept(send))
+        case .admit: claimFiles(of: send, done)
+        }
+    }
+}

@@ -1,0 +1,74 @@
+import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostStorage
+
+/// Feeds events to the leader's duties and performs their effects.
+extension Partition {
+    /// Called on every change of role: no duty outlives its term.
+    func renewDuties() {
+        let seed = dutySeed ^ StableHash.mix(raft.term)
+        duties = isLeader && !isRetired ? node.onCore { $0.features.duties(seed: seed) } : []
+        func begin(_ assignment: some AnyAssignment) { tell(assignment, .elected) }
+        for assignment in duties { begin(assignment) }
+    }
+
+    /// - Parameter place: of this replica among the node's `count`.
+    func tickDuties(_ tick: UInt64, place: Int, of count: Int) {
+        func offer(_ assignment: some AnyAssignment) {
+            if assignment.duty.pace.isDue(at: tick, place: place, of: count) { tell(assignment, .tick) }
+        }
+        for assignment in duties { offer(assignment) }
+    }
+
+    func tellDutiesApplied() {
+        func offer(_ assignment: some AnyAssignment) {
+            let isHeeded = inPlace(&state) { state in
+                inPlace(&output) { output in inPlace(&assignment.duty) { $0.heeds(output, state) } }
+            }
+            if isHeeded { tell(assignment, .applied(output)) }
+        }
+        for assignment in duties { offer(assignment) }
+    }
+
+    /// A late answer finds its duty out of office.
+    private func tell<Told: AnyAssignment>(_ assignment: Told, _ event: Told.Work.Event) {
+        guard isLeader, let place = duties.firstIndex(where: { $0 === assignment }) else { return }
+        let now = DutyTime(
+            monotonic: context.clock.now(), wall: context.clock.wall(), cluster: clusterTime, removal: removalTime)
+        var effects: Told.Work.Effects = []
+        inPlace(&state) { assignment.duty.receive(event, $0, now: now, into: &effects) }
+        guard !effects.isEmpty, !abandonsDistrusted() else { return }
+        let answer: @Sendable (Told.Work.Answer?) -> Void = { [weak self] answer in
+            if let answer { self?.onCore { $0.tell(assignment, .answered(answer)) } }
+        }
+        for effect in effects { perform(effect, of: assignment, at: place, answer) }
+    }
+
+    private func perform<Told: AnyAssignment>(
+        _ effect: Told.Work.Effects.Element, of assignment: Told, at place: Int,
+        _ answer: @escaping @Sendable (Told.Work.Answer?) -> Void
+    ) {
+        switch effect {
+        case .propose(let command, let partition, let then):
+            node.onCore { _ = $0.call(.propose(command), partition: partition) { _ in answer(then) } }
+        case .append(let command):
+            // No call has such an id: nobody waits for the answer.
+            let origin = ProposalOrigin(node: context.id, id: .max - UInt64(place))
+            append(ProposedCommand(command).encoded, command, origin: origin)
+        case .call(let request, let partition, let then):
+            node.onCore { _ = $0.call(.read(request), partition: partition) { answer(then($0.answer)) } }
+        case .proveLeadership(let then, let failed): ask(.proof { isProven in answer(isProven ? then : failed) })
+        case .read(let freshness, let failed, let job):
+            let read = PartitionTables.reading(id, job)
+            switch freshness {
+            case .lagging: readStore(for: nil, read, failed: { _ in answer(failed) }) { answer($1) }
+            case .current: fromStore(for: nil, of: nil, read, failed: { _ in answer(failed) }) { answer($1) }
+            }
+        case .findOnline(let devices, let then):
+            answer(then(node.onCore { node in devices.map { node.isOnline($0.user, $0.device) } }))
+        case .wake(let milliseconds, let then): schedule(afterMilliseconds: milliseconds) { _ in answer(then) }
+        case .hand(let errand): assignment.run(errand, answer)
+        }
+    }
+}

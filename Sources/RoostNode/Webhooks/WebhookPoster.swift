@@ -1,0 +1,194 @@
+import Logging
+import NIOCore
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// A node's calls to applications: the events that its partitions' feeds hand over, and the questions of `before_send`.
+package actor WebhookPoster: CoreActor {
+    private struct Counts {
+        var events: UInt64 = 0
+        var failures: UInt64 = 0
+    }
+
+    nonisolated let context: NodeContext
+    package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
+    private unowned let node: Node
+    /// The webhooks that have a feed in each partition.
+    private let hooks: [HookConfig]
+
+    /// Nil once the node has stopped.
+    private var sender: (any WebhookSender)?
+    /// By the name of the hook.
+    private var counts: [String: Counts] = [:]
+    /// By what `before_send` answered.
+    private var verdicts: [String: UInt64] = [:]
+    /// Calls of `before_send` that are under way. Fewer than the connections to one host: a flood must not make calls
+    /// time out in a queue, which would let messages pass unseen.
+    private var screenings = SharedBudget<UserID>(256)
+    /// When each endpoint's failures may be logged again.
+    private var quietUntil: [String: UInt64] = [:]
+
+    init(_ node: Node) {
+        self.node = node
+        context = node.context
+        hooks = node.context.configuration.hooks.filter(\.followsLog)
+    }
+
+    package func post(by sender: any WebhookSender) { self.sender = sender }
+
+    /// Once a minute for each subject.
+    private func warnRarely(_ subject: String, _ detail: String) {
+        let now = context.clock.now()
+        guard now >= quietUntil[subject] ?? 0 else { return }
+        quietUntil[subject] = now + 60_000_000_000
+        context.logger.warning("\(subject): \(detail)")
+    }
+
+    // MARK: Feeds
+
+    /// Usually one request. An entry can make two events, though, and a hook may take only one at a time.
+    private func post(
+        _ events: ArraySlice<WebhookEvent>, to hook: HookConfig, _ done: @escaping @Sendable (FeedOutcome) -> Void
+    ) {
+        let batch = events.prefix(hook.batch)
+        guard let event = Self.combine(batch) else { return done(.delivered) }
+        let request = WebhookRequest(
+            to: hook.endpoint, id: event.id, body: event.json, timeoutMilliseconds: hook.timeoutMilliseconds)
+        sender?.post(request) { [weak self] result in
+            self?.onCore { poster in
+                guard poster.sender != nil else { return }
+                let outcome = FeedOutcome(result)
+                poster.record(outcome, of: hook, events: batch.count)
+                guard outcome == .delivered else { return done(outcome) }
+                poster.post(events.dropFirst(batch.count), to: hook, done)
+            }
+        }
+    }
+
+    private static func combine(_ events: ArraySlice<WebhookEvent>) -> WebhookEvent? {
+        guard events.count > 1, let last = events.last else { return events.first }
+        let data = JSONText { $0.array(events) { json, event in json.raw { $0.writeImmutableBuffer(event.json) } } }
+        let hash = StableHash.of(events.map(\.id).joined())
+        return WebhookEvent(id: "batch_\(String(hash, radix: 36))", type: "batch", time: last.time, data: data.bytes)
+    }
+
+    private func record(_ outcome: FeedOutcome, of hook: HookConfig, events: Int) {
+        switch outcome {
+        case .delivered: return counts[hook.name, default: .init()].events += UInt64(events)
+        case .failed(let reason, _): warnRarely("webhook \(hook.name) failed and will be retried", reason)
+        case .tooLarge: warnRarely("webhook \(hook.name) refused a request as too large", "sending smaller batches")
+        case .gone:
+            warnRarely(
+                "webhook \(hook.name) answered 410 and is paused", "POST /admin/hooks/\(hook.name)/resume continues it")
+        }
+        counts[hook.name, default: .init()].failures += 1
+    }
+
+    // MARK: before_send
+
+    private func consult(
+        _ hook: BeforeSendConfig, about send: SendCommand, _ preview: SendPreview,
+        _ done: @escaping Screening.Completion
+    ) {
+        guard let sender else { return done(.settled(.rejected(.unavailable))) }
+        guard screenings.take(1, for: send.sender) else { return done(.settled(.rejected(.rateLimited))) }
+        // Not made from the message's id: a client could reuse that to get a cached answer for other content.
+        let (id, time) = node.onCore { (UUID128.version4(using: &$0.generator), $0.clusterTime) }
+        let event = WebhookEvent(
+            id: "ask_\(id)", type: "message.before_send", time: time, data: BeforeSend.question(about: send, preview))
+        let request = WebhookRequest(
+            to: hook.endpoint, id: event.id, body: event.json, timeoutMilliseconds: hook.timeoutMilliseconds)
+        sender.post(request) { [weak self] result in
+            self?.onCore { poster in
+                poster.screenings.giveBack(1, of: send.sender)
+                guard poster.sender != nil else { return done(.settled(.rejected(.unavailable))) }
+                done(poster.answer(in: result, of: hook).verdict(on: send))
+            }
+        }
+    }
+
+    private func answer(in result: WebhookResult, of hook: BeforeSendConfig) -> BeforeSend {
+        do {
+            let answer = try BeforeSend(result, maxContent: context.configuration.limits.maxContent)
+            verdicts[answer.action, default: 0] += 1
+            return answer
+        } catch {
+            verdicts["failure", default: 0] += 1
+            let consequence = hook.acceptsOnFailure ? "accepted unchecked" : "rejected"
+            warnRarely("before_send failed, so messages are \(consequence)", error.reason)
+            return hook.acceptsOnFailure
+                ? .accept : .reject(detail: "the message could not be checked; try again later")
+        }
+    }
+}
+
+// Safe: only code on the core executor calls it, which debug builds check.
+extension WebhookPoster: @preconcurrency Enterable, @preconcurrency NodeFeature {
+    func enter<T: Sendable>(_ body: (isolated WebhookPoster) -> T) -> T { body(self) }
+
+    func stop() { sender = nil }
+
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
+        hooks.map { hook in
+            let feed = FeedDuty(
+                name: hook.name, batch: hook.batch, holdSeconds: hook.holdSeconds,
+                commitMilliseconds: context.configuration.timing.cursorCommitMilliseconds, seed: seeds.next())
+            return Assignment(feed) { [weak self] events, answer in
+                let wanted = events.filter { hook.wants($0.type) }
+                self?.onCore { $0.post(wanted[...], to: hook) { answer(.posted($0)) } }
+            }
+        }
+    }
+
+    func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
+        guard case .judge(let preview) = stage, let hook = context.configuration.beforeSend else {
+            return done(.accept(send))
+        }
+        consult(hook, about: send, preview, done)
+    }
+
+    var metrics: [MetricsView.Family] {
+        let statuses = node.onCore { $0.sortedPartitions }.flatMap { $0.onCore { $0.feedStatuses } }
+        func perHook(
+            _ name: String, _ kind: MetricsView.Kind, _ help: String, _ value: (Counts, [FeedStatus]) -> UInt64
+        ) -> MetricsView.Family {
+            let samples = hooks.map { hook in
+                let number = value(counts[hook.name] ?? .init(), statuses.filter { $0.name == hook.name })
+                return MetricsView.Sample(labels: [("hook", hook.name)], value: Double(number))
+            }
+            return MetricsView.Family(name: name, help: help, kind: kind, samples: samples)
+        }
+        let outcomes = context.configuration.beforeSend == nil ? [] : ["accept", "reject", "replace", "failure"]
+        let families = [
+            perHook("roost_hook_events_total", .counter, "Events delivered.") { counts, _ in counts.events },
+            perHook("roost_hook_failures_total", .counter, "Requests that failed.") { counts, _ in counts.failures },
+            perHook("roost_hook_lag_entries", .gauge, "Log entries to go, in partitions led here.") {
+                $1.map(\.lag).reduce(0, +)
+            },
+            perHook("roost_hook_paused", .gauge, "1 while the hook is paused.") {
+                $1.contains { $0.pauseReason != nil } ? 1 : 0
+            },
+            MetricsView.Family(
+                name: "roost_before_send_total", help: "Calls of before_send.", kind: .counter,
+                samples: outcomes.map { .init(labels: [("outcome", $0)], value: Double(verdicts[$0] ?? 0)) }),
+        ]
+        return families.filter { !$0.samples.isEmpty }
+    }
+}
+
+extension FeedOutcome {
+    fileprivate init(_ result: WebhookResult) {
+        switch result {
+        case .success(let response) where response.isSuccess: self = .delivered
+        case .success(let response) where response.status == 410: self = .gone
+        case .success(let response) where response.status == 413: self = .tooLarge
+        case .success(let response):
+            self = .failed(
+                "the endpoint answered \(response.status)",
+                retryAfter: response.retryAfterSeconds.map { UInt64($0) * 1_000_000_000 })
+        case .failure(let failure): self = .failed(failure.reason)
+        }
+    }
+}
