@@ -34,12 +34,15 @@ let ordered: Target.Dependency = .product(name: "OrderedCollections", package: "
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl")
 let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
+let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
+let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 
 let package = Package(
     name: "roost",
     products: [
-        .executable(name: "roost", targets: ["RoostCLI"]),
+        .executable(name: "roost", targets: ["RoostMain"]),
+        .executable(name: "roost-lab", targets: ["RoostLab"]),
         .library(name: "RoostClient", targets: ["RoostClient"]),
     ],
     dependencies: [
@@ -97,13 +100,18 @@ let package = Package(
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket, nioSSL, nioTLS,
             ], swiftSettings: settings),
-        .executableTarget(
+        .target(
             name: "RoostCLI",
             dependencies: [
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer", "RoostClient",
+                nioCore, nioPosix, logging, arguments, histogram,
+            ], swiftSettings: settings),
+        .executableTarget(name: "RoostMain", dependencies: ["RoostCLI"], swiftSettings: settings),
+        .executableTarget(
+            name: "RoostLab",
+            dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer", "RoostSimulation",
-                "RoostClient", nioCore, nioPosix, logging,
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "Histogram", package: "hdrhistogram-swift"),
+                "RoostClient", "RoostCLI", nioCore, nioPosix, arguments, histogram,
             ], swiftSettings: settings),
         .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: settings),
         .testTarget(
@@ -155,15 +163,42 @@ let package = Package(
             name: "RoostCLITests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostNode", "RoostServer", "RoostClient", "RoostCLI", nioCore, nioPosix,
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
+                arguments,
             ],
             swiftSettings: settings),
+        .testTarget(name: "RoostLabTests", dependencies: ["RoostCLI", "RoostLab"], swiftSettings: settings),
         .testTarget(name: "RoostTidyTests", swiftSettings: settings),
         .testTarget(
             name: "RoostProcessTests",
-            dependencies: ["RoostModel", "RoostClient", "RoostCLI", "RoostTesting", nioCore, nioPosix],
+            dependencies: ["RoostModel", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting", nioCore, nioPosix],
             swiftSettings: settings),
     ],
     // For `#embed`.
     cLanguageStandard: .gnu2x
 )
+
+// `dist/compile` names the program that it builds: see docs/decisions/0027-roost-lab.md.
+switch Context.environment["ROOST_PRODUCT"] {
+case "roost":
+    package.targets.first { $0.name == "RoostCore" }?.swiftSettings?.append(.define("WITHOUT_PLANTED_FAULTS"))
+case "roost-lab":
+    // RoostCore and the modules above it, in the order of the list, get other names, and so other build products.
+    var copies: [String] = []
+    package.targets.removeAll { $0.isTest }
+    for target in package.targets {
+        var isCopied = target.name == "RoostCore"
+        target.dependencies = target.dependencies.map {
+            guard case .byNameItem(let name, _) = $0, copies.contains(name) else { return $0 }
+            isCopied = true
+            return .target(name: name + "ForLab")
+        }
+        guard isCopied else { continue }
+        if target.type == .regular {
+            copies.append(target.name)
+            target.path = "Sources/" + target.name
+            target.name += "ForLab"
+        }
+        target.swiftSettings?.append(.unsafeFlags(copies.flatMap { ["-module-alias", "\($0)=\($0)ForLab"] }))
+    }
+default: break
+}

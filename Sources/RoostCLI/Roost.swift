@@ -1,8 +1,7 @@
-internal import ArgumentParser
+package import ArgumentParser
 internal import Foundation
 internal import RoostServer
 
-@main
 struct Roost: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "roost",
@@ -14,25 +13,30 @@ struct Roost: AsyncParsableCommand {
             RemoveCommand.self, UsersCommand.self, KeysCommand.self, APIKeysCommand.self,
             BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self,
             RegisterCommand.self, LoginCommand.self,
-            WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateCommand.self,
-            TortureCommand.self, PopulateCommand.self,
+            WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateEntry.self,
+            TortureEntry.self, PopulateCommand.self,
         ])
+}
 
-    static func main() async {
-        Console.occupy()
-        // A peer that went away is an error of the write, not the end of the process.
-        signal(SIGPIPE, SIG_IGN)
-        do {
-            var command = try parseAsRoot()
-            if var command = command as? any AsyncParsableCommand {
-                try await command.run()
-            } else {
-                try command.run()
-            }
-        } catch {
-            guard let failure = Failure(describing: error) else { exit(withError: error) }
-            Console.error(failure.message)
-            Foundation.exit(failure.exitCode.rawValue)
+@MainActor package func runRoost() async {
+    do { try LabCommand.handOver(CommandLine.arguments.dropFirst()) } catch { error.exit() }
+    await runProgram(Roost.self)
+}
+
+/// Runs a program's command line, and ends the process if that fails.
+@MainActor package func runProgram(_ program: any ParsableCommand.Type) async {
+    Console.occupy()
+    // A peer that went away is an error of the write, not the end of the process.
+    signal(SIGPIPE, SIG_IGN)
+    do {
+        var command = try program.parseAsRoot()
+        if var command = command as? any AsyncParsableCommand {
+            try await command.run()
+        } else {
+            try command.run()
         }
+    } catch {
+        guard let failure = Failure(describing: error) else { program.exit(withError: error) }
+        failure.exit()
     }
 }

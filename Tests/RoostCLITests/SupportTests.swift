@@ -2,6 +2,7 @@ import Foundation
 import NIOCore
 import RoostClient
 import RoostModel
+import RoostProtocol
 import Testing
 
 @testable import RoostCLI

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("Nodes that are cut off from each other")
@@ -28,7 +29,7 @@ extension ProcessSuite {
                 let load = Load(cluster, alice, "desk", to: talks)
                 try await load.run(at: others[1]) {
                     try await eventually("some are accepted") { load.accepted.count >= 30 }
-                    for other in others { cluster.local.set(mode, between: .init(victim, other)) }
+                    for other in others { cluster.links.set(mode, between: .init(victim, other)) }
                     let cut = ContinuousClock.now
                     try await eventually("all goes on without it") {
                         Set(load.sends.filter { $0.at > cut && $0.seq != nil }.map(\.conversation)).count == 6
@@ -44,7 +45,7 @@ extension ProcessSuite {
                     try await eventually("many more are accepted") { load.accepted.count >= seen + 100 }
                     #expect(stale.frames("accepted").isEmpty)
                     stale.drop(hard: true)
-                    for other in others { cluster.local.set(.open, between: .init(victim, other)) }
+                    for other in others { cluster.links.set(.open, between: .init(victim, other)) }
                     for node in 0..<3 {
                         for peer in 0..<3 where peer != node {
                             try await eventually("\(node) and \(peer) see each other", within: .seconds(15)) {
@@ -77,7 +78,7 @@ extension ProcessSuite {
                 let load = Load(cluster, alice, "desk", to: talks)
                 try await load.run(at: 0) {
                     try await eventually("some are accepted") { load.accepted.count >= 30 }
-                    cluster.local.set(.closed, between: .init(0, 1))
+                    cluster.links.set(.closed, between: .init(0, 1))
                     let seen = load.accepted.count
                     try await eventually("it goes on") { load.accepted.count >= seen + 100 }
                     for (node, peer) in [(0, 1), (1, 0)] {
@@ -87,7 +88,7 @@ extension ProcessSuite {
                             try await cluster.member(peer, seenBy: node)["status"].string == "alive"
                         }
                     }
-                    cluster.local.set(.open, between: .init(0, 1))
+                    cluster.links.set(.open, between: .init(0, 1))
                     try await eventually("the link is there again") {
                         let links = try await cluster.admin(0, "/admin/links").json.array
                         return links.allSatisfy { $0["connected"].bool == true }

@@ -31,5 +31,6 @@ import Testing
         #expect(bad.exit == .code(1))
         #expect(bad.out.contains("durable"))
         #expect(try await run(["--scenario", "nonsense"]).exit == .code(64))
+        #expect(try await run(["--scenario", "storm", "--nodes", "129"]).exit == .code(64))
     }
 }

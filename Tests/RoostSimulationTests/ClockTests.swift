@@ -1,7 +1,9 @@
 import NIOCore
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
+import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing

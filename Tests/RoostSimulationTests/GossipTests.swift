@@ -1,3 +1,4 @@
+import RoostCore
 import RoostTesting
 import Testing
 

@@ -1,14 +1,19 @@
 internal import NIOCore
 internal import RoostClient
-internal import RoostModel
-internal import RoostProtocol
+package import RoostModel
+package import RoostProtocol
 
 /// One connection's pending changes, one per message at a time. They are resent under the same id after a refusal or a
 /// reconnect. No I/O.
-struct BenchChanges {
-    struct Place: Hashable, Sendable {
-        var conversation: ConversationID
-        var seq: UInt64
+package struct BenchChanges {
+    package struct Place: Hashable, Sendable {
+        package var conversation: ConversationID
+        package var seq: UInt64
+
+        package init(conversation: ConversationID, seq: UInt64) {
+            self.conversation = conversation
+            self.seq = seq
+        }
     }
 
     private struct Open {
@@ -26,8 +31,8 @@ struct BenchChanges {
     private var asked = 0
     private var holdUntil: UInt64 = 0
     /// What was accepted last: texts, and this user's reactions.
-    private(set) var texts: [Place: ClientChange.Kind] = [:]
-    private(set) var reactions: [Place: [String]] = [:]
+    package private(set) var texts: [Place: ClientChange.Kind] = [:]
+    package private(set) var reactions: [Place: [String]] = [:]
 
     var openCount: Int { open.count }
 

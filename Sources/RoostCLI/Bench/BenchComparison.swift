@@ -43,11 +43,12 @@ struct BenchComparison {
     }
 
     private func measure(_ program: String, _ options: String) async throws -> BenchReport {
-        let nodes = try await TortureNodes.start(
-            directory: "\(NSTemporaryDirectory())/roost-bench-\(UUID())", nodes: 3,
-            settings: TortureNodes.cheapPasswords + Self.unlimited, program: program)
-        defer { nodes.remove() }
-        let servers = nodes.local.nodes.map { "http://127.0.0.1:\($0.clientPort)" }.joined(separator: ",")
+        let cluster = try LocalCluster(
+            name: "bench", directory: "\(NSTemporaryDirectory())/roost-bench-\(UUID())", program: program, nodes: 3,
+            settings: LocalCluster.cheapPasswords + Self.unlimited)
+        defer { cluster.remove() }
+        try await cluster.startAll()
+        let servers = cluster.nodes.map { "http://127.0.0.1:\($0.clientPort)" }.joined(separator: ",")
         let arguments = "\(options) --servers \(servers) --duration \(seconds)".split(separator: " ").map(String.init)
         return try await BenchCommand.parse(arguments).measure()
     }

@@ -1,13 +1,13 @@
 internal import NIOCore
-internal import RoostModel
+package import RoostModel
 internal import RoostProtocol
 
 /// A benchmark message's sender and number. They are encoded in its id, which survives deletion.
-struct BenchKey: Equatable {
+package struct BenchKey: Equatable {
     var run: UInt32
-    var sender: Int
+    package var sender: Int
     /// 1, 2, 3 … of the sender.
-    var counter: UInt64
+    package var counter: UInt64
 
     init(run: UInt32, sender: Int, counter: UInt64) {
         self.run = run
@@ -24,7 +24,7 @@ struct BenchKey: Equatable {
     }
 
     /// Nil for a message that is not from a benchmark.
-    init?(_ id: MessageID) {
+    package init?(_ id: MessageID) {
         guard id.uuid.high & 0xffff == 0x7000, let run = UInt32(exactly: id.uuid.high >> 16) else { return nil }
         self.init(run: run, sender: Int(id.uuid.low >> 32 & 0x3fff_ffff), counter: id.uuid.low & 0xffff_ffff)
     }

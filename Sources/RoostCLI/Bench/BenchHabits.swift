@@ -1,5 +1,5 @@
 /// What users do with messages beside sending them.
-struct BenchHabits: Equatable, Sendable {
+package struct BenchHabits: Equatable, Sendable {
     /// Receivers react to one in this many messages; 0 for none.
     var reacts: UInt64 = 0
     /// Receivers move their read mark after one message in so many. 0: never.
@@ -9,7 +9,7 @@ struct BenchHabits: Equatable, Sendable {
     var edits: UInt64 = 0
 
     static let reacting = BenchHabits(reacts: 1, reads: 1)
-    static let lively = BenchHabits(reacts: 5, reads: 3, edits: 7)
+    package static let lively = BenchHabits(reacts: 5, reads: 3, edits: 7)
 
     var isNone: Bool { self == BenchHabits() }
 }

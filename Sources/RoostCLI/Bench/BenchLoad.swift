@@ -3,21 +3,21 @@ internal import NIOCore
 internal import NIOPosix
 
 /// The connections of a load, on event loops of their own.
-final class BenchLoad: Sendable {
+package final class BenchLoad: Sendable {
     private static let loopCount = 2
 
-    let settings: BenchSettings
+    package let settings: BenchSettings
     private let loops: [BenchLoop]
     private let group: MultiThreadedEventLoopGroup
 
-    init(settings: BenchSettings) {
+    package init(settings: BenchSettings) {
         self.settings = settings
         let group = MultiThreadedEventLoopGroup(numberOfThreads: Self.loopCount)
         self.group = group
         loops = (0..<Self.loopCount).map { _ in BenchLoop(eventLoop: group.next(), settings: settings) }
     }
 
-    func shutDown() async {
+    package func shutDown() async {
         for loop in loops { try? await loop.eventLoop.submit { loop.close() }.get() }
         try? await group.shutdownGracefully()
     }
@@ -27,7 +27,7 @@ final class BenchLoad: Sendable {
     }
 
     /// Opens additional connections.
-    func open(_ endpoints: [BenchPlan.Endpoint]) async throws {
+    package func open(_ endpoints: [BenchPlan.Endpoint]) async throws {
         for (index, loop) in loops.enumerated() {
             let some = endpoints.enumerated().filter { $0.offset % Self.loopCount == index }.map(\.element)
             try await loop.eventLoop.submit { loop.open(some) }.get()
@@ -35,7 +35,7 @@ final class BenchLoad: Sendable {
     }
 
     /// Breaks a connection, by the number of its endpoint.
-    func drop(_ number: Int) async throws {
+    package func drop(_ number: Int) async throws {
         let loop = loops[number % Self.loopCount]
         try await loop.eventLoop.submit { loop.drop(number / Self.loopCount) }.get()
     }
@@ -43,20 +43,22 @@ final class BenchLoad: Sendable {
     func measure(from: UInt64, until: UInt64) async throws {
         try await onLoops { $0.measure(from: from, until: until) }
     }
-    func begin(phase: String, at time: UInt64) async throws { try await onLoops { $0.begin(phase: phase, at: time) } }
-    func startSending(now: UInt64) async throws { try await onLoops { $0.startSending(now: now) } }
-    func stopSending() async throws { try await onLoops { $0.stopSending() } }
+    package func begin(phase: String, at time: UInt64) async throws {
+        try await onLoops { $0.begin(phase: phase, at: time) }
+    }
+    package func startSending(now: UInt64) async throws { try await onLoops { $0.startSending(now: now) } }
+    package func stopSending() async throws { try await onLoops { $0.stopSending() } }
     /// Everybody says once more how far they have read.
-    func readAgain() async throws { try await onLoops { $0.readAgain() } }
+    package func readAgain() async throws { try await onLoops { $0.readAgain() } }
 
-    func progress() async throws -> BenchProgress {
+    package func progress() async throws -> BenchProgress {
         var sum = BenchProgress()
         for loop in loops { sum = sum + (try await loop.eventLoop.submit { loop.snapshot() }.get()) }
         return sum
     }
 
     /// - Parameter seconds: at most.
-    func waitForConnections(within seconds: Double, show: (String) -> Void) async throws {
+    package func waitForConnections(within seconds: Double, show: (String) -> Void) async throws {
         let deadline = BenchLoop.now + UInt64(seconds * 1e9)
         while true {
             let now = try await progress()
@@ -72,7 +74,7 @@ final class BenchLoad: Sendable {
     }
 
     /// Waits up to `seconds` until every send is answered. Returns the seconds it took.
-    func answered(within seconds: Double) async throws -> Double {
+    package func answered(within seconds: Double) async throws -> Double {
         let start = BenchLoop.now
         let deadline = start + UInt64(seconds * 1e9)
         while BenchLoop.now < deadline, try await progress().openSends > 0 {
@@ -82,7 +84,7 @@ final class BenchLoad: Sendable {
     }
 
     /// Waits until all that was sent is answered and all that was accepted has arrived. False when the time is up.
-    func drain(within seconds: Double, show: (String) -> Void) async throws -> Bool {
+    package func drain(within seconds: Double, show: (String) -> Void) async throws -> Bool {
         let deadline = BenchLoop.now + UInt64(seconds * 1e9)
         while BenchLoop.now < deadline {
             let now = try await progress()
@@ -95,7 +97,25 @@ final class BenchLoad: Sendable {
         return false
     }
 
-    func outcome() async throws -> BenchOutcome {
+    /// What was lost, duplicated, refused or left unanswered so far, a line for each.
+    package func faults() async throws -> [String] {
+        let progress = try await progress()
+        var faults = try await outcome().faults(settings.plan) + progress.faults
+        if progress.refused > 0 {
+            faults.append("\(progress.refused) sends were refused for good, the last with \(progress.lastError ?? "?")")
+        }
+        if progress.openSends > 0 { faults.append("\(progress.openSends) sends have no answer") }
+        return faults
+    }
+
+    /// Of what was due in the phases of this name, the time until it was accepted.
+    package func acceptLatency(in name: String) async throws -> BenchReport.Latency {
+        var all = BenchPhase(name: name, from: 0)
+        for phase in try await outcome().phases where phase.name == name { all.add(phase) }
+        return BenchReport.Latency(all.accept)
+    }
+
+    package func outcome() async throws -> BenchOutcome {
         var outcome = BenchOutcome()
         for loop in loops { outcome.add(try await loop.eventLoop.submit { BenchOutcome(loop) }.get()) }
         return outcome
@@ -103,7 +123,7 @@ final class BenchLoad: Sendable {
 }
 
 /// Copies of what the loops hold.
-struct BenchOutcome: Sendable {
+package struct BenchOutcome: Sendable {
     /// What a receiving device has, by sender.
     struct Receiver: Sendable {
         var endpoint: BenchPlan.Endpoint
@@ -116,10 +136,10 @@ struct BenchOutcome: Sendable {
     var measuredDelivered: UInt64 = 0
     var measuredAccepted: UInt64 = 0
     var measuredFrames = BenchFrames()
-    var senders: [Int: (sent: UInt64, accepted: BenchAccepted)] = [:]
+    package var senders: [Int: (sent: UInt64, accepted: BenchAccepted)] = [:]
     var receivers: [Receiver] = []
     /// By user.
-    var members: [Int: BenchMember] = [:]
+    package var members: [Int: BenchMember] = [:]
 
     init() {}
 
@@ -161,7 +181,7 @@ struct BenchOutcome: Sendable {
         }
     }
 
-    func tally(_ plan: BenchPlan) -> BenchTally {
+    package func tally(_ plan: BenchPlan) -> BenchTally {
         let numbers = plan.conversations.indices
         var flows: [[BenchFlow]] = numbers.map { _ in [] }
         for entry in self.flows(plan) { flows[entry.sender].append(entry.flow) }
@@ -169,7 +189,7 @@ struct BenchOutcome: Sendable {
     }
 
     /// One line for each device that lacks or has too much of a sender.
-    func faults(_ plan: BenchPlan) -> [String] {
+    package func faults(_ plan: BenchPlan) -> [String] {
         flows(plan).compactMap { number, endpoint, flow in
             let accepted = senders[number]?.accepted ?? BenchAccepted()
             var words: [String] = []

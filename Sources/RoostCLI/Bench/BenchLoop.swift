@@ -18,7 +18,7 @@ struct BenchFrames: Equatable, Sendable {
 }
 
 /// The connections of one event loop, and what they measured. Entered only on that loop.
-final class BenchLoop: @unchecked Sendable {
+package final class BenchLoop: @unchecked Sendable {
     static let maxDialsAtOnce = 64
     static let tickMilliseconds: Int64 = 2
     static let ackMilliseconds: UInt64 = 10
@@ -51,7 +51,7 @@ final class BenchLoop: @unchecked Sendable {
         self.settings = settings
     }
 
-    static var now: UInt64 { DispatchTime.now().uptimeNanoseconds }
+    package static var now: UInt64 { DispatchTime.now().uptimeNanoseconds }
 
     /// Opens additional connections.
     func open(_ endpoints: [BenchPlan.Endpoint]) {

@@ -1,18 +1,18 @@
 internal import NIOCore
 internal import RoostClient
-internal import RoostModel
+package import RoostModel
 internal import RoostProtocol
 
 /// A user's habits, as one of their devices has them: it edits and deletes what it has sent, reacts to what others send, and
 /// says how far it has read. No I/O: frames come out.
-struct BenchMember {
+package struct BenchMember {
     private static let emoji = ["👍", "❤️", "🎉"]
 
     private let user: Int
     private let settings: BenchSettings
-    private(set) var changes = BenchChanges()
+    package private(set) var changes = BenchChanges()
     /// How far the user has read.
-    private(set) var marks: [ConversationID: UInt64] = [:]
+    package private(set) var marks: [ConversationID: UInt64] = [:]
     /// Conversations whose read mark has not been sent yet.
     private var untold: Set<ConversationID> = []
 

@@ -1,19 +1,26 @@
 /// Who talks to whom, from which server: worked out before anything is connected.
-struct BenchPlan: Equatable {
+package struct BenchPlan: Equatable {
     /// A WebSocket to open.
-    struct Endpoint: Equatable {
-        var user: Int
+    package struct Endpoint: Equatable {
+        package var user: Int
         var device: String
         /// Index into the servers.
         var server: Int
         /// Servers to fail over to when the connection is lost.
         var alternatives: [Int]
-        var role: Role
+        package var role: Role
         /// Of the user's devices.
         var isFirst: Bool { device == BenchPlan.sending || device == BenchPlan.receiving(0) }
+
+        /// A device that is not in the plan.
+        package static func receiver(_ user: Int, device: String, at server: Int, of servers: Range<Int>) -> Endpoint {
+            Endpoint(
+                user: user, device: device, server: server, alternatives: servers.filter { $0 != server },
+                role: .receiver)
+        }
     }
 
-    enum Role: Equatable {
+    package enum Role: Equatable {
         /// Sends in the conversation.
         case sender(conversation: Int)
         case receiver
@@ -21,13 +28,13 @@ struct BenchPlan: Equatable {
     }
 
     /// The first user makes it and sends in it.
-    struct Conversation: Equatable {
+    package struct Conversation: Equatable {
         enum Kind: Equatable {
             case direct
             case group
         }
         var kind: Kind
-        var users: [Int]
+        package var users: [Int]
         /// Of each receiving user.
         var devices = 1
         /// How many devices receive a message of it.
@@ -38,15 +45,15 @@ struct BenchPlan: Equatable {
     static let idleDevicesPerUser = 16
 
     private(set) var users = 0
-    private(set) var conversations: [Conversation] = []
-    private(set) var endpoints: [Endpoint] = []
+    package private(set) var conversations: [Conversation] = []
+    package private(set) var endpoints: [Endpoint] = []
 
     /// - Parameters:
     ///   - groupSize: members of each group with its sender.
     ///   - devices: of each user who receives.
     ///   - senders: servers that senders use, in turns; indexes.
     ///   - refuges: where idle connections continue; nil: with the other idle servers, then their own again.
-    init(
+    package init(
         pairs: Int, groups: Int, groupSize: Int, devices: Int = 1, idle: Int, senders: [Int], receivers: [Int],
         idleServers: [Int], refuges: [Int]? = nil
     ) {
@@ -120,5 +127,5 @@ struct BenchPlan: Equatable {
     private static let sending = "bench-s"
     private static func receiving(_ device: Int) -> String { device == 0 ? "bench-r" : "bench-r\(device + 1)" }
 
-    var senderCount: Int { conversations.count }
+    package var senderCount: Int { conversations.count }
 }

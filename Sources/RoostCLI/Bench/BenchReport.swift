@@ -1,17 +1,17 @@
 internal import Foundation
-internal import Histogram
+package import Histogram
 
 /// The outcome of a run, as text or JSON.
-struct BenchReport: Encodable, Equatable {
-    struct Latency: Encodable, Equatable {
-        var p50: Double
+package struct BenchReport: Encodable, Equatable {
+    package struct Latency: Encodable, Equatable {
+        package var p50: Double
         var p90: Double
-        var p99: Double
+        package var p99: Double
         var p999: Double
         var max: Double
 
         /// Converts microseconds to milliseconds.
-        init(_ histogram: Histogram<UInt64>) {
+        package init(_ histogram: Histogram<UInt64>) {
             func at(_ percentile: Double) -> Double { Double(histogram.valueAtPercentile(percentile)) / 1_000 }
             let any = histogram.totalCount > 0
             p50 = any ? at(50) : 0
@@ -164,7 +164,7 @@ struct BenchReport: Encodable, Equatable {
     /// Three decimals: what is beyond them says nothing.
     static func rounded(_ value: Double) -> Double { value.isFinite ? (value * 1_000).rounded() / 1_000 : 0 }
 
-    static func number(_ value: Double, _ decimals: Int) -> String {
+    package static func number(_ value: Double, _ decimals: Int) -> String {
         guard value.isFinite else { return "-" }
         return String(format: "%.\(decimals)f", value)
     }

@@ -11,23 +11,12 @@ struct BenchRun {
         var connectTimeout: Double
     }
 
-    let settings: BenchSettings
+    let load: BenchLoad
     let times: Times
     /// Of servers on this machine.
     let processes: [ProcessMeters.Server]
-    let showsProgress: Bool
 
-    private let load: BenchLoad
-
-    init(
-        settings: BenchSettings, times: Times, processes: [ProcessMeters.Server], showsProgress: Bool
-    ) {
-        self.settings = settings
-        self.times = times
-        self.processes = processes
-        self.showsProgress = showsProgress
-        load = BenchLoad(settings: settings)
-    }
+    private var settings: BenchSettings { load.settings }
 
     func run() async throws -> BenchReport { try await ensuring(load.shutDown) { try await phases() } }
 
@@ -35,7 +24,7 @@ struct BenchRun {
         var meters = ProcessMeters(processes)
         meters.observe()
         try await load.open(settings.plan.endpoints)
-        try await load.waitForConnections(within: times.connectTimeout, show: show)
+        try await load.waitForConnections(within: times.connectTimeout, show: Console.progress)
 
         let start = BenchLoop.now
         let from = start + UInt64(times.warmup * 1e9)
@@ -50,7 +39,7 @@ struct BenchRun {
         let own = (ProcessStats.read(getpid())?.cpuSeconds ?? before) - before
         try await load.stopSending()
         try await load.measure(from: from, until: end)
-        let drained = try await load.drain(within: times.drainTimeout, show: show)
+        let drained = try await load.drain(within: times.drainTimeout, show: Console.progress)
         return try await report(seconds: Double(end - from) / 1e9, meters: meters, ownCPU: own, drained: drained)
     }
 
@@ -76,7 +65,7 @@ struct BenchRun {
             let seconds = Double(time - shown) / 1e9
             let accepted = Double(now.accepted - last.accepted) / seconds
             let delivered = Double(now.delivered - last.delivered) / seconds
-            show("\(Int(accepted)) accepted/s, \(Int(delivered)) delivered/s, \(now.openSends) in flight")
+            Console.progress("\(Int(accepted)) accepted/s, \(Int(delivered)) delivered/s, \(now.openSends) in flight")
             last = now
             shown = time
         }
@@ -120,10 +109,5 @@ struct BenchRun {
     private func sleep(until time: UInt64) async {
         let now = BenchLoop.now
         if time > now { try? await Task.sleep(for: .nanoseconds(Int64(time - now))) }
-    }
-
-    /// On a terminal, one line that is written over.
-    private func show(_ text: String) {
-        if showsProgress { Console.write("\r\u{1b}[K\(text)", to: 2) }
     }
 }

@@ -1,38 +1,68 @@
-internal import RoostClient
-internal import RoostModel
+package import RoostClient
+package import RoostModel
 
 /// An account of the load, logged in.
-struct BenchUser: Codable, Equatable {
-    var username: String
-    var userID: String
-    var token: String
+package struct BenchUser: Codable, Equatable {
+    package var username: String
+    package var userID: String
+    package var token: String
+
+    package init(username: String, userID: String, token: String) {
+        self.username = username
+        self.userID = userID
+        self.token = token
+    }
 
     private enum CodingKeys: String, CodingKey { case username, token, userID = "user_id" }
 }
 
 /// What all connections of a run share; nothing of it changes while they live.
-struct BenchSettings: Sendable {
+package struct BenchSettings: Sendable {
     var run: UInt32
     /// Of the content, in bytes.
-    var size: Int
+    var size = 200
     /// In flight per sender.
-    var window: Int
+    var window = 16
     /// Messages a second of each sender; nil: as many as the window lets through.
-    var ratePerSender: Double?
+    package var ratePerSender: Double?
     /// Of each sender; nil: until it is stopped.
     var messagesPerSender: UInt64?
-    var servers: [ServerAddress]
+    package var servers: [ServerAddress]
     /// Where they are secure.
     var tls: ClientTLS?
-    var plan: BenchPlan
-    var users: [BenchUser]
+    package var plan: BenchPlan
+    package var users: [BenchUser]
     /// By the plan's index.
-    var conversations: [ConversationID]
-    var habits = BenchHabits()
+    package var conversations: [ConversationID]
+    package var habits = BenchHabits()
+
+    /// Makes the accounts and conversations of a plan.
+    package static func prepare(
+        _ plan: BenchPlan, on servers: [ServerAddress], tls: ClientTLS? = nil, run: UInt32, usersFile: String? = nil,
+        progress: @escaping @Sendable (String) -> Void = { _ in }
+    ) async throws -> BenchSettings {
+        let accounts = BenchUsers(clients: try RoostClient.each(of: servers, tls: tls), run: run, progress: progress)
+        let shutDown = { for client in accounts.clients { await client.shutdown() } }
+        return try await ensuring(shutDown) {
+            let users = try await accounts.prepare(plan.users, file: usersFile)
+            return BenchSettings(
+                run: run, servers: servers, tls: tls, plan: plan, users: users,
+                conversations: try await accounts.conversations(plan, users))
+        }
+    }
+}
+
+extension RoostClient {
+    /// Clients of all servers, each of which begins with another.
+    package static func each(of servers: [ServerAddress], tls: ClientTLS? = nil) throws -> [RoostClient] {
+        try servers.indices.map {
+            try RoostClient(servers: (servers[$0...] + servers[..<$0]).map(\.description), tls: tls)
+        }
+    }
 }
 
 /// What a loop's connections did so far; loops add up.
-struct BenchProgress: Sendable {
+package struct BenchProgress: Sendable {
     var endpoints = 0
     var ready = 0
     var failedDials = 0
@@ -40,7 +70,7 @@ struct BenchProgress: Sendable {
     var putOff = 0
     var reconnects = 0
     var sent: UInt64 = 0
-    var accepted: UInt64 = 0
+    package var accepted: UInt64 = 0
     var delivered: UInt64 = 0
     /// Sends that were refused permanently.
     var refused: UInt64 = 0
@@ -55,7 +85,7 @@ struct BenchProgress: Sendable {
     var expected: UInt64 = 0
     var lastError: String?
     /// The first broken guarantees.
-    var faults: [String] = []
+    package var faults: [String] = []
     static let maxFaults = 16
 
     static func + (a: BenchProgress, b: BenchProgress) -> BenchProgress {

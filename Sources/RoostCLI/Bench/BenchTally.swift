@@ -1,6 +1,6 @@
 /// What one receiver has of one sender's messages, numbered 1, 2, 3 …: finds what is missing, twice or out of order.
-struct BenchFlow: Equatable {
-    enum Outcome: Equatable {
+package struct BenchFlow: Equatable {
+    package enum Outcome: Equatable {
         case new
         case outOfOrder
         case duplicate
@@ -11,12 +11,14 @@ struct BenchFlow: Equatable {
 
     private(set) var next: UInt64 = 1
     /// Below `next` and not received.
-    private(set) var missing: Set<UInt64> = []
+    package private(set) var missing: Set<UInt64> = []
     private(set) var received: UInt64 = 0
-    private(set) var outOfOrder: UInt64 = 0
-    private(set) var duplicates: UInt64 = 0
+    package private(set) var outOfOrder: UInt64 = 0
+    package private(set) var duplicates: UInt64 = 0
 
-    mutating func receive(_ counter: UInt64) -> Outcome {
+    package init() {}
+
+    package mutating func receive(_ counter: UInt64) -> Outcome {
         if counter >= next {
             var gap = next
             while gap < counter, missing.count < Self.maxMissing {
@@ -39,7 +41,7 @@ struct BenchFlow: Equatable {
     func contains(_ counter: UInt64) -> Bool { counter < next && !missing.contains(counter) }
 
     /// How many of the accepted messages have not been received.
-    func lost(accepted: BenchAccepted) -> UInt64 {
+    package func lost(accepted: BenchAccepted) -> UInt64 {
         let gaps = UInt64(missing.count { accepted.contains($0) })
         guard next <= accepted.highest else { return gaps }
         return gaps + accepted.count(from: next)
@@ -60,7 +62,7 @@ extension BenchFlow {
 }
 
 /// Which of a sender's messages were accepted: all up to `floor`, and some above.
-struct BenchAccepted: Equatable {
+package struct BenchAccepted: Equatable {
     private(set) var floor: UInt64 = 0
     private(set) var above: Set<UInt64> = []
 
@@ -70,21 +72,21 @@ struct BenchAccepted: Equatable {
         while above.remove(floor + 1) != nil { floor += 1 }
     }
 
-    var count: UInt64 { floor + UInt64(above.count) }
+    package var count: UInt64 { floor + UInt64(above.count) }
     var highest: UInt64 { above.max() ?? floor }
     func contains(_ counter: UInt64) -> Bool { counter > 0 && counter <= floor || above.contains(counter) }
 
-    func count(from first: UInt64) -> UInt64 {
+    package func count(from first: UInt64) -> UInt64 {
         let below = floor >= first ? floor - first + 1 : 0
         return below + UInt64(above.count { $0 >= first })
     }
 }
 
 /// All flows together.
-struct BenchTally: Equatable {
+package struct BenchTally: Equatable {
     private(set) var sent: UInt64 = 0
-    private(set) var accepted: UInt64 = 0
-    private(set) var delivered: UInt64 = 0
+    package private(set) var accepted: UInt64 = 0
+    package private(set) var delivered: UInt64 = 0
     private(set) var lost: UInt64 = 0
     private(set) var duplicates: UInt64 = 0
     private(set) var outOfOrder: UInt64 = 0

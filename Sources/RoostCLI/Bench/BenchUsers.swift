@@ -4,11 +4,11 @@ internal import RoostModel
 internal import RoostServer
 
 /// Makes the accounts and conversations of a run.
-struct BenchUsers {
+package struct BenchUsers {
     /// The server checks few passwords at a time; more would only wait there.
     static let concurrency = 8
     private static let attempts = 10
-    static let password = "bench-password-of-no-worth"
+    package static let password = "bench-password-of-no-worth"
 
     /// One per server: work is spread over all of them.
     let clients: [RoostClient]
@@ -74,7 +74,7 @@ struct BenchUsers {
         }
     }
 
-    static func again<Value>(_ body: () async throws -> Value) async throws -> Value {
+    package static func again<Value>(_ body: () async throws -> Value) async throws -> Value {
         var delay = 100
         for _ in 1..<attempts {
             do {

@@ -1,19 +1,19 @@
 internal import Foundation
 
 /// What the kernel says of a process.
-struct ProcessStats: Sendable, Equatable {
+package struct ProcessStats: Sendable, Equatable {
     var pid: Int32
     /// User and system time of all its threads, in seconds.
     var cpuSeconds: Double
     /// Anonymous memory in bytes. Excludes the mapped executable.
-    var memoryBytes: UInt64
+    package var memoryBytes: UInt64
     /// When it was started, in the kernel's ticks: with the pid it tells processes apart.
     var startTicks: UInt64 = 0
     /// Bytes written to disk. 0 if the process belongs to another user.
     var writtenBytes: UInt64 = 0
 
     /// Nil if the process does not exist or is a zombie.
-    static func read(_ pid: Int32) -> ProcessStats? {
+    package static func read(_ pid: Int32) -> ProcessStats? {
         guard let stat = try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8),
             let end = stat.lastIndex(of: ")")
         else { return nil }

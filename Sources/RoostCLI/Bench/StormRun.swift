@@ -18,30 +18,22 @@ struct StormRun {
     private static let takeoverSeconds = 2.0
     private static let afterSeconds = 5.0
 
-    let settings: BenchSettings
+    let load: BenchLoad
     let times: Times
     /// The process id of the node to kill.
     let victim: Int32
-    let showsProgress: Bool
-    private let load: BenchLoad
 
-    init(settings: BenchSettings, times: Times, victim: Int32, showsProgress: Bool) {
-        self.settings = settings
-        self.times = times
-        self.victim = victim
-        self.showsProgress = showsProgress
-        load = BenchLoad(settings: settings)
-    }
+    private var settings: BenchSettings { load.settings }
 
     func run() async throws -> StormReport { try await ensuring(load.shutDown) { try await phases() } }
 
     private func phases() async throws -> StormReport {
         let opening = BenchLoop.now
         try await load.open(settings.plan.endpoints)
-        try await load.waitForConnections(within: times.connectTimeout, show: show)
+        try await load.waitForConnections(within: times.connectTimeout, show: Console.progress)
         let opened = seconds(since: opening)
         try await load.startSending(now: BenchLoop.now)
-        show("chat before")
+        Console.progress("chat before")
         try await pause(times.warmup)
         try await load.begin(phase: "before", at: BenchLoop.now)
         try await pause(times.before)
@@ -57,10 +49,10 @@ struct StormRun {
         let rest = Self.takeoverSeconds - seconds(since: killed)
         if rest > 0 { try await pause(rest) }
         try await load.begin(phase: "after", at: BenchLoop.now)
-        show("chat after")
+        Console.progress("chat after")
         try await pause(Self.afterSeconds)
         try await load.stopSending()
-        let drained = try await load.drain(within: times.drainTimeout, show: show)
+        let drained = try await load.drain(within: times.drainTimeout, show: Console.progress)
         let outcome = try await load.outcome()
         let end = try await load.progress()
         return StormReport(
@@ -86,7 +78,7 @@ struct StormRun {
             for (index, mark) in marks.enumerated() where reached[index] == nil && ready >= mark {
                 reached[index] = seconds(since: killed)
             }
-            show("storm: \(ready) of \(all) connected")
+            Console.progress("storm: \(ready) of \(all) connected")
         }
         return reached
     }
@@ -94,11 +86,6 @@ struct StormRun {
     private func seconds(since start: UInt64) -> Double { Double(BenchLoop.now - start) / 1e9 }
 
     private func pause(_ seconds: Double) async throws { try await Task.sleep(for: .seconds(seconds)) }
-
-    /// On a terminal, one line that is written over.
-    private func show(_ text: String) {
-        if showsProgress { Console.write("\r\u{1b}[K\(text)", to: 2) }
-    }
 }
 
 /// What became of a storm.

@@ -100,18 +100,14 @@ struct BenchCommand: AsyncParsableCommand {
             pairs: pairs ?? (groups == 0 && idle == 0 ? 8 : 0), groups: groups, groupSize: groupSize, idle: idle,
             senders: try pick("--sender-nodes", senderNodes, names, all),
             receivers: try pick("--receiver-nodes", receiverNodes, names, all), idleServers: all)
-        ProcessSetup.raiseFileLimit()
-        let progress = isatty(2) == 1
         let report = try await reporting {
-            let settings = try await prepare(plan, addresses, progress)
+            let load = try await prepare(plan, addresses)
             let times = BenchRun.Times(
                 warmup: warmup ?? (messages == nil ? 2 : 0), duration: duration ?? (messages == nil ? 10 : 600),
                 drainTimeout: drainTimeout, connectTimeout: 30 + Double(plan.endpoints.count) / 100)
-            let run = BenchRun(
-                settings: settings, times: times, processes: try processes(addresses, names), showsProgress: progress)
-            return try await run.run()
+            return try await BenchRun(load: load, times: times, processes: try processes(addresses, names)).run()
         }
-        if progress { Console.write("\r\u{1b}[K", to: 2) }
+        Console.progress("")
         return report
     }
 
@@ -128,16 +124,14 @@ struct BenchCommand: AsyncParsableCommand {
         let plan = BenchPlan(
             pairs: pairs ?? (groups == 0 ? 20 : 0), groups: groups, groupSize: groupSize, idle: sessions,
             senders: others, receivers: others, idleServers: victim, refuges: others)
-        ProcessSetup.raiseFileLimit()
-        let progress = isatty(2) == 1
         let report = try await reporting {
-            let settings = try await prepare(plan, addresses, progress)
+            let load = try await prepare(plan, addresses)
             let times = StormRun.Times(
                 warmup: warmup ?? 3, before: duration ?? 10, connectTimeout: 60 + Double(sessions) / 50,
                 returnTimeout: 120, drainTimeout: drainTimeout)
-            return try await StormRun(settings: settings, times: times, victim: pid, showsProgress: progress).run()
+            return try await StormRun(load: load, times: times, victim: pid).run()
         }
-        if progress { Console.write("\r\u{1b}[K", to: 2) }
+        Console.progress("")
         if json { Console.out(report.json) } else { report.lines.forEach { Console.out($0) } }
         if !report.isClean { throw ExitCode.failure }
     }
@@ -175,28 +169,19 @@ struct BenchCommand: AsyncParsableCommand {
         }
     }
 
-    private func prepare(
-        _ plan: BenchPlan, _ addresses: [ServerAddress], _ progress: Bool
-    ) async throws -> BenchSettings {
-        let run = UInt32.random(in: 1...0x7fff_ffff)
+    private func prepare(_ plan: BenchPlan, _ addresses: [ServerAddress]) async throws -> BenchLoad {
+        ProcessSetup.raiseFileLimit()
         let tls = addresses.contains(where: \.isSecure) ? try config.tls() ?? ClientTLS() : nil
-        let clients = try addresses.indices.map { index in
-            try RoostClient(servers: (addresses[index...] + addresses[..<index]).map(\.description), tls: tls)
-        }
-        let accounts = BenchUsers(clients: clients, run: run) { text in
-            if progress { Console.write("\r\u{1b}[Kcreating \(text)", to: 2) }
-        }
-        let shutDown = { for client in clients { await client.shutdown() } }
-        return try await ensuring(shutDown) {
-            let users = try await accounts.prepare(plan.users, file: usersFile)
-            let conversations = try await accounts.conversations(plan, users)
-            let senders = max(1, plan.senderCount)
-            return BenchSettings(
-                run: run, size: size, window: window, ratePerSender: rate.map { $0 / Double(senders) },
-                messagesPerSender: messages.map { max(1, $0 / UInt64(senders)) }, servers: addresses, tls: tls,
-                plan: plan, users: users, conversations: conversations,
-                habits: reacting ? .reacting : BenchHabits())
-        }
+        var settings = try await BenchSettings.prepare(
+            plan, on: addresses, tls: tls, run: .random(in: 1...0x7fff_ffff), usersFile: usersFile
+        ) { Console.progress("creating \($0)") }
+        let senders = max(1, plan.senderCount)
+        settings.size = size
+        settings.window = window
+        settings.ratePerSender = rate.map { $0 / Double(senders) }
+        settings.messagesPerSender = messages.map { max(1, $0 / UInt64(senders)) }
+        settings.habits = reacting ? .reacting : BenchHabits()
+        return BenchLoad(settings: settings)
     }
 
     private func processes(_ addresses: [ServerAddress], _ names: [String]) throws -> [ProcessMeters.Server] {

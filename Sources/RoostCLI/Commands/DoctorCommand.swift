@@ -16,9 +16,7 @@ struct DoctorCommand: AsyncParsableCommand {
     @Option(help: "The node to check (default: the nodes in the cluster file whose host is this machine).")
     var id: String?
 
-    @Option(help: "Token of the admin endpoint (default: security.admin_token in the cluster file).")
-    var adminToken: String?
-
+    @OptionGroup var token: AdminToken
     @OptionGroup var config: ConfigOptions
 
     func run() async throws {
@@ -28,7 +26,7 @@ struct DoctorCommand: AsyncParsableCommand {
         var cluster: [Finding]
         do {
             overview = try await AdminClient.with(
-                urls: nodes.map { $0.adminURL(file.security) }, token: adminToken ?? file.security.adminToken,
+                urls: nodes.map { $0.adminURL(file.security) }, token: token.value(or: file),
                 tls: config.tls()
             ) { try await $0.get("/admin/overview") }
             cluster = Finding.cluster(overview, file: file)

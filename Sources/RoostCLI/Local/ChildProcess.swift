@@ -1,16 +1,16 @@
-internal import Dispatch
-internal import Foundation
+package import Dispatch
+package import Foundation
 
 /// A child process, started with `posix_spawn` because Foundation's `Process` occasionally crashes.
 ///
 /// Its standard input is a pipe that closes when this process ends for any reason, so the child can exit too.
-final class ChildProcess: @unchecked Sendable {
+package final class ChildProcess: @unchecked Sendable {
     // Unchecked: what changes is touched under `lock` only.
-    enum Exit: Equatable, CustomStringConvertible {
+    package enum Exit: Equatable, CustomStringConvertible {
         case code(Int32)
         case signal(Int32)
 
-        var description: String {
+        package var description: String {
             switch self {
             case .code(let code): "exited with \(code)"
             case .signal(9): "was killed (signal 9)"
@@ -19,14 +19,14 @@ final class ChildProcess: @unchecked Sendable {
         }
     }
 
-    enum Event {
+    package enum Event {
         case output(Data)
         case errors(Data)
         /// The last event, after all of its output.
         case exit(Exit)
     }
 
-    let pid: pid_t
+    package let pid: pid_t
     /// The files that it writes to, without their extension.
     private let log: String
     private let lock = NSLock()
@@ -46,7 +46,7 @@ final class ChildProcess: @unchecked Sendable {
     }
 
     /// Reports output and exit on the queue, and keeps this object alive until then.
-    convenience init(
+    package convenience init(
         _ executable: String, _ arguments: [String], on queue: DispatchQueue,
         tell: @escaping @Sendable (Event) -> Void
     ) throws {
@@ -155,7 +155,7 @@ final class ChildProcess: @unchecked Sendable {
     }
 
     /// Nil while it runs.
-    var status: Exit? {
+    package var status: Exit? {
         lock.withLock {
             if let exit { return exit }
             var status: Int32 = 0
@@ -165,20 +165,20 @@ final class ChildProcess: @unchecked Sendable {
         }
     }
 
-    func kill(_ signal: Int32) {
+    package func kill(_ signal: Int32) {
         // After reaping, the id may belong to another process.
         guard status == nil else { return }
         _ = Foundation.kill(pid, signal)
     }
 
     /// Sends SIGKILL, and waits until all have exited.
-    static func killAndWait(_ children: [ChildProcess]) {
+    package static func killAndWait(_ children: [ChildProcess]) {
         for child in children { child.kill(SIGKILL) }
         for child in children where child.status == nil { child.waitForEnd() }
     }
 
-    var output: String { Self.text(log + ".out") }
-    var errors: String { Self.text(log + ".err") }
+    package var output: String { Self.text(log + ".out") }
+    package var errors: String { Self.text(log + ".err") }
     var errorLines: [Substring] { errors.split(separator: "\n") }
 
     private static func text(_ path: String) -> String {

@@ -1,32 +1,23 @@
 internal import Foundation
-internal import NIOCore
 
 /// A cluster of its own on this machine: nodes as processes on free ports of loopback, files and logs in one directory.
 /// It lives no longer than this process.
-final class LocalCluster: @unchecked Sendable {
-    // Unchecked: `children`, `installed` and `proxies` are touched under `lock` only; all else never changes.
-    struct Node: Sendable {
-        var id: String
-        var clientPort: Int
-        var peerPort: Int
-        var adminPort: Int
+package final class LocalCluster: @unchecked Sendable {
+    // Unchecked: `children`, `installed` and `isRouted` are touched under `lock` only; all else never changes.
+    package struct Node: Sendable {
+        package var id: String
+        package var clientPort: Int
+        package var peerPort: Int
+        package var adminPort: Int
     }
 
-    /// Two nodes; the lower one dials.
-    struct Pair: Hashable, Sendable {
-        var low: Int
-        var high: Int
+    /// Hashed in no time.
+    package static let cheapPasswords = #","security":{"scrypt_log_n":10}"#
 
-        init(_ one: Int, _ other: Int) {
-            low = min(one, other)
-            high = max(one, other)
-        }
-    }
-
-    let directory: String
+    package let directory: String
     /// Those of `cluster.json`, then those that may join.
-    let nodes: [Node]
-    private let founders: Int
+    package let nodes: [Node]
+    package let founders: Int
     private let name: String
     private let program: String
     private let replication: Int
@@ -34,13 +25,13 @@ final class LocalCluster: @unchecked Sendable {
     private let lock = NSLock()
     private var children: [Int: ChildProcess] = [:]
     private var installed: [Int: String] = [:]
-    private var proxies: [Pair: PeerProxy] = [:]
+    private var isRouted = false
 
     /// - Parameters:
     ///   - directory: created if missing.
     ///   - spares: nodes that are not in the file, and join when started.
     ///   - settings: more keys for `cluster.json`, each preceded by a comma.
-    init(
+    package init(
         name: String, directory: String, program: String, nodes count: Int, spares: Int = 0, replication: Int? = nil,
         settings: String
     ) throws {
@@ -61,9 +52,8 @@ final class LocalCluster: @unchecked Sendable {
         try write(configuration(peerPorts: nodes.map(\.peerPort)), to: configPath)
     }
 
-    var configPath: String { directory + "/cluster.json" }
+    package var configPath: String { directory + "/cluster.json" }
     var secretPath: String { directory + "/cluster.secret" }
-    var pairs: [Pair] { (0..<founders).flatMap { low in (low + 1..<founders).map { Pair(low, $0) } } }
 
     private func configuration(peerPorts: [Int]) -> String {
         let list = zip(nodes.prefix(founders), peerPorts).map { node, peerPort in
@@ -79,34 +69,27 @@ final class LocalCluster: @unchecked Sendable {
     }
 
     /// Each node's file, which is `cluster.json` where there are no proxies.
-    func configPath(of node: Int) -> String {
-        lock.withLock { proxies.isEmpty } ? configPath : "\(directory)/\(nodes[node].id).json"
+    package func configPath(of node: Int) -> String {
+        lock.withLock { isRouted } ? "\(directory)/\(nodes[node].id).json" : configPath
     }
 
-    /// From now on each pair of nodes talks through a proxy, which can cut them off from each other. Before the first
-    /// node is started.
-    func addProxies(on loop: any EventLoop) async throws {
-        var made: [Pair: PeerProxy] = [:]
-        for pair in pairs { made[pair] = try await PeerProxy.start(to: nodes[pair.high].peerPort, on: loop) }
+    /// From now on a node dials another at the port of its proxy, if it has one. Before the first node is started.
+    package func route(through proxy: (_ node: Int, _ other: Int) -> Int?) throws {
+        lock.withLock { isRouted = true }
         for node in nodes.indices {
-            let ports = nodes.indices.map { other in
-                other > node ? made[Pair(node, other)]?.port ?? nodes[other].peerPort : nodes[other].peerPort
-            }
-            try write(configuration(peerPorts: ports), to: "\(directory)/\(nodes[node].id).json")
+            let ports = nodes.indices.map { proxy(node, $0) ?? nodes[$0].peerPort }
+            try write(configuration(peerPorts: ports), to: configPath(of: node))
         }
-        lock.withLock { proxies = made }
     }
-
-    func set(_ mode: PeerProxy.Mode, between pair: Pair) { lock.withLock { proxies[pair] }?.set(mode) }
 
     // MARK: Processes
 
     /// The node runs this program from its next start on.
-    func install(_ program: String, on node: Int) { lock.withLock { installed[node] = program } }
+    package func install(_ program: String, on node: Int) { lock.withLock { installed[node] = program } }
 
     /// - Parameter peerPort: where it listens for the others, if not where their files say.
     @discardableResult
-    func start(_ node: Int, logLevel: String = "info", peerPort: Int? = nil) throws -> ChildProcess {
+    package func start(_ node: Int, logLevel: String = "info", peerPort: Int? = nil) throws -> ChildProcess {
         let own = nodes[node]
         var arguments = [
             "node", "--id", own.id, "--config", configPath(of: node), "--log-level", logLevel, "--exit-with-parent",
@@ -127,26 +110,17 @@ final class LocalCluster: @unchecked Sendable {
     }
 
     /// The process started last; nil if there was none.
-    func child(_ node: Int) -> ChildProcess? { lock.withLock { children[node] } }
+    package func child(_ node: Int) -> ChildProcess? { lock.withLock { children[node] } }
 
     /// Ends all processes, as a crash would.
-    func killAll() {
+    package func killAll() {
         let running = lock.withLock { Array(children.values) }
         ChildProcess.killAndWait(running)
-        for proxy in lock.withLock({ Array(proxies.values) }) { proxy.stop() }
     }
 
     /// Ends all, and leaves nothing behind.
-    func remove() {
+    package func remove() {
         killAll()
         try? FileManager.default.removeItem(atPath: directory)
-    }
-
-    /// The last lines of all nodes' logs.
-    var logs: String {
-        nodes.indices.map { node in
-            let lines = (child(node)?.errors ?? "").split(separator: "\n").suffix(40).joined(separator: "\n")
-            return "--- \(nodes[node].id)\n\(lines)\n"
-        }.joined()
     }
 }

@@ -8,9 +8,7 @@ struct AdminAccess: ParsableArguments {
     @Option(help: "A node's admin endpoint, as http://host:port; may be repeated (default: from the cluster file).")
     var admin: [String] = []
 
-    @Option(help: "Token of the admin endpoint (default: security.admin_token in the cluster file).")
-    var adminToken: String?
-
+    @OptionGroup var token: AdminToken
     @OptionGroup var config: ConfigOptions
 
     /// As the command line gives them, or else the cluster file.
@@ -21,13 +19,20 @@ struct AdminAccess: ParsableArguments {
             // The package's token is not for other clusters.
             let own = file?.adminURLs.compactMap { ServerAddress($0) } ?? []
             let isForeign = config.isInstalled && !urls.compactMap { ServerAddress($0) }.allSatisfy(own.contains)
-            return (urls, adminToken ?? (isForeign ? nil : file?.security.adminToken))
+            return (urls, token.value(or: isForeign ? nil : file))
         }
         var file = try config.load(for: .caller)
-        if adminToken ?? file.security.adminToken == nil, !ConfigFile.isLoopback(file.security.adminHost) {
+        if token.value(or: file) == nil, !ConfigFile.isLoopback(file.security.adminHost) {
             // The token is needed, so this says why it cannot be had.
             file = try config.load()
         }
-        return (file.adminURLs, adminToken ?? file.security.adminToken)
+        return (file.adminURLs, token.value(or: file))
     }
+}
+
+struct AdminToken: ParsableArguments {
+    @Option(help: "Token of the admin endpoint (default: security.admin_token in the cluster file).")
+    var adminToken: String?
+
+    func value(or file: ClusterConfig?) -> String? { adminToken ?? file?.security.adminToken }
 }

@@ -2,18 +2,18 @@ internal import ArgumentParser
 internal import Foundation
 internal import NIOCore
 internal import NIOPosix
-internal import RoostClient
+package import RoostClient
 internal import RoostHTTP
 
 /// Asks the admin endpoint of one node, or of the first of several that answers.
-struct AdminClient {
+package struct AdminClient {
     private static let timeoutSeconds = 10
 
-    let transport: HTTPTransport
+    package let transport: HTTPTransport
     let token: String?
 
     /// Runs `body` with a client of the endpoints.
-    static func with<Value>(
+    package static func with<Value>(
         urls: [String], token: String?, tls: ClientTLS? = nil, _ body: (AdminClient) async throws -> Value
     ) async throws -> Value {
         let addresses = try urls.map { url in

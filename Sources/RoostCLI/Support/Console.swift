@@ -2,11 +2,13 @@ internal import Foundation
 internal import RoostServer
 
 /// Standard output and error, a line at a time. Lines of several threads do not mix.
-enum Console {
+package enum Console {
     static func error(_ line: String) { note("roost: \(line)") }
-    static func note(_ line: String) { write(harmless(line) + "\n", to: 2) }
-    static func out(_ line: String) { write(harmless(line) + "\n", to: 1) }
-    static func out(_ bytes: [UInt8]) { write(bytes, to: 1) }
+    package static func note(_ line: String) { write(harmless(line) + "\n", to: 2) }
+    package static func out(_ line: String) { write(harmless(line) + "\n", to: 1) }
+    /// On a terminal, one line that is written over.
+    package static func progress(_ line: String) { if isatty(2) == 1 { write("\r\u{1b}[K\(line)", to: 2) } }
+    package static func out(_ bytes: [UInt8]) { write(bytes, to: 1) }
 
     /// Fills closed standard descriptors, or the next file opened would take their number and get our output. Call it
     /// before opening any file.
@@ -64,14 +66,14 @@ enum Console {
         }
     }
 
-    static func json(_ value: some Encodable, isPretty: Bool = false) -> String {
+    package static func json(_ value: some Encodable, isPretty: Bool = false) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes, isPretty ? .prettyPrinted : []]
         return (try? String(decoding: encoder.encode(value), as: UTF8.self)) ?? "{}"
     }
 
     /// Columns as wide as their widest cell, two spaces apart.
-    static func table(_ header: [String], _ rows: [[String]]) -> [String] {
+    package static func table(_ header: [String], _ rows: [[String]]) -> [String] {
         let all = [header] + rows
         let widths = header.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
         return all.map { row in

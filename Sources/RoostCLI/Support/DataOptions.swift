@@ -1,7 +1,7 @@
 internal import ArgumentParser
-internal import RoostClient
+package import RoostClient
 internal import RoostNode
-internal import RoostServer
+package import RoostServer
 
 /// How `backup`, `export` and `import` reach the cluster.
 struct DataOptions: ParsableArguments {
@@ -19,7 +19,7 @@ struct DataOptions: ParsableArguments {
 }
 
 extension DataClient {
-    static func with<Value>(
+    package static func with<Value>(
         urls: [String], token: String? = nil, tls: ClientTLS? = nil, bytesPerSecond: Double,
         expectsCluster: Bool = false,
         _ body: (DataClient) async throws -> Value

@@ -1,13 +1,14 @@
-internal import ArgumentParser
+package import ArgumentParser
+internal import Foundation
 internal import RoostClient
 internal import RoostServer
 
 /// Ends a command: one line for a person, one code for a script (sysexits.h).
-struct Failure: Error {
-    var message: String
+package struct Failure: Error {
+    package var message: String
     var exitCode: ExitCode
 
-    init(_ message: String, _ exitCode: ExitCode = .failure) {
+    package init(_ message: String, _ exitCode: ExitCode = .failure) {
         self.message = message
         self.exitCode = exitCode
     }
@@ -35,15 +36,20 @@ struct Failure: Error {
             }
         self.init(error.description, code)
     }
+
+    func exit() -> Never {
+        Console.error(message)
+        Foundation.exit(exitCode.rawValue)
+    }
 }
 
 extension ExitCode {
     /// EX_USAGE
-    static let usage = ExitCode(64)
+    package static let usage = ExitCode(64)
     /// EX_UNAVAILABLE
     static let unavailable = ExitCode(69)
     /// EX_CANTCREAT
-    static let cantCreate = ExitCode(73)
+    package static let cantCreate = ExitCode(73)
     /// EX_NOPERM
     static let noPermission = ExitCode(77)
     /// EX_CONFIG
@@ -56,7 +62,7 @@ func reporting<Value>(_ body: () async throws -> Value) async throws -> Value {
 }
 
 /// Runs `body`, then `cleanUp`, even if `body` throws.
-func ensuring<Value>(_ cleanUp: () async -> Void, after body: () async throws -> Value) async throws -> Value {
+package func ensuring<Value>(_ cleanUp: () async -> Void, after body: () async throws -> Value) async throws -> Value {
     let result: Result<Value, any Error>
     do { result = .success(try await body()) } catch { result = .failure(error) }
     await cleanUp()

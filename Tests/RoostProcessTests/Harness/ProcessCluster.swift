@@ -1,16 +1,25 @@
 import Foundation
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// Nodes as processes, each from the built program, with what tests ask of them.
 final class ProcessCluster: Sendable {
     let local: LocalCluster
+    let links = ProxiedLinks()
     /// Those that are started at first.
     let founders: Int
     var directory: String { local.directory }
     var nodes: [LocalCluster.Node] { local.nodes }
     var configPath: String { local.configPath }
-    var logs: String { local.logs }
+
+    /// The last lines of all nodes' logs.
+    var logs: String {
+        nodes.indices.map { node in
+            let lines = (local.child(node)?.errors ?? "").split(separator: "\n").suffix(40).joined(separator: "\n")
+            return "--- \(nodes[node].id)\n\(lines)\n"
+        }.joined()
+    }
 
     static let defaults = #","security":{"scrypt_log_n":10}"#
 
@@ -34,7 +43,7 @@ final class ProcessCluster: Sendable {
         let cluster = try ProcessCluster(nodes: nodes, spares: spares, settings: settings)
         defer { cluster.remove() }
         do {
-            if proxied { try await cluster.local.addProxies(on: testLoop) }
+            if proxied { try await cluster.links.insert(into: cluster.local, on: testLoop) }
             try await cluster.startAll()
             return try await body(cluster)
         } catch {
@@ -43,7 +52,10 @@ final class ProcessCluster: Sendable {
         }
     }
 
-    func remove() { local.remove() }
+    func remove() {
+        local.remove()
+        links.stop()
+    }
 
     // MARK: Processes
 

@@ -1,0 +1,142 @@
+internal import Foundation
+internal import Histogram
+internal import RoostCLI
+internal import RoostClient
+internal import RoostModel
+
+/// Runs hostile accounts beside ordinary users. Each attack gets its own cluster, measured alternately with and without
+/// it, so that a busy machine affects both equally.
+struct AbuseRun {
+    struct Options {
+        var attacks: [Attack]
+        var nodes: Int
+        /// Messages a second, of all ordinary senders together.
+        var rate: Double
+        /// Of each turn without the attack, and of each with it.
+        var seconds: Double
+        var rule: AbuseRule
+        var seed: UInt64
+        var directory: String
+    }
+
+    private static let turns = 2
+    /// Before the first turn, and after each attack: what it left behind counts as its doing.
+    private static let settleSeconds = 3.0
+    private static let drainSeconds = 60.0
+    /// Every limit holds as it is by default, and those by address on loopback as well. What a password costs is for the attack
+    /// on logins to show; the others need only their accounts.
+    private static func settings(for attack: Attack) -> String {
+        (attack.name == Attack.logins.name ? "" : LocalCluster.cheapPasswords) + #","limits":{"limit_loopback":1}"#
+    }
+
+    let options: Options
+    let say: @Sendable (String) -> Void
+
+    /// Returns true if no promise was broken. Keeps the directories of attacks that broke one.
+    func run() async throws -> Bool {
+        let names = options.attacks.map(\.name).joined(separator: ", ")
+        say("\(options.nodes) nodes, \(Int(options.rate)) messages/s from ordinary users; attacks: \(names)")
+        var results: [AbuseResult] = []
+        for attack in options.attacks {
+            say("\(attack.name): \(attack.summary)")
+            let result = try await suffer(attack)
+            for line in result.broken(options.rule) { say("  FAILED: \(line)") }
+            results.append(result)
+        }
+        say("\ntime until other users' messages were accepted, ms:")
+        AbuseResult.table(results, options.rule).forEach(say)
+        return results.allSatisfy { $0.broken(options.rule).isEmpty }
+    }
+
+    private func suffer(_ attack: Attack) async throws -> AbuseResult {
+        let nodes = try await TortureNodes.start(
+            directory: "\(options.directory)/\(attack.name)", nodes: options.nodes, settings: Self.settings(for: attack)
+        )
+        do {
+            let load = BenchLoad(
+                settings: try await TortureRun.load(nodes.local, seed: options.seed, rate: options.rate))
+            let attacker = Attacker(
+                nodes: nodes.local.nodes, others: load.settings.users.compactMap { UserID($0.userID) })
+            let shutDown = {
+                await attacker.shutDown()
+                await load.shutDown()
+            }
+            let result = try await ensuring(shutDown) { try await measure(attack, attacker, load, nodes) }
+            if result.broken(options.rule).isEmpty { nodes.remove() } else { nodes.end() }
+            return result
+        } catch {
+            nodes.end()
+            throw error
+        }
+    }
+
+    private func measure(
+        _ attack: Attack, _ attacker: Attacker, _ load: BenchLoad, _ nodes: TortureNodes
+    ) async throws -> AbuseResult {
+        try await load.open(load.settings.plan.endpoints)
+        try await load.waitForConnections(within: 60) { _ in }
+        try await load.startSending(now: BenchLoop.now)
+        let watch = NodeWatch(nodes.local)
+        let bystander = try Bystander(load.settings)
+        return try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { await watch.run() }
+            group.addTask { await bystander.run() }
+            defer { group.cancelAll() }
+            let step = try await attacker.prepare(attack)
+            try await pause(Self.settleSeconds)
+
+            var result = AbuseResult(attack: attack.name)
+            var calls = (alone: Bystander.Figures(), attacked: Bystander.Figures())
+            var before: [UInt64] = []
+            _ = (watch.take(), bystander.take())
+            for _ in 0..<Self.turns {
+                try await load.begin(phase: "alone", at: BenchLoop.now)
+                try await pause(options.seconds)
+                let quiet = watch.take()
+                if before.isEmpty { before = quiet.memoryBytes }
+                result.alone.lateness = max(result.alone.lateness, quiet.lateness * 1_000)
+                calls.alone.add(bystander.take())
+
+                try await load.begin(phase: "attacked", at: BenchLoop.now)
+                await attacker.perform(step, callers: attack.callers, seconds: options.seconds)
+                try await pause(Self.settleSeconds)
+                let busy = watch.take()
+                result.note(busy, before: before)
+                calls.attacked.add(bystander.take())
+                try nodes.local.checkAlive()
+            }
+            say("  \(attacker.outcome)")
+            try await load.stopSending()
+            _ = try await load.answered(within: Self.drainSeconds)
+            let drained = try await load.drain(within: Self.drainSeconds) { _ in }
+            try await result.note(load, drained: drained, calls)
+            return result
+        }
+    }
+
+    private func pause(_ seconds: Double) async throws { try await Task.sleep(for: .seconds(seconds)) }
+}
+
+extension AbuseResult {
+    fileprivate mutating func note(_ nodes: NodeWatch.Figures, before: [UInt64]) {
+        attacked.lateness = max(attacked.lateness, nodes.lateness * 1_000)
+        deaths = nodes.deaths.reduce(0, +)
+        silences += nodes.silences
+        for (before, now) in zip(before, nodes.memoryBytes) where now > before {
+            grownMegabytes = max(grownMegabytes, Double(now - before) / 1_048_576)
+        }
+    }
+
+    fileprivate mutating func note(
+        _ load: BenchLoad, drained: Bool, _ calls: (alone: Bystander.Figures, attacked: Bystander.Figures)
+    ) async throws {
+        let (without, with) = (try await load.acceptLatency(in: "alone"), try await load.acceptLatency(in: "attacked"))
+        (alone.p50, alone.p99, attacked.p50, attacked.p99) = (without.p50, without.p99, with.p50, with.p99)
+        alone.callsP99 = BenchReport.Latency(calls.alone.took).p99
+        attacked.callsP99 = BenchReport.Latency(calls.attacked.took).p99
+        failures = calls.attacked.failures
+        accepted = try await load.progress().accepted
+        losses = try await load.faults()
+        if !drained, losses.isEmpty { losses.append("some messages were not delivered in time") }
+    }
+}

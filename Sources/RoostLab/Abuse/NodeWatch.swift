@@ -1,0 +1,69 @@
+internal import Foundation
+internal import RoostCLI
+internal import RoostClient
+internal import Synchronization
+
+/// What an operator sees of the nodes, twice a second.
+final class NodeWatch: Sendable {
+    struct Figures: Sendable {
+        /// How late the core event loop of any node was at worst, in seconds.
+        var lateness = 0.0
+        /// How often each node has declared another dead since it started.
+        var deaths: [Int]
+        /// The most that each node held.
+        var memoryBytes: [UInt64]
+        /// Requests that a node did not answer within ten seconds.
+        var silences = 0
+    }
+
+    private let local: LocalCluster
+    private let figures: Mutex<Figures>
+
+    init(_ local: LocalCluster) {
+        self.local = local
+        figures = Mutex(Figures(deaths: local.nodes.map { _ in 0 }, memoryBytes: local.nodes.map { _ in 0 }))
+    }
+
+    /// Until its task is cancelled.
+    func run() async {
+        await withTaskGroup(of: Void.self) { group in
+            for node in local.nodes.indices { group.addTask { await self.watch(node) } }
+        }
+    }
+
+    /// Since the last time.
+    func take() -> Figures {
+        figures.withLock { figures in
+            defer { figures = Figures(deaths: figures.deaths, memoryBytes: local.nodes.map { _ in 0 }) }
+            return figures
+        }
+    }
+
+    private func watch(_ node: Int) async {
+        try? await AdminClient.with(urls: ["http://127.0.0.1:\(local.nodes[node].adminPort)"], token: nil) { client in
+            while !Task.isCancelled {
+                let answer = try? await client.transport.call("GET", "/metrics", repeatable: false)
+                let bytes = local.child(node).flatMap { ProcessStats.read($0.pid) }?.memoryBytes ?? 0
+                note(node, answer.map { String(decoding: $0.body, as: UTF8.self) }, bytes)
+                try? await Task.sleep(for: .milliseconds(500))
+            }
+        }
+    }
+
+    private func note(_ node: Int, _ metrics: String?, _ bytes: UInt64) {
+        guard !Task.isCancelled else { return }
+        figures.withLock { figures in
+            figures.memoryBytes[node] = max(figures.memoryBytes[node], bytes)
+            guard let metrics else { return figures.silences += 1 }
+            figures.lateness = max(figures.lateness, Self.value("roost_core_loop_lag_worst_seconds", in: metrics) ?? 0)
+            figures.deaths[node] = Int(Self.value("roost_deaths_total", in: metrics) ?? 0)
+        }
+    }
+
+    /// Of a metric without labels.
+    static func value(_ name: String, in metrics: String) -> Double? {
+        metrics.split(separator: "\n").first { $0.hasPrefix(name + " ") }.flatMap {
+            Double($0.dropFirst(name.count + 1))
+        }
+    }
+}

@@ -1,0 +1,13 @@
+internal import ArgumentParser
+internal import RoostCLI
+internal import RoostServer
+
+@main
+struct Lab: AsyncParsableCommand {
+    /// Named as people call it.
+    static let configuration = CommandConfiguration(
+        commandName: "roost", abstract: "The commands that roost leaves to roost-lab.",
+        version: "roost \(Release.version)", subcommands: [SimulateCommand.self, TortureCommand.self])
+
+    static func main() async { await runProgram(Self.self) }
+}

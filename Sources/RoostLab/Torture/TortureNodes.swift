@@ -1,0 +1,106 @@
+internal import Foundation
+internal import NIOCore
+internal import NIOPosix
+internal import RoostCLI
+internal import RoostClient
+
+/// The cluster under torture: applies each round's faults and checks its health.
+final class TortureNodes: Sendable {
+    let local: LocalCluster
+    private let disks: FullDisks?
+    private let links = ProxiedLinks()
+
+    private init(local: LocalCluster, disks: FullDisks?) {
+        self.local = local
+        self.disks = disks
+    }
+
+    /// - Parameter settings: further keys of `cluster.json`, each with a comma before it.
+    static func start(
+        directory: String, nodes: Int, faults: [TortureFault] = [], settings: String = LocalCluster.cheapPasswords,
+        program: String = LabCommand.roost,
+        prepare: (LocalCluster) async throws -> Void = { _ in }
+    ) async throws -> TortureNodes {
+        let local = try LocalCluster(
+            name: "torture", directory: directory, program: program, nodes: nodes, settings: settings)
+        let disks = faults.contains(.full) ? try FullDisks(of: local) : nil
+        let made = TortureNodes(local: local, disks: disks)
+        do {
+            try await prepare(local)
+            if faults.contains(.cut) {
+                try await made.links.insert(into: local, on: MultiThreadedEventLoopGroup.singleton.next())
+            }
+            try await local.startAll()
+            return made
+        } catch {
+            made.end()
+            throw error
+        }
+    }
+
+    func end() {
+        local.killAll()
+        links.stop()
+        disks?.unmount()
+    }
+
+    func remove() {
+        end()
+        local.remove()
+    }
+
+    /// Applies the round's steps to nodes and clients, in order.
+    func perform(_ round: TortureRound, _ load: BenchLoad) async throws {
+        let begin = BenchLoop.now
+        for step in round.steps {
+            let due = begin + step.at * 1_000_000
+            let now = BenchLoop.now
+            if due > now { try await Task.sleep(for: .nanoseconds(Int64(due - now))) }
+            if case .drop(let client) = step.act {
+                try await load.drop(client)
+            } else {
+                try await perform(step.act)
+            }
+            try local.checkAlive()
+        }
+    }
+
+    private func perform(_ act: TortureRound.Act) async throws {
+        switch act {
+        case .kill(let victims): kill(victims)
+        case .start(let node): if local.child(node)?.status != nil { try local.start(node) }
+        case .restart(let node, let program): try await restart(node, as: program)
+        case .stop(let node): local.child(node)?.kill(SIGSTOP)
+        case .resume(let node): local.child(node)?.kill(SIGCONT)
+        case .cut(let pair, let mode): links.set(mode, between: pair)
+        case .mend(let pair): links.set(.open, between: pair)
+        case .wipe(let node):
+            kill([node])
+            try? FileManager.default.removeItem(atPath: "\(local.directory)/data/\(local.nodes[node].id)")
+        case .fill(let node): try disks?.fill(node)
+        case .empty(let node): disks?.empty(node)
+        case .drop: break
+        }
+    }
+
+    /// As an operator upgrades a node: SIGTERM, start the other program, wait until it is ready.
+    private func restart(_ node: Int, as program: String) async throws {
+        guard let child = local.child(node) else { return }
+        child.kill(SIGTERM)
+        let deadline = ContinuousClock.now + .seconds(60)
+        while child.status == nil, .now < deadline { try await Task.sleep(for: .milliseconds(20)) }
+        guard child.status == .code(0) else {
+            throw ClusterFailure("after SIGTERM, \(local.nodes[node].id) \(child.status?.description ?? "still runs")")
+        }
+        local.install(program, on: node)
+        try local.start(node)
+        try await local.waitUntilReady(within: 90)
+        // Let the two programs share the load for a while.
+        try await Task.sleep(for: .seconds(1))
+    }
+
+    private func kill(_ victims: [Int]) {
+        ChildProcess.killAndWait(victims.compactMap { local.child($0) })
+    }
+
+}

@@ -1,0 +1,3 @@
+internal import RoostCLI
+
+await runRoost()

@@ -1,0 +1,53 @@
+import Foundation
+import Testing
+
+@testable import RoostCLI
+
+/// How `roost` hands over to `roost-lab`.
+@Suite final class LabCommandTests {
+    /// Has the program alone, under another name. A hard link needs the same file system.
+    private let directory: String
+    private var roost: String { directory + "/renamed" }
+
+    init() throws {
+        let program = URL(fileURLWithPath: try RoostProgram.path()).resolvingSymlinksInPath().path
+        directory = program + "-alone-\(newID())"
+        try FileManager.default.createDirectory(atPath: directory + "/links", withIntermediateDirectories: true)
+        try FileManager.default.linkItem(atPath: program, toPath: roost)
+        try FileManager.default.createSymbolicLink(atPath: directory + "/links/roost", withDestinationPath: roost)
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: directory) }
+
+    private func run(_ arguments: [String]) async throws -> ChildProcess {
+        let child = try ChildProcess(directory + "/links/roost", arguments, log: "\(directory)/run-\(newID())")
+        _ = try await child.exited()
+        return child
+    }
+
+    @Test func withoutTheLabItSaysHowToBuildIt() async throws {
+        let child = try await run(["simulate", "--seed", "1"])
+        #expect(child.status == .code(69))
+        #expect(child.errors.contains(directory + "/roost-lab") && child.errors.contains("dist/compile roost-lab"))
+        let help = try await run(["--help"])
+        #expect(help.status == .code(0) && help.output.contains("simulate") && help.output.contains("torture"))
+    }
+
+    @Test func theProcessBecomesTheLabBesideTheRealProgram() async throws {
+        let script = directory + "/roost-lab"
+        try Data("#!/bin/sh\necho \"$$ $ROOST_PROGRAM $# $*\"\nkill -PIPE $$\n".utf8).write(
+            to: URL(fileURLWithPath: script))
+        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: script)
+        let child = try await run(["torture", "--directory", "two words"])
+        #expect(child.output == "\(child.pid) \(roost) 3 torture --directory two words\n")
+        #expect(child.status == .signal(SIGPIPE))
+    }
+
+    @Test(arguments: ["simulate", "torture"]) func theHelpIsThatOfTheLab(command: String) async throws {
+        for arguments in [["help", command], [command, "--help"]] {
+            let child = try await RoostProgram.run(arguments, in: directory)
+            #expect(child.status == .code(0))
+            #expect(child.output.contains("USAGE: roost \(command)") && child.output.contains("--seed"))
+        }
+    }
+}

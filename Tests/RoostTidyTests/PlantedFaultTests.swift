@@ -1,0 +1,24 @@
+import Testing
+
+/// Planted faults are declared in several modules, and nothing but these tests sees them all.
+@Suite struct PlantedFaultTests {
+    private let faults = SourceTree.sources.flatMap(\.code).compactMap { line in
+        line.firstMatch(of: /static let (\w+) = Self\(bit: (\d+)\)/).map { (name: String($0.1), bit: Int($0.2) ?? 64) }
+    }
+
+    @Test func eachHasABitOfItsOwn() {
+        #expect(faults.count > 50)
+        #expect(Set(faults.map(\.bit).filter { $0 < 64 }).count == faults.count)
+    }
+
+    /// `./test --planted` runs the rules and these tests.
+    @Test func eachIsPlantedByARuleOrATest() {
+        let simulator = SourceTree.sources.filter { $0.module == "RoostSimulation" }.flatMap(\.code)
+        let tests = SourceTree.tests.filter { $0.module == "RoostSimulationTests" }.flatMap(\.code)
+        for (name, _) in faults {
+            let hasRule = simulator.contains { $0.contains(", .\(name),") }
+            let hasTest = tests.contains { $0.contains("planted") && $0.contains(".\(name)") }
+            #expect(hasRule || hasTest, "nothing plants \(name)")
+        }
+    }
+}
