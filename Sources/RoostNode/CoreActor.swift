@@ -24,9 +24,14 @@ extension Partition: @preconcurrency Enterable {
     func enter<T: Sendable>(_ body: (isolated Partition) -> T) -> T { body(self) }
 }
 
-extension Session: @preconcurrency Enterable {
+extension User: @preconcurrency Enterable {
     // Safe: only code on the core executor enters it, which debug builds check.
-    func enter<T: Sendable>(_ body: (isolated Session) -> T) -> T { body(self) }
+    func enter<T: Sendable>(_ body: (isolated User) -> T) -> T { body(self) }
+}
+
+extension Device: @preconcurrency Enterable {
+    // Safe: only code on the core executor enters it, which debug builds check.
+    func enter<T: Sendable>(_ body: (isolated Device) -> T) -> T { body(self) }
 }
 
 extension PeerQueue: @preconcurrency Enterable {

@@ -1,4 +1,5 @@
 package import Logging
+internal import RoostCore
 package import RoostModel
 package import RoostStorage
 import Synchronization
@@ -23,7 +24,7 @@ package final class NodeContext: Sendable {
     let filterBudget = MessageFilter.Budget(ids: 8_000_000)
     /// Microseconds to subtract from the wall clock. 0 unless the peers' clocks show that it is wrong.
     let clockCorrection = Atomic<Int64>(0)
-    /// Readable from any thread. Its correction lags `Node.clusterTime` by up to a second.
+    /// Readable from any thread. Its correction lags `ClusterClock.time` by up to a second.
     package var clusterTime: Int64 { clock.wall() - clockCorrection.load(ordering: .relaxed) }
 
     package init(
@@ -43,6 +44,10 @@ package final class NodeContext: Sendable {
         self.secretBytes = secretBytes
         self.executor = executor
     }
+
+    var partitionCount: Int { configuration.partitions }
+    var allPartitions: [PartitionID] { (0..<partitionCount).map { PartitionID(UInt16($0)) } }
+    func partition<Kind>(of key: Identifier<Kind>) -> PartitionID { PartitionID(of: key.uuid, count: partitionCount) }
 
     package func after(milliseconds: Int, _ body: @escaping @Sendable () -> Void) -> any ScheduledTimer {
         clock.schedule(after: UInt64(max(0, milliseconds)) * 1_000_000, body)

@@ -71,7 +71,7 @@ import Testing
         let answers = Mutex(0)
         _ = world.cluster.onNode(node.context.id) { node in
             for _ in 0..<20 {
-                node.ask(read, of: 0) { answer in
+                node.leaders.ask(read, of: 0) { answer in
                     if case .success = answer { answers.withLock { $0 += 1 } }
                 }
             }

@@ -104,7 +104,7 @@ import Testing
         let sent = ada.send(to: group, "still there?")
         #expect(world.run(3_000) { ada.accepted[sent] != nil }, "seed \(seed)")
         let awaited = Set(
-            world.cluster.nodeIDs.flatMap { id in world.cluster.onNode(id) { $0.unsettledView.awaited } ?? [] })
+            world.cluster.nodeIDs.flatMap { id in world.cluster.onNode(id) { $0.awaitedNodes } ?? [] })
         #expect(awaited == ["node-3"], "seed \(seed)")
         // Nobody would be left who could take anything.
         let node = try #require(world.cluster.running["node-2"]?.node)

@@ -18,14 +18,14 @@ import Testing
     }
 
     private func spoken(_ world: World) -> [UInt16] {
-        world.cluster.nodeIDs.compactMap { id in world.cluster.onNode(id) { $0.spoken } }
+        world.cluster.nodeIDs.compactMap { id in world.cluster.onNode(id) { $0.links.spoken } }
     }
 
     /// A command and a frame of the later version, from every node that speaks it, to everybody.
     private func tryLater(_ world: World) -> [CommandResult?] {
         world.cluster.nodeIDs.filter { world.cluster.builds[$0] == Self.later }.map { id in
             world.cluster.onNode(id) { node in
-                for other in node.peers.keys.sorted() { node.send(control: .later, to: other) }
+                for other in node.links.nodes { node.links.send(control: .later, to: other) }
             }
             return world.propose(Command(LaterCommand()), at: id)
         }

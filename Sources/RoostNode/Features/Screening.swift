@@ -53,7 +53,7 @@ struct Screening: Sendable {
     /// has it.
     private func askLeader(about send: SendCommand) {
         node.onCore {
-            _ = $0.ask(SendPreviewRead(send), deadline: deadline) { answer in
+            _ = $0.leaders.ask(SendPreviewRead(send), deadline: deadline) { answer in
                 guard case .success(let preview) = answer else { return done(.settled(.rejected(.unavailable))) }
                 if let result = preview.result { return done(.settled(result)) }
                 pass(send, .judge(preview))

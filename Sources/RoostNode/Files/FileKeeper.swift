@@ -42,7 +42,7 @@ package actor FileKeeper: CoreActor {
     private func lookUpFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
         guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
         node.onCore {
-            _ = $0.ask(FileRead(file, for: send.sender)) { [weak self] answer in
+            _ = $0.leaders.ask(FileRead(file, for: send.sender)) { [weak self] answer in
                 var send = send
                 switch answer {
                 case .success(let attachment): send.details?.attachments[index] = attachment
@@ -58,7 +58,7 @@ package actor FileKeeper: CoreActor {
         guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
         node.onCore {
-            _ = $0.call(.propose(Command(FileCommand(file, .use(use))))) { [weak self] outcome in
+            _ = $0.leaders.call(.propose(Command(FileCommand(file, .use(use))))) { [weak self] outcome in
                 switch outcome {
                 case .applied(.done): self?.onCore { $0.claimFiles(of: send, from: index + 1, done) }
                 case .applied(.rejected(let rejection)): done(.settled(.rejected(rejection)))
@@ -72,7 +72,7 @@ package actor FileKeeper: CoreActor {
     func complete(_ inquiry: UseInquiry, _ completion: @escaping @Sendable (UseInquiry) -> Void) {
         guard let read = inquiry.question else { return completion(inquiry) }
         node.onCore {
-            _ = $0.ask(read) { [weak self] answer in
+            _ = $0.leaders.ask(read) { [weak self] answer in
                 self?.onCore { $0.complete(inquiry.answered(answer), completion) }
             }
         }
@@ -101,7 +101,7 @@ extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
         switch call.request {
         case .fileCopy, .fileBlock:
             host?.answer(call.request) { [weak node] answer in
-                node?.onCore { $0.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
+                node?.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
             }
             return true
         default: return false

@@ -1,68 +1,61 @@
 package import RoostChat
 package import RoostCore
 package import RoostModel
-import RoostStorage
+internal import RoostStorage
 
 /// Inspection for simulations and tests. Too slow for production.
 extension Node {
     /// Returns one line per violated invariant.
     package func checkInvariants() -> [String] {
-        var broken = presence.checkInvariants() + watch.checkInvariants()
-        for partition in sortedPartitions {
+        var broken = gossip.presence.checkInvariants() + watchers.watch.checkInvariants()
+        for partition in replicas.all {
             let found = partition.onCore { partition in
                 partition.raft.checkInvariants() + partition.state.checkInvariants()
             }
             broken += found.map { "partition \(partition.id): \($0)" }
         }
-        var digest: UInt64 = 0
-        for slot in sessions.keys.sorted() {
-            guard let session = sessions[slot]?.session else { continue }
-            digest ^= session.subscription.digest
-            broken += session.onCore { $0.window.checkInvariants() }.map { "session \(session.id): \($0)" }
-            let isKnown = users[session.request.user]?.sessions.contains { $0 === session } ?? false
-            if !isKnown { broken.append("session \(session.id): not among those of its user") }
-        }
-        if digest != sessionDigests.current { broken.append("the digest is not of the sessions that are here") }
-        return broken.map { "\(me): \($0)" }
+        return (broken + users.checkInvariants()).map { "\(context.id): \($0)" }
     }
+
+    package var isServing: Bool { life.phase == .serving }
+    package var waitingFor: String? { startup.waitingFor }
+    package var clockSkew: Int64 { clock.skew }
+    package var ringVersion: UInt64 { ring.version }
+    package var sessionCount: Int { users.deviceCount }
+    /// Unreachable nodes that should hold a partition that is led here.
+    package var awaitedNodes: [NodeID] { mover.unsettled.awaited }
+    package func leads(_ partition: PartitionID) -> Bool { replicas[partition]?.onCore { $0.isLeader } ?? false }
+    package func ledPartitions() -> [PartitionID] { replicas.led.map(\.id) }
 
     /// The state of each replica here, as far as it is applied.
     package func snapshots() -> [PartitionID: StateSnapshot] {
-        partitions.mapValues { partition in partition.onCore { $0.state.snapshot() } }
-    }
-
-    package func ledPartitions() -> [PartitionID] {
-        sortedPartitions.filter { partition in partition.onCore { $0.isLeader } }.map(\.id)
+        replicas.all.reduce(into: [:]) { $0[$1.id] = $1.onCore { $0.state.snapshot() } }
     }
 
     /// Replicas that this node holds or should hold.
     package var replicasHere: Int {
-        layout.indices.count { layout[$0].contains(me) || partitions[PartitionID(UInt16($0))] != nil }
+        context.allPartitions.count { ring.holders(of: $0).contains(context.id) || replicas[$0] != nil }
     }
-    package var replicasWithVote: Int { partitions.values.count { partition in partition.onCore { $0.isVoter } } }
+    package var replicasWithVote: Int { replicas.all.count { $0.onCore { $0.isVoter } } }
 
     /// Describes local or locally led replicas that are not yet where the ring wants them.
     package func unsettled() -> [String] {
         var found: [String] = []
         if !replicas.loading.isEmpty { found.append("loads \(replicas.loading.sorted())") }
-        let deleting = facts.givenBack.filter(\.isBeingDeleted).map(\.partition)
+        let deleting = keeper.deleting
         if !deleting.isEmpty { found.append("deletes \(deleting)") }
-        for index in layout.indices {
+        for (index, wanted) in ring.layout.enumerated() {
             let id = PartitionID(UInt16(index))
-            let wanted = layout[index]
-            let configuration = partitions[id]?.onCore { $0.raft.configuration }
-            if wanted.contains(me) != (configuration != nil) {
-                found.append("partition \(id) is \(configuration == nil ? "missing" : "too many") at \(phase)")
+            let configuration = replicas[id]?.onCore { $0.raft.configuration }
+            if wanted.contains(context.id) != (configuration != nil) {
+                found.append("partition \(id) is \(configuration == nil ? "missing" : "too many") at \(life.phase)")
             }
-            let leads = partitions[id]?.onCore { $0.isLeader } ?? false
-            guard leads, let configuration, !ReplicaPlan.isDone(configuration, wanted: wanted) else { continue }
+            guard leads(id), let configuration, !ReplicaPlan.isDone(configuration, wanted: wanted) else { continue }
             let peers = (configuration.voters.map { "\($0)" } + configuration.learners.map { "learner \($0)" })
             found.append("partition \(id) is at \(peers), wanted at \(wanted)")
         }
-        return found.map { "\(me), ring \(ring?.version ?? 0): \($0)" }
+        return found.map { "\(context.id), ring \(ring.version): \($0)" }
     }
-
-    package var ringVersion: UInt64 { ring?.version ?? 0 }
 
     /// A message of the log, and who may read it.
     package struct LedMessage: Sendable {
@@ -76,7 +69,7 @@ extension Node {
     package func ledMessages() -> [ConversationID: [LedMessage]] {
         var found: [ConversationID: [LedMessage]] = [:]
         let store = context.storage.store
-        for partition in sortedPartitions {
+        for partition in replicas.all {
             partition.onCore { partition in
                 guard partition.isLeader else { return }
                 for row in partition.state.snapshot().conversations {
@@ -99,17 +92,12 @@ extension Node {
 
     /// What a session waits for, for a failure's report.
     package func describe(session: SessionID) -> String {
-        guard let entry = sessions.values.first(where: { $0.session.id == session }) else { return "not here" }
-        let streams = receivers.map { "\($0.phase) by \($0.leader?.name ?? "nobody") in \($0.term)" }
-        let unanswered = receivers.indices.filter { entry.unanswered[PartitionID(UInt16($0))] }
-        return "unanswered \(unanswered), \(entry.session.onCore { $0.window.summary }); \(streams)"
+        guard let device = users.allDevices.first(where: { $0.session == session }) else { return "not here" }
+        let streams = streams.receivers.map { "\($0.phase) by \($0.leader?.name ?? "nobody") in \($0.term)" }
+        let unanswered = context.allPartitions.filter { id in device.onCore { $0.unanswered[id] } }.map(\.value)
+        return "unanswered \(unanswered), \(device.onCore { $0.window.summary }); \(streams)"
     }
 
-    /// Sessions that live here.
-    package var sessionCount: Int { sessions.count }
-}
-
-extension Node {
     /// A replica's place in Raft, and the term of its entry at an index.
     package struct RaftView: Sendable {
         package var leads: Bool
@@ -129,8 +117,8 @@ extension Node {
 
     package func replicaViews() -> [PartitionID: ReplicaView] {
         var found: [PartitionID: ReplicaView] = [:]
-        for partition in sortedPartitions {
-            let wanted = layout[Int(partition.id.value)]
+        for partition in replicas.all {
+            let wanted = ring.holders(of: partition.id)
             found[partition.id] = partition.onCore { partition in
                 let raft = partition.raft
                 return ReplicaView(
@@ -143,7 +131,7 @@ extension Node {
     }
 
     package func raftView(of partition: PartitionID, at index: UInt64) -> RaftView? {
-        partitions[partition]?.onCore { partition in
+        replicas[partition]?.onCore { partition in
             RaftView(
                 leads: partition.isLeader, term: partition.raft.term, entryTerm: partition.raft.term(at: index))
         }
@@ -152,11 +140,11 @@ extension Node {
     /// Describes work in progress. Empty once the cluster is at rest.
     package func unfinished() -> [String] {
         var found: [String] = []
-        if calls.count > 0 { found.append("\(calls.count) calls not answered") }
-        if !writes.isEmpty || !writes.stalledPartitions.isEmpty { found.append("writes not submitted") }
-        let flying = writes.underWay.values.reduce(0, +)
+        if leaders.unanswered > 0 { found.append("\(leaders.unanswered) calls not answered") }
+        if !writer.writes.isEmpty || !writer.writes.stalledPartitions.isEmpty { found.append("writes not submitted") }
+        let flying = writer.writes.underWay.values.reduce(0, +)
         if flying > 0 { found.append("\(flying) writes not synced") }
-        for partition in sortedPartitions {
+        for partition in replicas.all {
             partition.onCore { partition in
                 if partition.proposals.hasAppended || partition.proposals.hasGathered || !partition.reads.isEmpty {
                     found.append("partition \(partition.id): proposals or reads not answered")
@@ -166,21 +154,18 @@ extension Node {
                 }
             }
         }
-        return found.map { "\(me): \($0)" }
+        return found.map { "\(context.id): \($0)" }
     }
 
     /// Who is connected, by this node's presence table: user, device, node and session.
     package func presenceView() -> [String] {
-        peers.keys.sorted().flatMap { node in
-            presence.devices(on: node).map { "\($0.user) \($0.device) \(node) \($0.session)" }
+        links.nodes.flatMap { node in
+            gossip.presence.devices(on: node).map { "\($0.user) \($0.device) \(node) \($0.session)" }
         }
     }
 
     /// Who is connected here.
     package func ownSessions() -> [String] {
-        sessions.values.map { entry in
-            let request = entry.session.request
-            return "\(request.user) \(request.device) \(me) \(entry.session.id)"
-        }.sorted()
+        users.allDevices.map { "\($0.user.id) \($0.id) \(context.id) \($0.session)" }.sorted()
     }
 }

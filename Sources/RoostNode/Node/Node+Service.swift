@@ -1,8 +1,10 @@
-import NIOCore
+package import NIOCore
 package import RoostChat
 package import RoostCore
-internal import RoostModel
-internal import RoostProtocol
+import RoostProtocol
+
+/// Produces this node's status report for operators. Calls back on the core executor.
+package typealias StatusWriter = @Sendable (@escaping @Sendable (ByteBuffer) -> Void) -> Void
 
 /// What HTTP, WebSocket and admin ask of the node.
 extension Node: NodeService {
@@ -10,101 +12,140 @@ extension Node: NodeService {
     package nonisolated var nodeID: NodeID { context.id }
     package nonisolated func wall() -> Int64 { context.clusterTime }
     package nonisolated func now() -> UInt64 { context.clock.now() }
-    package func makeUUID() async -> UUID128 { .version4(using: &generator) }
+    package func makeUUID() async -> UUID128 { .version4(using: &life.generator) }
 
     package func propose(_ command: Command) async -> CommandResult {
         if let parent = TraceParent.current, let send = command.sending {
-            beginTrace(TracedMessage(parent, sender: send.sender, id: send.id))
+            tracer.begin(TracedMessage(parent, sender: send.sender, id: send.id))
         }
         guard let given = command.sending, given.needsScreening(context) else {
-            return await propose(command, deadline: CallDeadline.current)
+            return await call(.propose(command)).result
         }
         let verdict = await withCheckedContinuation { (continuation: CheckedContinuation<Screening.Verdict, Never>) in
             Screening.screen(given, at: self, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
         }
         switch verdict {
         case .accept(let send):
-            return await propose(.send(send), deadline: CallDeadline.current.map { $0 + (context.judgingTime ?? 0) })
+            let deadline = CallDeadline.current.map { $0 + (context.judgingTime ?? 0) }
+            return await call(.propose(.send(send)), deadline: deadline).result
         case .reject(let rejection, _): return .rejected(rejection)
         case .settled(let result): return result
         }
     }
 
-    private func propose(_ command: Command, deadline: UInt64?) async -> CommandResult {
-        await withCheckedContinuation { continuation in
-            call(.propose(command), deadline: deadline) { continuation.resume(returning: $0.result) }
-        }
-    }
-
     package func read(_ request: ReadRequest, of partition: PartitionID?) async -> ReadAnswer {
-        await withCheckedContinuation { continuation in
-            call(.read(request), partition: partition, deadline: CallDeadline.current) {
-                continuation.resume(returning: $0.answer)
-            }
-        }
+        await call(.read(request), partition: partition).answer
     }
 
     package func read(_ request: ReadRequest, at node: NodeID) async -> ReadAnswer {
-        guard isReachable(node) else { return .failure(.unavailable) }
-        return await withCheckedContinuation { continuation in
-            call(.read(request), to: node, deadline: CallDeadline.current) { continuation.resume(returning: $0.answer) }
-        }
-    }
-
-    package func partitionPlacement() async -> PartitionPlacement {
-        PartitionPlacement(
-            ringVersion: ring?.version ?? 0, holders: layout, peers: peers.keys.filter { $0 != me }.sorted(),
-            led: Set(partitions.keys.filter { leader(of: $0) == me }))
+        links.isReachable(node) ? await call(.read(request), to: node).answer : .failure(.unavailable)
     }
 
     package func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer] {
         await withCheckedContinuation { continuation in
-            readAll(make, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
+            leaders.readAll(make, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
         }
     }
 
-    func readAll(
-        _ make: (PartitionID) -> ReadRequest, deadline: UInt64? = nil,
-        _ completion: @escaping @Sendable ([ReadAnswer]) -> Void
-    ) {
-        let gathering = Gathering(count: partitionCount, context: context, done: completion)
-        for index in 0..<partitionCount {
-            let partition = PartitionID(UInt16(index))
-            call(.read(make(partition)), partition: partition, deadline: deadline) { outcome in
-                gathering.assumeIsolated { $0.take(index, outcome.answer) }
+    private func call(
+        _ kind: CallKind, partition: PartitionID? = nil, to node: NodeID? = nil,
+        deadline: UInt64? = CallDeadline.current
+    ) async -> CallOutcome {
+        await withCheckedContinuation { continuation in
+            leaders.call(kind, partition: partition, to: node, deadline: deadline) {
+                continuation.resume(returning: $0)
             }
         }
+    }
+
+    // MARK: Users
+
+    package func openSession(_ request: SessionRequest) async -> Result<any PendingSession, SessionRefusal> {
+        await entrance.admit(request, to: self)
+    }
+
+    package func revokeSessions(of user: UserID) async { signOut(user, everywhere: true) }
+
+    package func knock(_ guest: UserID, at host: UserID) async -> Reception {
+        await withCheckedContinuation { answered in
+            Contacts.of(self).knock(guest, at: host) { answered.resume(returning: $0) }
+        }
+    }
+
+    package func presence(of users: [UserID]) async -> [PresenceView] {
+        users.flatMap { user in
+            gossip.presence.sessions(of: user).map {
+                PresenceView(
+                    user: user, device: $0.entry.device, node: $0.node, session: $0.entry.session, online: true,
+                    since: $0.entry.since)
+            }
+        }
+    }
+
+    package func onlineUsers(after user: UserID?, limit: Int) async -> [UserID] {
+        gossip.presence.users(after: user, limit: limit)
+    }
+
+    package func lastOnline(user: UserID, device: DeviceID) async -> Int64? {
+        gossip.presence.lastOnline(user: user, device: device)
+    }
+
+    // MARK: Signing keys
+
+    /// Adds a key, which starts a rotation. If one is already in progress, returns its key.
+    package func rotateSigningKey() async -> Result<SigningKey, Rejection> {
+        if let pending = await refreshSigningKeys()?.first(where: { $0.activeAt == 0 }) { return .success(pending) }
+        let key = signing.makeKey()
+        if case .rejected(let rejection) = await propose(Command(key)) { return .failure(rejection) }
+        return .success(key)
+    }
+
+    package func signingKeys() async -> [SigningKey] {
+        if !signing.keys.isEmpty { return signing.keys }
+        return (try? await read(SigningKeysRead()).get()) ?? []
+    }
+
+    /// Asks partition 0, so that a token is not refused because its key is new.
+    package func refreshSigningKeys() async -> [SigningKey]? {
+        guard case .success(let keys) = await read(SigningKeysRead()), !keys.isEmpty else { return nil }
+        signing.learned(keys)
+        return keys
+    }
+
+    // MARK: Operators
+
+    package func partitionPlacement() async -> PartitionPlacement {
+        PartitionPlacement(
+            ringVersion: ring.version, holders: ring.layout, peers: links.others,
+            led: Set(streams.partitions(ledBy: context.id).filter { replicas[$0] != nil }))
     }
 
     package func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus? {
-        await withCheckedContinuation { continuation in
-            ask(ReplicaRead(index: index), of: partition, at: node, deadline: CallDeadline.current) {
-                continuation.resume(returning: try? $0.get())
-            }
-        }
+        let read = ReplicaRead(index: index)
+        return try? read.result(await call(.read(read.request), partition: partition, to: node).answer).get()
     }
 
-    package func revokeSessions(of user: UserID) async { revokedHere(user, announce: true) }
-}
-
-/// Gathers one answer of each partition.
-private actor Gathering {
-    nonisolated let context: NodeContext
-    nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
-    private var answers: [ReadAnswer]
-    private var missing: Int
-    private let done: @Sendable ([ReadAnswer]) -> Void
-
-    init(count: Int, context: NodeContext, done: @escaping @Sendable ([ReadAnswer]) -> Void) {
-        self.context = context
-        answers = Array(repeating: .failure(.unavailable), count: count)
-        missing = count
-        self.done = done
+    package func status(of node: NodeID) async -> ByteBuffer? {
+        try? NodeStatusRead().result(await read(NodeStatusRead().request, at: node)).get()
     }
 
-    func take(_ index: Int, _ answer: ReadAnswer) {
-        answers[index] = answer
-        missing -= 1
-        if missing == 0 { done(answers) }
+    package func tellStatus(by writer: @escaping StatusWriter) { statusWriter = writer }
+
+    package func untilReady() async { await withCheckedContinuation { startup.whenReady($0) } }
+    package func drain() async { await departure.drain(self) }
+
+    /// The node stopped because it was removed.
+    package var isRemoved: Bool { departure.isRemoved && life.hasFailed }
+
+    package func join(_ member: RingMember) async -> Result<JoinGrant, RingRefusal> {
+        await withCheckedContinuation { continuation in join(member) { continuation.resume(returning: $0) } }
+    }
+
+    package func leave(_ node: NodeID) async -> Result<Void, RingRefusal> {
+        await RingChanges.of(self).leave(node, through: self)
+    }
+
+    package func remove(_ node: NodeID, force: Bool) async -> Result<Void, RingRefusal> {
+        await RingChanges.of(self).remove(node, force: force, through: self)
     }
 }

@@ -1,108 +1,89 @@
+import Logging
+import RoostChat
 internal import RoostCore
-import RoostModel
-import RoostStorage
 
-/// Actors collect what they want to send, propose or write, and the end of the turn does it in batches.
+/// Actors and parts collect what they want to send, propose or write, and the end of the turn does it in batches.
+/// Housekeeping is done in ticks.
 extension Node {
-    /// What has something to send, to propose or to write when the turn ends.
-    struct Turn {
-        var isScheduled = false
-        var peers: [PeerQueue] = []
-        var partitions: [Partition] = []
-        var sessions: [Session] = []
-        /// Partitions whose state rows are not with the writer yet.
-        var unflushed: Set<PartitionID> = []
-    }
-
-    func needTurn() {
-        guard !turn.isScheduled else { return }
-        turn.isScheduled = true
-        context.clock.soon { self.onCore { $0.endTurn() } }
-    }
-
-    func mark(_ partition: Partition) {
-        guard partition.onCore({ !exchange(&$0.isMarked, with: true) }) else { return }
-        turn.partitions.append(partition)
-        needTurn()
-    }
-
-    func mark(_ session: Session) {
-        turn.sessions.append(session)
-        needTurn()
-    }
-
-    func mark(_ peer: PeerQueue) {
-        turn.peers.append(peer)
-        needTurn()
-    }
-
-    /// Calls `completion` once the write is synced. If its outcome is unknown, the process exits instead.
-    func write(
-        _ write: PartitionWrite, _ urgency: PendingWrite.Urgency, completion: @escaping @Sendable () -> Void
-    ) {
-        writes.add(PendingWrite(write, urgency) { _ in completion() })
-        if !writes.isEmpty { needTurn() }
-    }
-
     /// Sends everything collected in this turn. Frames to this node are handled at once and may cause more work, for up
     /// to 8 rounds. The rest waits for the next turn.
-    private func endTurn() {
-        var rounds = 0
-        while rounds < 8 {
-            rounds += 1
-            if !openings.sessions.isEmpty { openGathered() }
-            let touched = exchange(&turn.partitions, with: [])
-            for partition in touched {
-                let hasRowsDue = partition.onCore {
-                    $0.isMarked = false
-                    $0.flushProposals()
-                    return inPlace(&$0.rows) { $0.isDue }
-                }
-                if hasRowsDue { turn.unflushed.insert(partition.id) }
-            }
-            guard let own = peers[me], let place = turn.peers.firstIndex(where: { $0 === own }) else { break }
-            turn.peers.remove(at: place)
-            let frames = own.onCore { $0.takeForSelf() }
-            receive(frames, from: me)
+    func endTurn() {
+        for _ in 0..<8 {
+            streams.openJoining()
+            replicas.flushProposals()
+            guard let frames = links.takeOwnFrames() else { break }
+            receive(frames, from: context.id)
         }
-        turn.isScheduled = false
-        submitWrites()
-        let out = exchange(&turn.peers, with: [])
-        for peer in out where peer.id != me { flush(peer) }
-        for peer in out where peer.id == me { turn.peers.append(peer) }
-        let sessions = exchange(&turn.sessions, with: [])
-        for session in sessions { session.onCore { $0.flush() } }
-        if !turn.peers.isEmpty || !turn.partitions.isEmpty || !turn.sessions.isEmpty || !writes.isEmpty { needTurn() }
-        scheduleStateFlush()
-        trimCachesIfGrown()
+        life.closeTurn()
+        writer.submit()
+        links.flush()
+        users.flush()
+        if links.hasFrames || replicas.hasMarked || users.hasMarked || !writer.writes.isEmpty { life.needTurn() }
+        writer.scheduleRows()
+        caches.trimIfGrown()
     }
 
-    private func flushStates() {
-        guard !turn.unflushed.isEmpty else { return }
-        for id in turn.unflushed.sorted() { partitions[id]?.onCore { $0.flushState(urgent: false) } }
-        turn.unflushed.removeAll(keepingCapacity: true)
+    /// Every 100 ms.
+    /// - Parameter lag: by how many periods it is late.
+    func tick(_ ticks: UInt64, lag: Int) {
+        // A late event loop may have missed the answer to a probe.
+        if lag > 0 { gossip.tell(.localHealth(penalty: lag)) }
+        leaders.retry()
+        users.sendHeartbeats()
+        if ticks % 5 == 0 { streams.reopen() }
+        if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
+        if ticks % 20 == 0 { mover.balanceLeaders() }
+        if ticks % 5 == 0 { departure.handOverLeaderships() }
+        if ticks % 10 == 0 {
+            clock.compare()
+            signing.tend(time: clock.time)
+            keeper.askForRemovals()
+        }
+        startup.advance(hasKeys: !signing.keys.isEmpty)
+        if ticks % 600 == 50 {
+            // Repeats itself, because these problems last until somebody reads about them.
+            for line in problems { context.logger.error("\(line)") }
+            users.sweep()
+        }
+        if ticks % 50 == 0 { startup.logWaiting() }
+        if ticks % 5 == 0, ring.record != nil {
+            signing.ensureKey()
+            ring.ensureInLog()
+            ring.announceOwn()
+            if life.phase != .draining || departure.isLeaving { mover.mend(isLoading: keeper.isBusy) }
+            departure.leaveOn { features.all.allSatisfy { $0.hasHandedOver(ring: ring.version) } }
+        }
+        let all = replicas.all
+        for (place, partition) in all.enumerated() {
+            partition.onCore { $0.tickDuties(ticks, place: place, of: all.count) }
+        }
+        for feature in features.all { feature.tick(ticks) }
+        caches.trim(tick: ticks)
+        indexer.renewNames()
+        if ticks % 5 == 0 {
+            repairs.tick()
+            reviewFitness()
+        }
+        if ticks % 10 == 0, ring.record != nil {
+            scrub.step()
+            indexer.step(second: ticks / 10)
+        }
+        // Each once a second.
+        for partition in replicas.due(at: ticks, period: 10) { partition.onCore { $0.flushState(urgent: false) } }
+        for partition in replicas.due(at: ticks, period: 600) { partition.onCore { $0.filter.dropIdle() } }
     }
 
-    /// State rows share a transaction with log entries if there are any, and otherwise wait a little.
-    private func submitWrites() {
-        guard !writes.isEmpty else { return }
-        flushStates()
-        context.storage.submit(
-            writes.take().map { made in
-                var write = made
-                write.completion = { [weak self] result in self?.onCore { $0.written(made, result) } }
-                return write
-            })
-    }
-
-    private func scheduleStateFlush() {
-        guard !turn.unflushed.isEmpty, !stateAlarm.isSet else { return }
-        stateAlarm.set(context.clock.now() + 20_000_000, context.clock) { [weak self] in
-            self?.onCore {
-                $0.stateAlarm.hasRung()
-                $0.flushStates()
-                $0.submitWrites()
+    /// Sends the status of the streams that this node leads, in one frame per node.
+    private func sendStreamStatus() {
+        let led = replicas.led.map { $0.onCore { ($0.id, $0.raft.term) } }
+        guard !led.isEmpty else { return }
+        for target in links.nodes where links.isReachable(target) {
+            let list = led.map { id, term in
+                let stream = subscriptions.stream(of: id, to: target)
+                return StreamStatus(
+                    partition: id, term: term, position: stream?.position ?? 0, digest: stream?.digest ?? 0)
             }
+            links.send(stream: .streamStatus(list), to: target)
         }
     }
 }

@@ -1,111 +1,56 @@
-import DequeModule
 import Logging
-import NIOCore
-internal import RoostChat
-internal import RoostCore
-import RoostModel
+import RoostChat
+import RoostCore
 package import RoostStorage
 
-/// This process as a member of the cluster. It owns the links, partitions and sessions, and routes between them.
+/// This process as a member of the cluster. It owns the parts that do its work, and routes between them: frames in
+/// `Node+Peers`, devices that come and go in `Node+Devices`, and time in `Node+Turn`.
 ///
 /// All actors of a node share one executor and call each other synchronously. Frames, writes and proposals are
 /// collected during a turn and go out in `endTurn`: one batch per peer, one append per partition and one flush per
 /// socket, however many events the turn handled.
 package actor Node: CoreActor {
     package nonisolated let context: NodeContext
-    nonisolated let me: NodeID
     package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
-    // Identity.
-    var facts: NodeFacts
-    var founding: Founding
-    var record: FoundingRecord?
-    var phase: NodeView.Phase = .founding
-    var startup = Startup()
-    var drainState = DrainState()
-    var failure: String?
-    let onFailure: @Sendable (String) -> Void
-    /// Called once when this node has left the cluster: the process ends.
-    let onLeft: @Sendable () -> Void
-    var generator: SeededGenerator
+    let life: NodeLife
+    let ticker: Ticker
+    let startup: Startup
+    let departure: Departure
+    package let signing: SigningKeys
+    let tracer: Tracer
     /// Nil if there is no admin port.
     var statusWriter: StatusWriter?
     package private(set) lazy var features = NodeFeatures(of: self)
 
-    // The ring.
-    /// The newest ring seen. Nil until the cluster is founded.
-    var ring: Ring?
-    /// For each partition, the nodes that should hold it according to the ring.
-    var layout: [[NodeID]] = []
-    /// Version of the peer protocol that all members speak.
-    var spoken: UInt16 = 1
-    var traces = TraceTable()
-    var proposingRing = false
-    var leaving = Leaving()
+    // Other nodes.
+    let links: Links
+    let gossip: Gossip
+    let ring: RingKeeper
+    let clock: ClusterClock
+    let leaders: LeaderCalls
 
-    // Others.
-    var peers: [NodeID: PeerQueue] = [:]
-    var neighbours: [NodeID: Neighbour] = [:]
-    var linkNews = LinkNews.none
-    var clocks: ClockWatch
-    var swim: Swim
-    var swimAlarm = Alarm()
-    var presence: PresenceTable
-    var presenceAlarm = Alarm()
-    /// Whom the sessions here watch.
-    var watch: PresenceWatch
-    var watchAlarm = Alarm()
+    // Users and their devices.
+    let users: Users
+    let entrance: Entrance
+    let streams: IncomingStreams
+    let acks: Acknowledgements
+    let watchers: Watchers
 
     // Partitions.
-    var partitions: [PartitionID: Partition] = [:] {
-        didSet { sortedPartitions = partitions.keys.sorted().compactMap { partitions[$0] } }
-    }
-    private(set) var sortedPartitions: [Partition] = []
+    let replicas: Replicas
+    let keeper: ReplicaKeeper
+    let mover: ReplicaMover
+    let fitness: Fitness
+    let caches: CacheBudget
     /// Whom the partitions that this node leads stream to.
     var subscriptions = SubscriptionTable()
-    /// Each partition's leader and the state of its stream.
-    var receivers: [StreamReceiver] = []
-    var calls: CallTable
-    package var signing = SigningKeys()
-    var catchUp: CatchUpBudget
-    var replicas = ReplicaWork()
-    var repairs = RepairTable()
-    var disk: DiskState
-    var cache: CacheState
 
-    // Sessions.
-    var users: [UserID: UserSessions] = [:]
-    /// By slot.
-    var sessions: [UInt32: SessionEntry] = [:]
-    /// In the order in which they are due. One queue costs less than a timer for each session.
-    var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
-    var sessionDigests = DigestHistory()
-    var nextSlot: UInt32
-    var entrance: Entrance
-    /// Limits each user's fan-out in the partitions that this node leads.
-    var deliveries: BucketTable<UserID>
-    /// Limits what is read from the log for each user's sessions here.
-    var backlogPace: BucketTable<UserID>
-    var openings: StreamOpenings
-    var acks = AckBuffer()
-    var ackAlarm = Alarm()
-
-    // The turn.
-    var turn = Turn()
-    var writes = WriteBacklog()
-    var retryAlarm = Alarm()
-    var stateAlarm = Alarm()
-    var tickTimer: (any ScheduledTimer)?
-    var ticks: UInt64 = 0
-    var tickDue: UInt64 = 0
-    var recent = RecentActivity()
-    private(set) var isStopped = false
-
-    struct SessionEntry: Sendable {
-        var session: Session
-        /// Partitions that have not answered its open yet.
-        var unanswered: PartitionSet
-    }
+    // The disk.
+    let writer: Writer
+    let repairs: Repairs
+    let scrub: Scrub
+    let indexer: Indexer
 
     /// The caller has already raised the epoch in `facts` and synced it.
     package init(
@@ -113,88 +58,96 @@ package actor Node: CoreActor {
         onFailure: @escaping @Sendable (String) -> Void
     ) {
         self.context = context
-        self.facts = facts
-        self.onFailure = onFailure
-        self.onLeft = onLeft
-        let configuration = context.configuration
-        me = context.id
-        cache = CacheState(configuration)
-        calls = CallTable(epoch: facts.epoch)
-        openings = StreamOpenings(nextID: CallTable.firstID(epoch: facts.epoch))
-        generator = SeededGenerator(seed: seed)
-        // Start at a random slot, so that frames for sessions from before a restart miss the new ones.
-        nextSlot = UInt32(truncatingIfNeeded: generator.next()) & 0x0fff_ffff
-        founding = Founding(facts: facts, configuration: configuration, me: context.id, seed: generator.next())
-        swim = Swim(
-            me: context.id, epoch: facts.epoch, address: configuration.node(context.id)?.peerAddress ?? "",
-            seeds: Self.members(facts, configuration), timing: SwimTiming(configuration.timing),
-            now: context.clock.now(), seed: generator.next())
-        var limits = PresenceLimits()
-        limits.batchDelay = UInt64(configuration.timing.presenceBatchMilliseconds) * 1_000_000
-        presence = PresenceTable(me: context.id, epoch: facts.epoch, limits: limits)
-        entrance = Entrance(
-            admission: SessionAdmission(
-                perSecond: configuration.limits.maxSessionOpensPerSecond,
-                devices: configuration.limits.maxDevicesPerUser,
-                maxHold: UInt64(configuration.timing.httpTimeoutMilliseconds) * 500_000))
-        let rate = configuration.limits.deliveriesPerSecondUser
-        deliveries = BucketTable(RateLimit(rate))
-        backlogPace = BucketTable(
-            rate > 0 ? RateLimit(perSecond: UInt64(rate), atOnce: UInt64(DeliveryWindow.readLimit)) : nil)
-        watch = Self.presenceWatch(configuration, now: context.clock.now())
-        for node in Self.members(facts, configuration).map(\.node) + [me] {
-            peers[node] = PeerQueue(id: node, context: context)
-        }
-        clocks = ClockWatch(bound: Int64(configuration.timing.clockBoundMilliseconds) * 1_000)
-        catchUp = CatchUpBudget(bytesPerSecond: configuration.durability.catchUpBytesPerSecond)
-        let begin = generator.next() % UInt64(max(1, configuration.partitions))
-        disk = DiskState(scrubber: Scrubber(options: configuration.durability, begin: begin))
-        receivers = Array(repeating: StreamReceiver(planted: configuration.planted), count: configuration.partitions)
+        let members = RingKeeper.members(facts, context.configuration)
+        life = NodeLife(context: context, facts: facts, seed: seed, onFailure: onFailure)
+        ticker = Ticker(life)
+        links = Links(life, to: members.map(\.node))
+        clock = ClusterClock(context, links)
+        tracer = Tracer(life, links)
+        users = Users(life)
+        replicas = Replicas(life)
+        caches = CacheBudget(context, replicas)
+        fitness = Fitness(context, links, replicas)
+        writer = Writer(life, replicas)
+        indexer = Indexer(life, writer)
+        streams = IncomingStreams(life, links, users, tracer)
+        acks = Acknowledgements(life, links, streams)
+        leaders = LeaderCalls(life, links, streams, replicas)
+        startup = Startup(life, links, streams, replicas)
+        gossip = Gossip(life, links, replicas, users, seeds: members)
+        entrance = Entrance(life, users, gossip, clock)
+        watchers = Watchers(life, users, gossip, leaders)
+        signing = SigningKeys(life, links, leaders, replicas, gossip)
+        ring = RingKeeper(life, links, gossip, leaders, replicas)
+        repairs = Repairs(life, links, replicas, writer, ring)
+        keeper = ReplicaKeeper(life, links, replicas, writer, ring, repairs, fitness)
+        mover = ReplicaMover(life, links, replicas, ring, gossip, fitness)
+        scrub = Scrub(life, replicas, writer, repairs, keeper)
+        departure = Departure(life, links, replicas, users, entrance, gossip, ring, onLeft: onLeft)
+        life.node = self
     }
 
-    var partitionCount: Int { receivers.count }
-
     package func start() {
-        context.storage.onStall { [weak self] error in self?.onCore { $0.storageStalled(error) } }
-        var actions: [Founding.Action] = []
-        founding.start(into: &actions)
-        perform(actions)
-        rescheduleSwim()
-        scheduleTick()
+        context.storage.onStall(writer.callback { $0.stalled($1) })
+        startup.start()
+        gossip.start()
+        ticker.start()
+    }
+
+    func founded(_ record: FoundingRecord) {
+        ring.founded(record)
+        if !life.hasFailed { keeper.start(record) }
     }
 
     /// Ends all timers and breaks the cycles: nothing is called back after it.
     package func stop() {
-        isStopped = true
+        life.stop()
         statusWriter = nil
-        emptyEntrance()
         for feature in features.all { feature.stop() }
-        for partition in partitions.values { partition.onCore { $0.stop() } }
-        partitions.removeAll()
-        swimAlarm.cancel()
-        presenceAlarm.cancel()
-        watchAlarm.cancel()
-        ackAlarm.cancel()
-        retryAlarm.cancel()
-        stateAlarm.cancel()
-        tickTimer?.cancel()
-        peers.removeAll()
-        sessions.removeAll()
-        users.removeAll()
-        turn = Turn()
-        for id in calls.calls.keys.sorted() { calls.remove(id)?.completion(.unavailable) }
-        phase = .draining
-        let waiting = startup.waiters + drainState.waiters
-        startup.waiters.removeAll()
-        drainState.waiters.removeAll()
-        for waiter in waiting { waiter() }
+        entrance.endWaiting()
+        replicas.stop()
+        gossip.stop()
+        watchers.stop()
+        acks.stop()
+        writer.stop()
+        ticker.stop()
+        links.stop()
+        users.stop()
+        leaders.stop()
+        life.phase = .draining
+        startup.endWaiting()
+        departure.endWaiting()
     }
 
-    /// Ends the process, because the disk or the log can no longer be trusted.
-    func fail(_ line: String) {
-        // Storage errors during shutdown are expected.
-        guard failure == nil, !isStopped else { return }
-        failure = line
-        onFailure(line)
+    // MARK: What replicas report
+
+    /// Raft names the leader, or knows of none.
+    func leaderChanged(_ partition: PartitionID, term: UInt64, leader: NodeID?) {
+        guard let leader else { return streams.leaderUnknown(of: partition) }
+        if streams.leaderKnown(leader, of: partition, term: term) { leaders.resend(of: partition) }
     }
+
+    /// Handles the failure of a read or a retryable write. Repairs damage if possible, and exits otherwise.
+    func storageFailed(_ error: StoreError, doing what: String) {
+        switch error {
+        case .full(let detail): context.logger.warning("\(what): \(detail); trying again")
+        case .damagedEntry(let damage): repairs.damaged(damage)
+        case .damagedState(let partition, let text): keeper.rebuildState(of: partition, because: text)
+        case .corrupt(let detail): life.condemn("\(what): \(detail)")
+        case .internalError(let detail): writer.internalError("\(what): \(detail)")
+        case .failed(let detail):
+            life.fail(
+                "\(what): \(detail). The state of the disk is unknown: check the disk, then start this node again")
+        }
+    }
+
+    /// Works out what this node should not lead.
+    func reviewFitness() {
+        let rebuilt = keeper.takeRebuilt()
+        let unfit = Set(repairs.overdue).union(keeper.rebuilding.keys).sorted()
+        fitness.announce(Unfitness(isFull: writer.isFull, partitions: unfit, unfilled: unfilled), rebuilt: rebuilt)
+    }
+
+    /// A replica is not filled until what features keep beside it is here too.
+    var unfilled: Int { features.all.reduce(mover.unfilled) { max($0, $1.unfilledPartitions) } }
 }

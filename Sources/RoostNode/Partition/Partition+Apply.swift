@@ -27,7 +27,7 @@ extension Partition {
             } catch {
                 // A committed entry that this version can't read: going on would make this replica differ.
                 node.onCore {
-                    $0.fail("partition \(self.id), entry \(entry.index): the command can't be decoded (\(error))")
+                    $0.life.fail("partition \(self.id), entry \(entry.index): the command can't be decoded (\(error))")
                 }
                 return
             }
@@ -50,16 +50,16 @@ extension Partition {
         if isLeader { streamApplied() }
         if isLeader && !output.profiles.isEmpty { node.onCore { [new = output.profiles] in $0.spread(new) } }
         let leads = isLeader
-        for user in output.revoked { node.onCore { $0.revokedHere(user, announce: leads) } }
-        for revoked in output.tokensRevoked { node.onCore { $0.tokensRevokedHere(revoked, announce: leads) } }
+        for user in output.revoked { node.onCore { $0.signOut(user, everywhere: leads) } }
+        for revoked in output.tokensRevoked { node.onCore { $0.revoke(revoked, everywhere: leads) } }
         if output.signingKeysChanged {
             let keys = state.signingKeys
-            node.onCore { $0.signingKeysChanged(keys) }
+            node.onCore { $0.signing.learned(keys) }
         }
-        if let ring = output.ring { node.onCore { $0.learned(ring) } }
+        if let ring = output.ring { node.onCore { $0.ring.learned(ring) } }
         node.onCore { [committed = output.committed] in
-            $0.traceApplied(committed, in: self.id, asLeader: leads)
-            $0.mark(self)
+            $0.tracer.applied(committed, in: self.id, asLeader: leads)
+            $0.replicas.mark(self)
         }
         tellDutiesApplied()
         serveReads()
@@ -90,7 +90,7 @@ extension Partition {
         node.onCore { node in
             switch failure {
             case .internalError(let text), .full(let text):
-                node.rebuildState(of: self.id, because: "partition \(self.id): \(text)")
+                node.keeper.rebuildState(of: self.id, because: "partition \(self.id): \(text)")
             default: node.storageFailed(failure, doing: "reading the tables of partition \(self.id)")
             }
         }
@@ -128,7 +128,7 @@ extension Partition {
             partition: id, changes: isPlanted(.marksNotStored) ? withoutMarks(taken) : taken,
             appliedIndex: isPlanted(.appliedAhead) ? index + 1 : index, lastStamp: state.lastStamp)
         node.onCore {
-            $0.write(write, urgency) { [weak self] in
+            $0.writer.write(write, urgency) { [weak self] in
                 self?.onCore { $0.stateWritten(through: index) }
             }
         }
@@ -158,6 +158,6 @@ extension Partition {
         rows.add(RowBacklog.Waiter(index: index, body: body, failed: failed))
         flushState(urgent: true)
         if rows.needsHurry() { hurryWriter() }
-        node.onCore { $0.mark(self) }
+        node.onCore { $0.replicas.mark(self) }
     }
 }

@@ -52,10 +52,11 @@ extension Partition {
     func load(_ conversation: ConversationID, for user: UserID) -> Bool {
         if inPlace(&state, { $0.isCached(conversation) }) { return true }
         let (now, before) = (context.clock.now(), context.counters.stateRowsRead.value)
-        guard node.onCore({ $0.cache.loads.wait(user, now: now) == nil }) else { return false }
+        let user = node.onCore { $0.users[user] }
+        guard user.onCore({ $0.wait(for: .coldRows) == nil }) else { return false }
         _ = state.lastSeq(of: conversation)
         let cost = Int(context.counters.stateRowsRead.value - before)
-        node.onCore { $0.cache.loads.charge(user, cost, now: now) }
+        user.onCore { $0.charge(.coldRows, cost, now: now) }
         return true
     }
 

@@ -15,7 +15,7 @@ extension Partition {
     }
 
     func forward(_ advances: [CursorAdvance], to leader: NodeID) {
-        node.onCore { $0.send(acks: AckBatch(partition: self.id, cursors: advances), to: leader) }
+        node.onCore { $0.links.send(acks: AckBatch(partition: self.id, cursors: advances), to: leader) }
     }
 
     func scheduleCursorCommit() {
@@ -29,7 +29,8 @@ extension Partition {
         let entries = cursors.beginCommit(state) { load($0, for: $1) }
         for advances in entries {
             node.onCore {
-                _ = $0.call(.propose(Command(AdvanceCursorsCommand(advances))), partition: self.id) { [weak self] _ in
+                _ = $0.leaders.call(.propose(Command(AdvanceCursorsCommand(advances))), partition: self.id) {
+                    [weak self] _ in
                     self?.onCore {
                         $0.cursors.entryAnswered()
                         $0.scheduleCursorCommit()
@@ -52,6 +53,6 @@ extension Partition {
 
     /// An empty entry does not wait.
     private func forceSync() {
-        node.onCore { $0.proposeQuietly(Command(AdvanceCursorsCommand([])), partition: self.id) }
+        node.onCore { $0.leaders.proposeQuietly(Command(AdvanceCursorsCommand([])), partition: self.id) }
     }
 }

@@ -51,13 +51,13 @@ extension Partition {
     ) {
         switch effect {
         case .propose(let command, let partition, let then):
-            node.onCore { _ = $0.call(.propose(command), partition: partition) { _ in answer(then) } }
+            node.onCore { _ = $0.leaders.call(.propose(command), partition: partition) { _ in answer(then) } }
         case .append(let command):
             // No call has such an id: nobody waits for the answer.
             let origin = ProposalOrigin(node: context.id, id: .max - UInt64(place))
             append(ProposedCommand(command).encoded, command, origin: origin)
         case .call(let request, let partition, let then):
-            node.onCore { _ = $0.call(.read(request), partition: partition) { answer(then($0.answer)) } }
+            node.onCore { _ = $0.leaders.call(.read(request), partition: partition) { answer(then($0.answer)) } }
         case .proveLeadership(let then, let failed): ask(.proof { isProven in answer(isProven ? then : failed) })
         case .read(let freshness, let failed, let job):
             let read = PartitionTables.reading(id, job)
@@ -66,7 +66,7 @@ extension Partition {
             case .current: fromStore(for: nil, of: nil, read, failed: { _ in answer(failed) }) { answer($1) }
             }
         case .findOnline(let devices, let then):
-            answer(then(node.onCore { node in devices.map { node.isOnline($0.user, $0.device) } }))
+            answer(then(node.onCore { node in devices.map { node.gossip.isOnline($0.user, $0.device) } }))
         case .wake(let milliseconds, let then): schedule(afterMilliseconds: milliseconds) { _ in answer(then) }
         case .hand(let errand): assignment.run(errand, answer)
         }

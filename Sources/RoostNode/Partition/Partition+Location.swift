@@ -68,6 +68,6 @@ extension Partition {
             node.onCore { $0.storageFailed(error, doing: "reading an entry of partition \(id)") }
             answer = .failure(.unavailable)
         }
-        node.onCore { $0.send(reply: ReadReply(id: call, outcome: .answered(answer)), to: origin) }
+        node.onCore { $0.links.send(reply: ReadReply(id: call, outcome: .answered(answer)), to: origin) }
     }
 }

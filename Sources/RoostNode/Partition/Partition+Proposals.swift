@@ -19,7 +19,7 @@ extension Partition {
         guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
         let command = proposed.command
         // After `roost recover` the log's ring may be older than the node's. Wait for `ensureRing` to update it.
-        if command.as(RingChange.self) != nil, node.onCore({ $0.ring?.version ?? 0 }) > state.ring?.version ?? 0 {
+        if command.as(RingChange.self) != nil, node.onCore({ $0.ring.version }) > state.ring?.version ?? 0 {
             return refuse(key)
         }
         // Stripped sends exist only in the log and cannot be proposed.
@@ -74,19 +74,13 @@ extension Partition {
 
     /// Applies the user's delivery rate limit at this node. Small fan-outs are free.
     func mayDeliver(of user: UserID, to receivers: Int) -> Bool {
-        guard receivers > 16 else { return true }
-        return node.onCore { node in
-            let now = node.context.clock.now()
-            guard node.deliveries.wait(user, now: now) == nil else { return false }
-            node.deliveries.charge(user, receivers, now: now)
-            return true
-        }
+        receivers <= 16 || node.onCore { $0.users[user] }.onCore { $0.take(.deliveries, receivers) }
     }
 
     func append(_ encoded: ByteBuffer, _ command: Command, origin: ProposalOrigin) {
         if proposals.begin(origin) {
             proposals.gather((encoded, limits(of: command), origin))
-            node.onCore { $0.mark(self) }
+            node.onCore { $0.replicas.mark(self) }
         }
     }
 
@@ -137,13 +131,13 @@ extension Partition {
         let hint = raft.leader?.node
         let result = ProposalResult(
             id: origin.id, outcome: .notLeader(hint == context.id && !isLeader ? nil : hint))
-        node.onCore { $0.send(result: result, to: origin.node) }
+        node.onCore { $0.links.send(result: result, to: origin.node) }
     }
 
     func reply(_ result: CommandResult, to origin: ProposalOrigin) {
         proposals.end(origin)
         changeEnded(origin) { reply(result, to: $0) }
         refusals.note(result, to: origin)
-        node.onCore { $0.send(result: ProposalResult(id: origin.id, outcome: .applied(result)), to: origin.node) }
+        node.onCore { $0.links.send(result: ProposalResult(id: origin.id, outcome: .applied(result)), to: origin.node) }
     }
 }

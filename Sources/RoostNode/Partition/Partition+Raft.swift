@@ -43,16 +43,16 @@ extension Partition {
                 && entries.allSatisfy { $0.kind == .command && StampedCommand.mayWait($0.payload) }
             if mayWait { waitingEntry = entries.last?.index ?? 0 }
             node.onCore {
-                $0.write(write, mayWait ? .whenever : .now) { [weak self] in
+                $0.writer.write(write, mayWait ? .whenever : .now) { [weak self] in
                     self?.onCore { $0.receive(.persisted(ticket: ticket)) }
                 }
             }
         case .send(let message, let peer):
             let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
-            node.onCore { $0.send(raft: envelope, to: peer) }
+            node.onCore { $0.links.send(raft: envelope, to: peer) }
         case .sendSoon(let message, let peer):
             let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
-            node.onCore { $0.peers[peer.node] }?.onCore { $0.hold(append: envelope) }
+            node.onCore { $0.links.hold(append: envelope, for: peer) }
         case .committed(let entries):
             apply(entries)
         case .load(let request, let from, let through, let maxBytes, .replicate):
@@ -71,14 +71,14 @@ extension Partition {
         case .roleChanged(let role, let term, let leader):
             roleChanged(role, term: term, leader: leader)
         case .membershipChanged:
-            node.onCore { $0.mark(self) }
+            node.onCore { $0.replicas.mark(self) }
         case .peerRegressed(let peer, let confirmed, let has):
             context.logger.error(
                 "partition \(id): \(peer.node) has only \(has) of \(confirmed) entries it had confirmed; it is left out"
             )
             let message = RepairMessage.regressed(
                 partition: id, term: raft.term, store: peer.store, confirmed: confirmed)
-            node.onCore { $0.send(control: .repair(message), to: peer.node) }
+            node.onCore { $0.links.send(control: .repair(message), to: peer.node) }
         }
     }
 
@@ -92,7 +92,7 @@ extension Partition {
 
     /// Makes the writer sync its lazy writes now.
     func hurryWriter() {
-        node.onCore { $0.write(PartitionWrite(partition: self.id), .now) {} }
+        node.onCore { $0.writer.write(PartitionWrite(partition: self.id), .now) {} }
     }
 
     /// - Parameter paced: for a replica that is behind, which must not slow the others.
@@ -116,7 +116,7 @@ extension Partition {
     private func loaded(_ request: UInt64, _ entries: [RaftEntry], paced: Bool) {
         let bytes = paced ? entries.reduce(0) { $0 + $1.payload.readableBytes + 64 } : 0
         if paced { context.counters.catchUpBytes.increment(by: UInt64(bytes)) }
-        let delay = paced ? node.onCore { $0.catchUp.charge(bytes: bytes, now: $0.context.clock.now()) } : 0
+        let delay = paced ? node.onCore { $0.replicas.paceCatchUp(bytes: bytes) } : 0
         guard delay > 0 else { return receive(.entriesLoaded(id: request, entries: entries)) }
         schedule(after: delay) { $0.receive(.entriesLoaded(id: request, entries: entries)) }
     }

@@ -48,7 +48,7 @@ extension Partition {
 
     private func refuse(_ call: ReadCall, from origin: NodeID) {
         let hint = isLeader ? nil : raft.leader?.node
-        node.onCore { $0.send(reply: ReadReply(id: call.id, outcome: .notLeader(hint)), to: origin) }
+        node.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .notLeader(hint)), to: origin) }
     }
 
     func ask(_ read: PendingRead) {
@@ -112,7 +112,9 @@ extension Partition {
         let finish: Finish = { partition, answer in
             partition.underway.remove(key)
             if partition.abandonsDistrusted() { return partition.refuse(call, from: origin) }
-            partition.node.onCore { $0.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
+            partition.node.onCore {
+                $0.links.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin)
+            }
         }
         let needs = call.request.needs
         withCached(needs.rows, for: needs.user, failed: { finish($0, .failure(.unavailable)) }) {

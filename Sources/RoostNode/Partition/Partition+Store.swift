@@ -18,7 +18,7 @@ extension Partition {
         if let conversations, !conversations.isEmpty, areWritten(conversations) {
             return readStore(for: user, job, failed: failed, body)
         }
-        guard !node.onCore({ $0.disk.isFull }) || rows.writtenIndex >= state.appliedIndex else {
+        guard !node.onCore({ $0.writer.isFull }) || rows.writtenIndex >= state.appliedIndex else {
             if state.hasPendingMessages(in: conversations) { return failed(self) }
             return readStore(for: user, job, failed: failed, body)
         }

@@ -36,7 +36,7 @@ extension Partition {
         let reply = OpenReply(
             id: request.id, partition: id, slots: request.sessions.map(\.slot),
             outcome: .notLeader(isLeader ? nil : raft.leader?.node))
-        node.onCore { $0.send(stream: .opened([reply]), to: origin) }
+        node.onCore { $0.links.send(stream: .opened([reply]), to: origin) }
     }
 
     func subscribe(_ sessions: [SubscribedSession], at origin: NodeID, reset: Bool) {
@@ -60,7 +60,7 @@ extension Partition {
             openings.answerSlice(state, cursors, term: term) { isLeader ? stream(to: $0)?.position : nil }
         }
         if abandonsDistrusted() { return }
-        for (frame, target) in slice.frames { node.onCore { $0.send(stream: frame, to: target) } }
+        for (frame, target) in slice.frames { node.onCore { $0.links.send(stream: frame, to: target) } }
         if !openings.isIdle { schedule(afterMilliseconds: 1) { $0.answerSlice() } }
         for user in slice.coldUsers {
             let resume: @Sendable (isolated Partition) -> Void = { $0.answerOpenings { $0.loaded(user) } }
@@ -112,10 +112,10 @@ extension Partition {
             node.onCore {
                 let position = $0.subscriptions.advance(partition, to: target)
                 let batch = DeliverBatch(partition: partition, term: term, position: position, items: items)
-                $0.send(stream: .deliver([batch]), to: target)
+                $0.links.send(stream: .deliver([batch]), to: target)
             }
         }
-        for (target, news) in sent.news { node.onCore { $0.send(signal: .news([news]), to: target) } }
+        for (target, news) in sent.news { node.onCore { $0.links.send(signal: .news([news]), to: target) } }
         if !sent.deliveries.isEmpty { scheduleCursorCommit() }
         guard let due = inPlace(&streams, { $0.nextStep }), !stepAlarm.rings(by: due) else { return }
         stepAlarm.set(due, context.clock) { [weak self] in self?.onCore { $0.takeStep() } }

@@ -76,7 +76,7 @@ package actor PushNotifier: CoreActor {
 
     /// Returns the room that they take.
     private func addCandidates(in id: ConversationID, after user: UserID?, to all: inout PushRound.Candidates) -> Int {
-        guard let partition = node.onCore({ $0.ledPartition(of: id) }) else { return 1 }
+        guard let partition = node.onCore({ $0.replicas.leading(id) }) else { return 1 }
         let (users, last) = partition.onCore {
             $0.state.pushCandidates(in: id, after: user, limit: StateLimits.largeConversation)
         }
@@ -104,7 +104,7 @@ package actor PushNotifier: CoreActor {
     }
 
     private func decide(_ found: PushRound.Finding) -> [Push] {
-        let now = node.onCore { $0.clusterTime }
+        let now = node.onCore { $0.clock.time }
         var pushes: [Push] = []
         for rules in found.rules where mayPush(rules) {
             switch rules.decide(found.tail, now: now) {
@@ -141,7 +141,7 @@ package actor PushNotifier: CoreActor {
         case .rejected:
             counts.rejected += 1
             let command = Command(UnsubscribePushCommand(user: target.user, device: target.device, token: token))
-            node.onCore { _ = $0.call(.propose(command)) { _ in } }
+            node.onCore { _ = $0.leaders.call(.propose(command)) { _ in } }
         case .dropped:
             counts.dropped += 1
         case .failed(let seconds):
@@ -164,7 +164,7 @@ package actor PushNotifier: CoreActor {
     private func proposeMarks() {
         for (partition, marks) in exchange(&marks, with: [:]).sorted(by: { $0.key < $1.key }) where !isStopped {
             node.onCore {
-                _ = $0.call(.propose(Command(AdvancePushMarksCommand(marks))), partition: partition) {
+                _ = $0.leaders.call(.propose(Command(AdvancePushMarksCommand(marks))), partition: partition) {
                     [weak self] outcome in
                     self?.onCore { $0.recorded(marks, outcome.result) }
                 }
@@ -208,7 +208,7 @@ extension PushNotifier: @preconcurrency Enterable, @preconcurrency NodeFeature {
         guard case .activeDevices(let read) = call.request else { return false }
         let now = context.clock.now()
         let answer = read.answer(read.users.map { activity.devices(of: $0, now: now) })
-        node.onCore { $0.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
+        node.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
         return true
     }
 

@@ -79,7 +79,7 @@ actor PushRound: CoreActor {
         missing += 1
         let deadline = context.clock.now() + milliseconds * 1_000_000
         node.onCore {
-            _ = $0.ask(read, of: partition, at: target, deadline: deadline) { [weak self] answer in
+            _ = $0.leaders.ask(read, of: partition, at: target, deadline: deadline) { [weak self] answer in
                 self?.onCore {
                     note($0, answer)
                     $0.answered()
@@ -97,7 +97,9 @@ actor PushRound: CoreActor {
         let groups = Dictionary(grouping: users) { PartitionID(of: $0.uuid, count: count) }
         for (partition, users) in groups.sorted(by: { $0.key < $1.key }) {
             // A partition that is down must not slow every round.
-            guard node.onCore({ node in node.leader(of: partition).map { node.isReachable($0) } ?? false }) else {
+            guard
+                node.onCore({ node in node.streams.leader(of: partition).map { node.links.isReachable($0) } ?? false })
+            else {
                 unknown.formUnion(users)
                 continue
             }
@@ -124,7 +126,7 @@ actor PushRound: CoreActor {
             }
         }
         let read = ActiveDevicesRead(of: recipients.keys.sorted())
-        for peer in node.onCore({ node in node.peers.keys.sorted().filter { node.isReachable($0) } }) {
+        for peer in node.onCore({ node in node.links.nodes.filter { node.links.isReachable($0) } }) {
             ask(read, of: 0, at: peer, milliseconds: 500) { round, answer in
                 for (user, devices) in zip(read.users, (try? answer.get()) ?? []) {
                     round.activeDevices[user, default: []] += devices
@@ -134,7 +136,7 @@ actor PushRound: CoreActor {
     }
 
     private func readTail(of id: ConversationID) {
-        guard let partition = node.onCore({ $0.ledPartition(of: id) }), proven.contains(partition.id) else { return }
+        guard let partition = node.onCore({ $0.replicas.leading(id) }), proven.contains(partition.id) else { return }
         let open = rules(in: id, of: partition).filter { rules in notifier.onCore { $0.mayPush(rules) } }
         let floor = open.map(\.floor).min() ?? .max
         let (head, time) = partition.onCore { ($0.state.lastSeq(of: id) ?? 0, $0.clusterTime) }
@@ -160,7 +162,7 @@ actor PushRound: CoreActor {
     }
 
     private func finding(in id: ConversationID) -> Finding? {
-        guard let partition = node.onCore({ $0.ledPartition(of: id) }) else { return nil }
+        guard let partition = node.onCore({ $0.replicas.leading(id) }) else { return nil }
         guard let (tail, floor) = tails[id], let about = partition.onCore({ $0.state.conversation(id) }) else {
             putOff(id)
             return nil

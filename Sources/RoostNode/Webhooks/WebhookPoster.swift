@@ -95,7 +95,7 @@ package actor WebhookPoster: CoreActor {
         guard let sender else { return done(.settled(.rejected(.unavailable))) }
         guard screenings.take(1, for: send.sender) else { return done(.settled(.rejected(.rateLimited))) }
         // Not made from the message's id: a client could reuse that to get a cached answer for other content.
-        let (id, time) = node.onCore { (UUID128.version4(using: &$0.generator), $0.clusterTime) }
+        let (id, time) = node.onCore { (UUID128.version4(using: &$0.life.generator), $0.clock.time) }
         let event = WebhookEvent(
             id: "ask_\(id)", type: "message.before_send", time: time, data: BeforeSend.question(about: send, preview))
         let request = WebhookRequest(
@@ -150,7 +150,7 @@ extension WebhookPoster: @preconcurrency Enterable, @preconcurrency NodeFeature 
     }
 
     var metrics: [MetricsView.Family] {
-        let statuses = node.onCore { $0.sortedPartitions }.flatMap { $0.onCore { $0.feedStatuses } }
+        let statuses = node.onCore { $0.replicas.all }.flatMap { $0.onCore { $0.feedStatuses } }
         func perHook(
             _ name: String, _ kind: MetricsView.Kind, _ help: String, _ value: (Counts, [FeedStatus]) -> UInt64
         ) -> MetricsView.Family {

@@ -1,0 +1,192 @@
+import NIOCore
+import RoostChat
+import RoostCore
+internal import RoostStorage
+
+/// Sends this node's proposals and reads to the leader, and retries until they are answered or time out.
+final class LeaderCalls: NodePart {
+    let life: NodeLife
+    private let links: Links
+    private let streams: IncomingStreams
+    private let replicas: Replicas
+    private var calls: CallTable
+
+    init(_ life: NodeLife, _ links: Links, _ streams: IncomingStreams, _ replicas: Replicas) {
+        (self.life, self.links, self.streams, self.replicas) = (life, links, streams, replicas)
+        calls = CallTable(epoch: life.facts.epoch)
+    }
+
+    static func of(_ node: isolated Node) -> LeaderCalls { node.leaders }
+
+    var unanswered: Int { calls.count }
+
+    /// - Parameters:
+    ///   - target: the node to ask; nil for the partition's leader.
+    ///   - deadline: on the node's clock. The call never takes longer than `proposal_timeout_ms`.
+    @discardableResult
+    func call(
+        _ kind: CallKind, partition given: PartitionID? = nil, to target: NodeID? = nil, deadline: UInt64? = nil,
+        remade: (@Sendable (Command) -> Command?)? = nil,
+        _ completion: @escaping @Sendable (CallOutcome) -> Void
+    ) -> UInt64 {
+        let body: CallTable.Call.Body
+        let partition: PartitionID
+        var isIdentified = false
+        switch kind {
+        case .propose(let command):
+            guard let command = command.spoken(in: links.spoken) else { return refuseLater(completion) }
+            partition = given ?? command.partition(count: context.partitionCount) ?? 0
+            isIdentified = command.needsIdentity
+            // Large enough for most commands, to avoid regrowing.
+            var buffer = ByteBufferAllocator().buffer(capacity: 512)
+            ProposedCommand(call: isIdentified ? nextIdentity(in: partition) : nil, command).encode(into: &buffer)
+            body = .propose(buffer)
+        case .read(let request):
+            guard request.since <= links.spoken else { return refuseLater(completion) }
+            body = .read(request)
+            partition = given ?? request.partition(count: context.partitionCount) ?? 0
+        }
+        let timeout = UInt64(context.configuration.timing.proposalTimeoutMilliseconds) * 1_000_000
+        let id = calls.add(
+            CallTable.Call(
+                partition: partition, body: body, isIdentified: isIdentified, target: target,
+                deadline: min(deadline ?? .max, now + timeout), remade: remade,
+                completion: completion))
+        dispatch(id)
+        return id
+    }
+
+    /// Refuses an operation from a newer protocol version, which some node could not decode.
+    private func refuseLater(_ completion: @escaping @Sendable (CallOutcome) -> Void) -> UInt64 {
+        context.clock.schedule(after: 0) { completion(.unavailable) }
+        return 0
+    }
+
+    /// - Parameter target: as for `call`.
+    @discardableResult
+    func ask<Read: PartitionRead>(
+        _ read: Read, of partition: PartitionID? = nil, at target: NodeID? = nil, deadline: UInt64? = nil,
+        _ completion: @escaping @Sendable (Result<Read.Answer, Rejection>) -> Void
+    ) -> UInt64 {
+        call(.read(read.request), partition: partition, to: target, deadline: deadline) { outcome in
+            completion(read.result(outcome.answer))
+        }
+    }
+
+    /// That of the call which is made next.
+    private func nextIdentity(in partition: PartitionID) -> CallIdentity {
+        CallIdentity(
+            caller: RaftPeer(node: me, store: life.facts.store), id: calls.next, oldest: calls.oldest(of: partition))
+    }
+
+    /// A proposal whose outcome nobody waits for.
+    func proposeQuietly(_ command: Command, partition: PartitionID) {
+        call(.propose(command), partition: partition) { _ in }
+    }
+
+    /// Reads from every partition. The answers are in their order.
+    func readAll(
+        _ make: (PartitionID) -> ReadRequest, deadline: UInt64? = nil,
+        _ completion: @escaping @Sendable ([ReadAnswer]) -> Void
+    ) {
+        let gathering = Gathering(context: context, done: completion)
+        for partition in context.allPartitions {
+            call(.read(make(partition)), partition: partition, deadline: deadline) { outcome in
+                gathering.assumeIsolated { $0.take(outcome.answer, of: partition) }
+            }
+        }
+    }
+
+    private func dispatch(_ id: UInt64) {
+        guard let call = calls[id], let leader = call.target ?? streams.leader(of: call.partition),
+            links.isReachable(leader)
+        else { return }
+        calls.sent(id, at: now, to: .init(node: leader, epoch: links.epoch(of: leader) ?? 0))
+        switch call.body {
+        case .propose(let command):
+            links.send(proposal: Proposal(id: id, partition: call.partition, command: command), to: leader)
+        case .read(let request):
+            links.send(read: ReadCall(id: id, partition: call.partition, request: request), to: leader)
+        }
+    }
+
+    /// All unanswered calls of a partition again, in their order.
+    func resend(of partition: PartitionID) {
+        for id in calls.ids(of: partition) {
+            if calls[id]?.sentAt != nil { context.counters.proposalsResent.increment() }
+            dispatch(id)
+        }
+    }
+
+    func received(_ result: ProposalResult, from node: NodeID) {
+        switch result.outcome {
+        case .applied(.rejected(.outOfOrder)):
+            // An earlier send is missing from the log, or was answered without an entry. The next retry resends all of
+            // them in order. If that keeps failing, the outcome is unknown.
+            if calls.outOfOrder(result.id) == nil { calls.remove(result.id)?.completion(.unavailable) }
+        case .applied(let answer):
+            guard let call = calls.remove(result.id) else { return }
+            if call.isScattered, case .rejected = answer { return call.completion(.unavailable) }
+            call.completion(.applied(answer))
+        case .notLeader(let hint):
+            notLeader(result.id, said: node, hint: hint)
+        }
+    }
+
+    func received(_ reply: ReadReply, from node: NodeID) {
+        switch reply.outcome {
+        case .answered(let answer): calls.remove(reply.id)?.completion(.read(answer))
+        case .notLeader(let hint): notLeader(reply.id, said: node, hint: hint)
+        }
+    }
+
+    /// Follows the hint only if this node knows no better. The retry waits for the next tick, so that two misinformed
+    /// nodes do not bounce a call between them.
+    private func notLeader(_ id: UInt64, said node: NodeID, hint: NodeID?) {
+        guard let call = calls[id] else { return }
+        guard call.target == nil else {
+            // It has no replica.
+            calls.remove(id)?.completion(.unavailable)
+            return
+        }
+        calls.unsent(id)
+        if let hint, hint != me, replicas[call.partition] == nil {
+            streams.follow(hint, saidBy: node, in: call.partition)
+        }
+    }
+
+    func retry() {
+        let now = context.clock.now()
+        for id in calls.expired(at: now) { calls.remove(id)?.completion(.unavailable) }
+        if configuration.planted.contains(.callsNeverRetried) { return }
+        let retry = UInt64(configuration.timing.proposalRetryMilliseconds) * 1_000_000
+        for partition in calls.waiting(since: now > retry ? now - retry : 0) { resend(of: partition) }
+    }
+
+    /// Fails calls that their session has abandoned, in order.
+    func giveUp(_ ids: [UInt64]) {
+        for id in ids { calls.remove(id)?.completion(.unavailable) }
+    }
+
+    func stop() { giveUp(calls.calls.keys.sorted()) }
+}
+
+/// Gathers one answer of each partition.
+private actor Gathering {
+    nonisolated let context: NodeContext
+    nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
+    private var answers: [ReadAnswer]
+    private var missing: Int
+    private let done: @Sendable ([ReadAnswer]) -> Void
+
+    init(context: NodeContext, done: @escaping @Sendable ([ReadAnswer]) -> Void) {
+        (self.context, self.done, missing) = (context, done, context.partitionCount)
+        answers = Array(repeating: .failure(.unavailable), count: context.partitionCount)
+    }
+
+    func take(_ answer: ReadAnswer, of partition: PartitionID) {
+        answers[Int(partition.value)] = answer
+        missing -= 1
+        if missing == 0 { done(answers) }
+    }
+}

@@ -1,0 +1,50 @@
+import NIOCore
+internal import RoostChat
+import RoostModel
+import RoostProtocol
+
+extension Device {
+    /// Changes need no place in the send order: a client that knows the seq has seen the message committed.
+    func handle(_ change: ClientChange) {
+        let command = change.command(id: change.id ?? makeMessageID(), from: request.user, on: request.device)
+        beginTrace(change.trace, of: command.id)
+        guard pendingSends < context.configuration.limits.maxPendingSends * 2 else {
+            return refuse(.rateLimited, Self.rateDetail, id: change.id, retryAfter: 500)
+        }
+        if let wait = takeMessage(of: command.content.readableBytes) {
+            guard !losesPatience() else { return }
+            return refuse(
+                .rateLimited, "the user sends more messages or bytes a second than allowed", id: change.id,
+                retryAfter: UInt32(clamping: wait))
+        }
+        submit(command, given: change.id)
+    }
+
+    func propose(change command: SendCommand, given: MessageID?) {
+        let id = command.id
+        pendingSends += 1
+        node.onCore {
+            _ = $0.leaders.call(.propose(.send(command))) { [weak self] outcome in
+                self?.onCore { $0.changeAnswered(outcome, id, given: given) }
+            }
+        }
+    }
+
+    private func changeAnswered(_ outcome: CallOutcome, _ id: MessageID, given: MessageID?) {
+        pendingSends -= 1
+        defer { resumeReading() }
+        guard socket != nil else { return }
+        switch outcome {
+        case .applied(.rejected(.notAllowed)):
+            refuse(.notAllowed, "seq: this message is not yours to change", id: given)
+        case .applied(let result): tell(result, id: id, given: given, answerWanted: given != nil)
+        default: tell(.rejected(.unavailable), id: id, given: given, answerWanted: true)
+        }
+    }
+
+    /// Gathered and committed as acknowledgements are.
+    func markRead(_ conversation: ConversationID, _ seq: UInt64) {
+        let advance = CursorAdvance(user: request.user, device: .reader, conversation: conversation, seq: seq)
+        node.onCore { $0.acks.note(advance) }
+    }
+}

@@ -1,0 +1,142 @@
+import NIOCore
+internal import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// Writes what the delivery window lets through, and reads the rest from the log.
+extension Device {
+    /// So much content in a backlog counts as one more delivery.
+    private static let bytesOfADelivery = 256
+
+    /// A message from a stream. `tail` is the frame after its delivery number, encoded once for all receivers.
+    func deliver(_ message: Message, cursor: UInt64, tail: ByteBuffer) {
+        guard socket != nil else { return }
+        let decision = window.offer(
+            conversation: message.conversation, seq: message.seq, cursor: cursor, own: isPassedOver(message),
+            into: &windowActions)
+        if case .write(let n) = decision { writeMessage(n, message, tail) }
+        performWindowActions()
+    }
+
+    /// Skips the device's own events, and changes if it did not ask for them. Reactions are sent even to their author,
+    /// because one event merges several users'.
+    private func isPassedOver(_ message: Message) -> Bool {
+        if let change = message.change {
+            guard request.changes else { return true }
+            if change.kind == .hide { return message.sender != request.user }
+            if case .reactions = change.kind { return false }
+        }
+        return message.originDevice == request.device && message.sender == request.user
+    }
+
+    private func writeMessage(_ n: UInt64, _ message: Message, _ tail: ByteBuffer) {
+        var frame = ByteBufferAllocator().buffer(capacity: tail.readableBytes + 48)
+        MessageFrame.write(n: n, isChange: message.change != nil, tail: tail, into: &frame)
+        context.counters.delivered.increment()
+        write(frame)
+    }
+
+    func unread(_ conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>?) {
+        if let lost { skip(conversation, cursor: cursor, lost) }
+        window.unread(conversation: conversation, cursor: cursor, head: head, into: &windowActions)
+        performWindowActions()
+    }
+
+    private func skip(_ conversation: ConversationID, cursor: UInt64, _ lost: ClosedRange<UInt64>) {
+        guard let told = window.skip(conversation: conversation, cursor: cursor, lost: lost, into: &windowActions)
+        else { return }
+        write(SkippedFrame(conversation: conversation, from: told.lowerBound, to: told.upperBound))
+    }
+
+    /// The session opens when every partition has answered.
+    func opened(by partition: PartitionID) {
+        guard exchange(&unanswered[partition], with: false), unanswered.isEmpty else { return }
+        window.opened(into: &windowActions)
+        performWindowActions()
+    }
+
+    /// A partition has had no leader for too long, so the session opens without it.
+    func openIncomplete() {
+        guard !unanswered.isEmpty else { return }
+        isLateToOpen = true
+        guard request.speaksRoostV1, !window.isCaughtUp else { return }
+        write(CaughtUpFrame(incomplete: true))
+    }
+
+    func performWindowActions() {
+        while !windowActions.isEmpty {
+            let batch = exchange(&windowActions, with: [])
+            for action in batch {
+                switch action {
+                case .advance(let conversation, let seq):
+                    let advance = CursorAdvance(
+                        user: request.user, device: request.device, conversation: conversation, seq: seq)
+                    node.onCore { $0.acks.note(advance) }
+                case .caughtUp:
+                    guard request.speaksRoostV1 else { continue }
+                    write(CaughtUpFrame())
+                case .read(let conversation, let after, let limit):
+                    readBacklog(conversation, after: after, limit: limit)
+                }
+            }
+        }
+    }
+
+    /// Waits for the user's turn: with new devices, anybody can have their whole history sent again and again.
+    private func readBacklog(_ conversation: ConversationID, after: UInt64, limit: Int) {
+        guard socket != nil else { return }
+        if let wait = user.onCore({ $0.wait(for: .backlog) }) {
+            schedule(after: wait) { $0.readBacklog(conversation, after: after, limit: limit) }
+            return
+        }
+        let head = window.head(of: conversation)
+        chargeBacklog(min(limit, Int(clamping: head - min(head, after))))
+        node.onCore { [user, startAt] in
+            $0.backlog(conversation, user: user.id, after: after, head: head, since: startAt, limit: limit) {
+                [weak self] backlog in self?.onCore { $0.backlogRead(conversation, after: after, backlog) }
+            }
+        }
+    }
+
+    private func chargeBacklog(_ deliveries: Int) {
+        user.onCore { $0.charge(.backlog, deliveries, now: $0.context.clock.now()) }
+    }
+
+    private func backlogRead(_ conversation: ConversationID, after: UInt64, _ backlog: Backlog?) {
+        guard socket != nil else { return }
+        guard let backlog, backlog.through > after || !backlog.messages.isEmpty || backlog.lost != nil else {
+            // No leader, busy storage or a lagging replica. Try again later.
+            schedule(afterMilliseconds: 200) { $0.endRead(conversation, through: nil, last: after) }
+            return
+        }
+        chargeBacklog(backlog.messages.reduce(0) { $0 + $1.payloadBytes } / Self.bytesOfADelivery)
+        if let lost = backlog.lost { skip(conversation, cursor: after, lost) }
+        for message in backlog.messages {
+            let decision = window.readMessage(
+                conversation: conversation, seq: message.seq, own: isPassedOver(message), into: &windowActions)
+            if case .write(let n) = decision {
+                context.counters.redelivered.increment()
+                writeMessage(n, message, MessageFrame.encodeTail(message))
+            }
+        }
+        endRead(conversation, through: backlog.through, last: backlog.messages.last?.seq ?? after)
+    }
+
+    private func endRead(_ conversation: ConversationID, through: UInt64?, last: UInt64) {
+        guard socket != nil else { return }
+        window.readEnded(conversation: conversation, through: through, last: last, into: &windowActions)
+        performWindowActions()
+    }
+
+    // MARK: Acknowledgements
+
+    /// False if `n` was never sent.
+    func acknowledge(_ n: UInt64) -> Bool {
+        let before = window.unacknowledged
+        guard window.acknowledge(n, into: &windowActions) else { return false }
+        context.counters.acknowledged.increment(by: UInt64(before - window.unacknowledged))
+        performWindowActions()
+        return true
+    }
+}

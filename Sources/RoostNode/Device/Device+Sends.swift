@@ -1,0 +1,304 @@
+import DequeModule
+import Logging
+import NIOCore
+internal import RoostChat
+import RoostModel
+import RoostProtocol
+
+extension Device {
+    func handle(_ frame: ByteBuffer) {
+        context.counters.framesReceived.increment()
+        do throws(FrameError) {
+            let frame = try ClientFrame(
+                parsing: frame, contentLimit: context.configuration.limits.maxContent, userID: context.userID)
+            noteActivity(frame)
+            switch frame {
+            case .ack(let ack):
+                if !acknowledge(ack.n) {
+                    refuse(.invalidField, "n: \(ack.n) is above the last delivery sent, \(window.lastNumber)", id: nil)
+                }
+            case .send(let send): handle(send)
+            case .subscribe(let subscription): user.onCore { $0.subscribe(self, to: subscription) }
+            case .token(let token): renew(token)
+            case .signal(let signal): handle(signal)
+            case .change(let change): handle(change)
+            case .focus(let shown): focus = shown.conversation
+            case .read(let mark): markRead(mark.conversation, mark.seq)
+            case .ping: write(ByteBuffer(staticString: #"{"op":"pong"}"#))
+            }
+        } catch {
+            context.counters.framesRejected.increment()
+            refuse(error.code, error.detail, id: error.id)
+        }
+    }
+
+    private func handle(_ send: ClientSend) {
+        beginTrace(send.trace, of: send.id)
+        guard let name = send.toUser else {
+            if let conversation = send.conversation { start(send, to: conversation, peer: nil) }
+            return
+        }
+        guard let peer = UserID(name) ?? context.userID(name) else {
+            refuse(.unknownUser, "to_user: this is not a valid username", id: send.id)
+            return
+        }
+        let conversation = ConversationID(direct: request.user, peer)
+        guard send.conversation == nil || send.conversation == conversation else {
+            return refuse(.invalidField, "conversation_id is not the conversation with to_user", id: send.id)
+        }
+        start(send, to: conversation, peer: peer)
+    }
+
+    private func start(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
+        let isBehind = barriers.blocks(conversation)
+        switch pipelines[conversation]?.refusal(of: send.id, now: context.clock.now(), isBehind: isBehind) {
+        case .unavailable: return refuse(.unavailable, Self.unavailableDetail, id: send.id, retryAfter: 500)
+        case .rateLimited: return refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
+        case nil: break
+        }
+        let previews = (send.details?.attachments.count ?? 0) * Attachment.maxPreview
+        if let wait = takeMessage(of: send.content.readableBytes + previews) {
+            guard !losesPatience() else { return }
+            noteRefused(send.id, .rateLimited, in: conversation)
+            return refuse(
+                .rateLimited, "the user sends more messages or bytes a second than allowed", id: send.id,
+                retryAfter: UInt32(clamping: wait))
+        }
+        guard pipelines[conversation] != nil || makeRoom() else {
+            noteRefused(send.id, .rateLimited, in: conversation)
+            return refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
+        }
+        // Reading pauses at half this limit, so only frames that were already read can reach it.
+        guard pendingSends < context.configuration.limits.maxPendingSends * 2 else {
+            noteRefused(send.id, .rateLimited, in: conversation)
+            refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
+            return
+        }
+        if held[conversation] != nil {
+            pendingSends += send.weight
+            held[conversation]?.append(HeldSend(frame: send, peer: peer))
+            return
+        }
+        if let peer, peer != request.user, pipelines[conversation] == nil,
+            !node.onCore({ $0.knowsConversation(conversation) })
+        {
+            // The user's leader is asked once; what follows to the same conversation waits behind it.
+            pendingSends += send.weight
+            held[conversation] = [HeldSend(frame: send, peer: peer)]
+            node.onCore { [request] in
+                Contacts.of($0).knock(request.user, at: peer) { [weak self] answer in
+                    self?.onCore { $0.checked(conversation, answer) }
+                }
+            }
+            return
+        }
+        propose(send, to: conversation, peer: peer)
+    }
+
+    /// A client that ignores this many refusals in a row is disconnected.
+    private static let patience = 10_000
+
+    /// Charges a message to the user. Returns the milliseconds to wait if it is over the limit.
+    func takeMessage(of size: Int) -> UInt64? {
+        guard let wait = user.onCore({ $0.takeMessage(of: size) }) else {
+            refusedInARow = 0
+            return nil
+        }
+        refusedInARow += 1
+        context.counters.sendsLimited.increment()
+        return wait / 1_000_000 + 1
+    }
+
+    /// Closes the session and returns true after too many refusals.
+    func losesPatience() -> Bool {
+        guard refusedInARow > Self.patience else { return false }
+        close(code: 4429, reason: "too many messages after they were refused")
+        return true
+    }
+
+    /// Pipelines per session. Above this, idle ones are dropped.
+    private static let maxPipelines = 1_024
+    /// The limit including halted pipelines. A client that exceeds it is disconnected.
+    private static let maxHalted = 16 * maxPipelines
+
+    /// Returns false if too many conversations have sends in flight or halted.
+    private func makeRoom() -> Bool {
+        guard pipelines.count >= Self.maxPipelines else { return true }
+        let now = context.clock.now()
+        for (conversation, pipeline) in pipelines
+        where pipeline.isForgettable(now: now, isBehind: barriers.blocks(conversation)) {
+            firstRun = max(firstRun, pipeline.run + 1)
+            pipelines[conversation] = nil
+        }
+        return pipelines.count < Self.maxPipelines
+    }
+
+    private func checked(_ conversation: ConversationID, _ answer: Reception) {
+        guard socket != nil, let waiting = held.removeValue(forKey: conversation) else { return }
+        for item in waiting {
+            pendingSends -= item.frame.weight
+            switch answer {
+            case .welcome: propose(item.frame, to: conversation, peer: item.peer)
+            case .refused: refuse(.notAllowed, "to_user: they do not accept messages from you", id: item.frame.id)
+            case .blocked: refuse(.notAllowed, "you have blocked this user", id: item.frame.id)
+            case .unknownUser: refuse(.unknownUser, "to_user: there is no such user", id: item.frame.id)
+            case .unavailable:
+                noteRefused(item.frame.id, .unavailable, in: conversation)
+                refuse(.unavailable, Self.unavailableDetail, id: item.frame.id, retryAfter: 500)
+            }
+        }
+        resumeReading()
+    }
+
+    /// Halts the conversation until the send is retried.
+    func noteRefused(_ id: MessageID?, _ reason: SendHalt.Reason, in conversation: ConversationID) {
+        guard pipelines[conversation] != nil || pipelines.count < Self.maxHalted || makeRoom() else {
+            return close(code: 4429, reason: "too many conversations with refused sends")
+        }
+        pipelines[conversation, default: SendPipeline(run: firstRun)].refused(id, reason, now: context.clock.now())
+        barriers.raise(conversation)
+    }
+
+    static let rateDetail = "too many sends not yet answered"
+    static let unavailableDetail = "the outcome is unknown; sending again with the same id is safe"
+
+    private func propose(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
+        let command = SendCommand(
+            conversation: conversation, peer: peer, sender: request.user, device: request.device,
+            id: send.id ?? makeMessageID(), type: send.type, content: send.content, order: .none, details: send.details)
+        if send.id == nil { beginTrace(send.trace, of: command.id) }
+        submit(command, given: send.id)
+    }
+
+    /// Gives a message its place in the session's order.
+    func propose(_ send: SendCommand, given: MessageID?) {
+        let (id, conversation, weight) = (send.id, send.conversation, send.weight)
+        let order = pipelines[conversation, default: SendPipeline(run: firstRun)].take(session: session)
+        var send = send
+        send.order = order
+        let command = Command.send(send)
+        let answerWanted = given != nil || request.speaksRoostV1
+        let call = node.onCore {
+            $0.leaders.call(
+                .propose(command),
+                remade: { [weak self] command in self?.onCore { $0.remade(command, for: conversation) } }
+            ) { [weak self] outcome in
+                self?.onCore {
+                    $0.pendingSends -= weight
+                    $0.answered(
+                        outcome, id: id, given: given, conversation: conversation, counter: order.counter,
+                        answerWanted: answerWanted)
+                }
+            }
+        }
+        pipelines[conversation]?.began(counter: order.counter, call: call)
+        addPending(weight)
+    }
+
+    func addPending(_ weight: Int) {
+        pendingSends += weight
+        if pendingSends >= context.configuration.limits.maxPendingSends {
+            pausedBySends = true
+            judgeReading()
+        }
+    }
+
+    func makeMessageID() -> MessageID {
+        MessageID(
+            UUID128.version7(milliseconds: UInt64(max(0, context.clock.wall() / 1_000)), using: &messageIDs))
+    }
+
+    /// Updates the send's base: earlier sends may have been answered without a log entry.
+    private func remade(_ command: Command, for conversation: ConversationID) -> Command? {
+        guard case .send(var send) = command, let pipeline = pipelines[conversation], pipeline.run == send.order.run
+        else { return nil }
+        send.order.base = pipeline.base
+        return .send(send)
+    }
+
+    private func answered(
+        _ outcome: CallOutcome, id: MessageID, given: MessageID?, conversation: ConversationID, counter: UInt64,
+        answerWanted: Bool
+    ) {
+        defer { resumeReading() }
+        let result = outcome.result
+        var abandoned: [UInt64] = []
+        let reason = SendHalt.Reason(result)
+        let behind = reason == nil ? [] : screening.takeAll(in: conversation)
+        if let reason {
+            abandoned = pipelines[conversation]?.giveUp(counter, for: reason) ?? []
+            if socket != nil { noteRefused(given, reason, in: conversation) }
+        } else {
+            pipelines[conversation]?.answered(counter: counter)
+        }
+        if socket != nil { tell(result, id: id, given: given, answerWanted: answerWanted) }
+        // Each abandoned send returns here as unavailable, in order.
+        if !abandoned.isEmpty { node.onCore { $0.leaders.giveUp(abandoned) } }
+        if let reason { turnBack(behind, reason) }
+    }
+
+    func tell(_ result: CommandResult, id: MessageID, given: MessageID?, answerWanted: Bool) {
+        switch result {
+        case .sent(let conversation, let seq, let sentAt):
+            context.counters.accepted.increment()
+            trace("accepted", id, ["conversation_id": "\(conversation)", "seq": "\(seq)"])
+            if answerWanted {
+                write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt))
+            }
+        case .rejected(let rejection):
+            let (code, detail) = Self.describe(rejection)
+            if code == .unavailable { context.counters.unavailable.increment() }
+            let retryAfter: UInt32? =
+                switch code {
+                case .unavailable: 500
+                case .rateLimited: 1_000
+                default: nil
+                }
+            refuse(code, detail, id: given, retryAfter: retryAfter)
+        case .created, .conversation, .done:
+            refuse(.unavailable, Self.unavailableDetail, id: given, retryAfter: 500)
+        }
+    }
+
+    func resumeReading() {
+        guard pausedBySends, pendingSends <= context.configuration.limits.maxPendingSends / 2 else { return }
+        pausedBySends = false
+        judgeReading()
+    }
+
+    private static func describe(_ rejection: Rejection) -> (ErrorCode, String) {
+        switch rejection {
+        case .unknownConversation: (.unknownConversation, "conversation_id: there is no such conversation")
+        case .unknownUser: (.unknownUser, "there is no such user, or their account is deleted")
+        case .notMember: (.notMember, "you are not a member of this conversation")
+        case .notAllowed: (.notMember, "only the owner and admins may post in a channel")
+        case .idReused: (.idReused, "id: this id was already used for another message")
+        case .rejectedByHook: (.rejected, "the message was rejected")
+        case .conflict, .invalid, .outdated: (.invalidField, "the frame contradicts itself")
+        case .limitExceeded: (.invalidField, "a limit is reached: too many conversations, members or uses of a file")
+        case .blocked: (.notAllowed, "you have blocked this user")
+        case .accountDisabled: (.notMember, "the account is disabled")
+        case .unknownMessage: (.unknownMessage, "seq: there is no such message, or it was deleted")
+        case .unknownFile: (.unknownFile, "attachments: a file is not uploaded yet, is gone, or is not yours to read")
+        case .unknownDevice: (.invalidField, "there is no such device")
+        case .unknownKey: (.invalidField, "there is no such key")
+        case .tokenRevoked: (.notMember, "the token is revoked")
+        case .rateLimited: (.rateLimited, "too many messages to too many members")
+        case .unavailable, .outOfOrder: (.unavailable, unavailableDetail)
+        }
+    }
+
+    func refuse(_ code: ErrorCode, _ detail: String, id: MessageID?, retryAfter: UInt32? = nil) {
+        trace("refused", id, ["code": "\(code.rawValue)"])
+        write(ServerError(code: code, detail: detail, retryAfterMilliseconds: retryAfter, id: id))
+    }
+}
+
+extension ClientSend {
+    /// Large sends count more against `maxPendingSends`.
+    fileprivate var weight: Int { 1 + content.readableBytes / 4_096 }
+}
+
+extension SendCommand {
+    var weight: Int { 1 + content.readableBytes / 4_096 }
+}

@@ -1,0 +1,82 @@
+import DequeModule
+import NIOCore
+internal import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// Changed conversations to send to a client. They are looked up one at a time.
+struct ConversationNewsQueue: Sendable {
+    /// Beyond it the client finds out when it lists its conversations again.
+    private static let limit = 1_000
+    private var waiting: Deque<ConversationID> = []
+    private var isBusy = false
+
+    mutating func add(_ conversation: ConversationID) {
+        if waiting.count < Self.limit, !waiting.contains(conversation) { waiting.append(conversation) }
+    }
+
+    mutating func next() -> ConversationID? {
+        guard !isBusy, let next = waiting.popFirst() else { return nil }
+        isBusy = true
+        return next
+    }
+
+    mutating func done() { isBusy = false }
+}
+
+extension Device {
+    /// Per session. Enough for a person who starts and stops typing.
+    private static let signalRate = RateLimit(perSecond: 4, atOnce: 8)
+
+    /// Never answered, even if it is dropped.
+    func handle(_ signal: ClientSignal) {
+        guard signals.take(Self.signalRate, now: context.clock.now()) == nil else { return }
+        node.onCore { $0.signal(signal, from: self.request.user) }
+    }
+
+    /// Tells the features that the user is busy here. What a client sends by itself does not count, or an idle desktop
+    /// would seem to be in use.
+    func noteActivity(_ frame: ClientFrame) {
+        switch frame {
+        case .send, .change, .signal, .read: break
+        default: return
+        }
+        let now = context.clock.now()
+        guard now >= activityNotedUntil else { return }
+        activityNotedUntil = now + 10_000_000_000
+        for feature in node.onCore({ $0.features.all }) { feature.noteActivity(of: request.user, on: request.device) }
+    }
+
+    func tell(_ told: SessionNews) {
+        guard request.signals, let socket else { return }
+        let conversation = told.conversation
+        switch told.kind {
+        case .text(let text, let needsFocus):
+            if socket.isWritable, !needsFocus || focus == conversation { write(text) }
+        case .typing(let users):
+            let others = users.filter { $0 != request.user }
+            // Send an empty list only if the last one was not empty.
+            guard socket.isWritable, !others.isEmpty || typists.contains(conversation) else { return }
+            if others.isEmpty { typists.remove(conversation) } else { typists.insert(conversation) }
+            write(TypingFrame(conversation: conversation, users: others))
+        case .changed:
+            guard request.describe != nil else { return }
+            news.add(conversation)
+            describeNext()
+        }
+    }
+
+    private func describeNext() {
+        guard socket != nil, let describe = request.describe, let conversation = news.next() else { return }
+        describe(conversation) { [weak self] description in
+            self?.onCore { $0.described(description) }
+        }
+    }
+
+    private func described(_ description: ConversationFrame?) {
+        news.done()
+        if let description, socket != nil { write(description) }
+        describeNext()
+    }
+}

@@ -1,0 +1,212 @@
+import DequeModule
+import NIOCore
+internal import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// One connected device of a user. It owns its session: it checks what the client sends, proposes it in order, and
+/// writes what the delivery window lets through.
+actor Device: CoreActor {
+    nonisolated let context: NodeContext
+    nonisolated let node: Node
+    nonisolated let user: User
+    nonisolated let slot: UInt32
+    nonisolated let session: SessionID
+    nonisolated let generation: Generation
+    nonisolated let request: SessionRequest
+    nonisolated let startAt: Int64
+    nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
+
+    var socket: (any SessionSocket)?
+    /// A blocked socket gets no more messages. Once this many bytes of answers pile up, it is no longer read either.
+    static let maxBufferedBytes = 262_144
+    var outbound: [ByteBuffer] = []
+    private var outboundBytes = 0
+    /// Written since the socket's buffer was full.
+    private var stuckBytes = 0
+    private var marked = false
+    var window: DeliveryWindow
+    var windowActions: [DeliveryWindow.Action] = []
+    /// Partitions whose leaders have not said yet what is unread.
+    var unanswered: PartitionSet
+
+    // Sends.
+    var pipelines: [ConversationID: SendPipeline] = [:]
+    /// The run of new pipelines, above that of every dropped one.
+    var firstRun: UInt32 = 1
+    /// Sends that wait until it is known that the other user exists.
+    var held: [ConversationID: [HeldSend]] = [:]
+    var barriers = SendBarriers()
+    var screening = ScreeningQueue()
+    var pendingSends = 0
+    /// Whether the client has ever sent a `traceparent`.
+    var hasTraced = false
+    /// Why the socket is not read: too many sends without an answer; a client that does not read its answers.
+    var pausedBySends = false
+    private var pausedByAnswers = false
+    private var isReading = true
+    var messageIDs: SeededGenerator
+    /// Rate-limited sends since the last accepted one.
+    var refusedInARow = 0
+
+    var token: SessionTokenState
+
+    // Signals.
+    var signals = TokenBucket()
+    /// Conversations in which, as the client knows it, somebody is typing.
+    var typists: Set<ConversationID> = []
+    /// What the client shows just now.
+    var focus: ConversationID?
+    /// Until then the node need not be told again that the user is active.
+    var activityNotedUntil: UInt64 = 0
+    var news = ConversationNewsQueue()
+
+    // Liveness.
+    var tokenTimer: (any ScheduledTimer)?
+    var writeTimer: (any ScheduledTimer)?
+    var heardSinceHeartbeat = true
+    /// One counter for heartbeats, barriers and acknowledgements, because a client may answer only the latest ping.
+    var lastPing: UInt64 = 0
+    /// The pong of this ping acknowledges deliveries up to `n`.
+    var acknowledging: (ping: UInt64, n: UInt64)?
+    /// Some partition has had no leader for too long to wait for it.
+    var isLateToOpen = false
+
+    init(_ admitted: AdmittedSession, of user: User, on socket: any SessionSocket) {
+        (self.user, self.socket, node, context) = (user, socket, admitted.node, user.context)
+        (slot, session, request) = (admitted.slot, admitted.session, admitted.request)
+        (generation, startAt) = (admitted.grant.generation, admitted.grant.startAt)
+        unanswered = PartitionSet(count: context.partitionCount)
+        window = DeliveryWindow(
+            size: context.configuration.limits.window, planted: context.configuration.planted)
+        messageIDs = SeededGenerator(seed: session.value)
+        token = SessionTokenState(request)
+    }
+
+    nonisolated var id: DeviceID { request.device }
+
+    nonisolated var subscription: SubscribedSession {
+        SubscribedSession(
+            slot: slot, session: session, generation: generation, user: request.user, device: request.device,
+            startAt: startAt, signals: request.signals)
+    }
+
+    func start() {
+        if request.speaksRoostV1 {
+            write(
+                WelcomeFrame(
+                    session: session, node: context.id, user: request.user, device: request.device,
+                    heartbeat: context.configuration.timing.heartbeatSeconds,
+                    maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
+                    nodes: node.onCore { $0.ring.clientURLs },
+                    clusterID: node.onCore { $0.ring.record?.clusterID.description },
+                    time: node.onCore { $0.clock.time }))
+        }
+        scheduleTokenTimer()
+        mark()
+        schedule(afterMilliseconds: 5_000) { $0.openIncomplete() }
+    }
+
+    func random<Value: FixedWidthInteger>(in range: ClosedRange<Value>) -> Value {
+        Value.random(in: range, using: &messageIDs)
+    }
+
+    // MARK: Writing
+
+    func write(_ frame: some TextFrame) { write(frame.text) }
+
+    func write(_ frame: ByteBuffer) {
+        guard socket != nil else { return }
+        outbound.append(frame)
+        outboundBytes += frame.readableBytes
+        if outboundBytes >= Self.maxBufferedBytes { window.hold() }
+        mark()
+    }
+
+    private func mark() {
+        guard !marked else { return }
+        marked = true
+        node.onCore { $0.users.mark(self) }
+    }
+
+    /// End of the turn: everything gathered goes out with one flush.
+    func flush() {
+        marked = false
+        guard let socket, !outbound.isEmpty else { return }
+        let frames = exchange(&outbound, with: [])
+        let bytes = outboundBytes
+        outboundBytes = 0
+        socket.write(frames)
+        if !socket.isWritable { stuckBytes += bytes }
+        judgeRoom()
+        if barriers.needsPing { ping() }
+        acknowledgeByPong()
+    }
+
+    /// Messages are held back while the socket's buffer is full; they come from the log once it is not.
+    func judgeRoom() {
+        guard let socket else { return }
+        if socket.isWritable {
+            stuckBytes = 0
+            if outboundBytes < Self.maxBufferedBytes {
+                window.release(into: &windowActions)
+                performWindowActions()
+            }
+        } else {
+            window.hold()
+        }
+        pausedByAnswers = stuckBytes >= Self.maxBufferedBytes
+        judgeReading()
+    }
+
+    func judgeReading() {
+        let wanted = !pausedBySends && !pausedByAnswers
+        guard wanted != isReading else { return }
+        isReading = wanted
+        socket?.setReading(wanted)
+    }
+
+    /// Closes the socket from this side; `ended` follows when it is gone.
+    func close(code: UInt16, reason: String) {
+        guard let socket else { return }
+        flush()
+        end()
+        socket.close(code: code, reason: reason)
+    }
+
+    func sendElsewhere() { close(code: 1012, reason: "this node is draining: connect to another") }
+
+    func replace() {
+        context.counters.sessionsReplaced.increment()
+        close(code: 4409, reason: "replaced by a newer session of this device")
+    }
+
+    func end() {
+        guard socket != nil else { return }
+        socket = nil
+        for timer in [tokenTimer, writeTimer] { timer?.cancel() }
+        outbound.removeAll()
+        held.removeAll()
+        screening.removeAll()
+        // Stop retrying: the device will resend, perhaps elsewhere, and a leftover send must not overtake an earlier
+        // one that timed out.
+        let calls = pipelines.values.flatMap { $0.unanswered.map(\.call) }.sorted()
+        pipelines.removeAll()
+        node.onCore {
+            $0.leaders.giveUp(calls)
+            $0.detach(self)
+        }
+    }
+
+    func tell(_ frames: [PresenceFrame]) {
+        for frame in frames { write(frame) }
+        context.counters.presenceTold.increment(by: UInt64(frames.count))
+    }
+
+    /// Whether the socket has room that no message needs.
+    var hasRoomForPresence: Bool {
+        guard let socket, socket.isWritable, outbound.isEmpty else { return false }
+        return (window.isCaughtUp || isLateToOpen) && !(window.hasRoom && window.hasBacklog)
+    }
+}

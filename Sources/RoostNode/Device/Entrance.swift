@@ -1,0 +1,135 @@
+import RoostChat
+import RoostCore
+
+/// Admits devices: paces them, and asks the user's leader whether each may have a session.
+final class Entrance: NodePart {
+    let life: NodeLife
+    private let users: Users
+    private let gossip: Gossip
+    private let clock: ClusterClock
+    private var admission: SessionAdmission
+    /// Sessions waiting for their turn, each for at most about three seconds.
+    private var waiting: [UInt64: CheckedContinuation<Void, Never>] = [:]
+    private var count: UInt64 = 0
+
+    init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ clock: ClusterClock) {
+        (self.life, self.users, self.gossip, self.clock) = (life, users, gossip, clock)
+        let configuration = life.context.configuration
+        admission = SessionAdmission(
+            perSecond: configuration.limits.maxSessionOpensPerSecond, devices: configuration.limits.maxDevicesPerUser,
+            maxHold: UInt64(configuration.timing.httpTimeoutMilliseconds) * 500_000)
+    }
+
+    static func of(_ node: isolated Node) -> Entrance { node.entrance }
+
+    /// Gets a generation from the user's leader, and commits the device if it is new, before the client is answered.
+    func admit(_ request: SessionRequest, to node: isolated Node) async -> Result<any PendingSession, SessionRefusal> {
+        if let refusal = refusalNow { return .failure(refusal) }
+        let delay = admission.delay(of: request.user, now: now)
+        if delay > 0 {
+            await turn(after: delay, at: node)
+            if let refusal = refusalNow { return .failure(refusal) }
+        }
+        switch admission.admit(request.user, now: now, using: &life.generator) {
+        case .admitted(after: 0): break
+        case .admitted(let wait):
+            await turn(after: wait, at: node)
+            if let refusal = refusalNow { return .failure(refusal) }
+        case .later(let milliseconds):
+            context.counters.sessionsPutOff.increment()
+            return .failure(.tooMany(afterMilliseconds: milliseconds))
+        }
+        for _ in 0..<5 {
+            switch await node.read(SessionRead(user: request.user, device: request.device, token: request.token)) {
+            case .success(let grant?):
+                guard life.phase == .serving else { return .failure(.draining) }
+                let slot = users.takeSlot()
+                let session = SessionID(life.generator.next())
+                return .success(
+                    AdmittedSession(node: node, request: request, grant: grant, slot: slot, session: session))
+            case .success(nil):
+                let command = Command(
+                    RegisterDeviceCommand(
+                        user: request.user, device: request.device, startAt: startAt(request.start),
+                        token: request.token))
+                switch await node.propose(command) {
+                case .rejected(.limitExceeded):
+                    guard await makeRoom(for: request, at: node) else { return .failure(.unavailable) }
+                case .rejected(.unknownUser), .rejected(.accountDisabled): return .failure(.disabled)
+                case .rejected(.tokenRevoked): return .failure(.revoked)
+                case .rejected: return .failure(.unavailable)
+                default: continue
+                }
+            case .failure(.unknownUser), .failure(.accountDisabled): return .failure(.disabled)
+            case .failure(.tokenRevoked): return .failure(.revoked)
+            case .failure: return .failure(.unavailable)
+            }
+        }
+        return .failure(.unavailable)
+    }
+
+    /// Evicts the device that has been away longest. If all are connected, the oldest is signed out.
+    private func makeRoom(for request: SessionRequest, at node: isolated Node) async -> Bool {
+        let user = request.user
+        guard case .success(let devices?) = await node.read(DevicesRead(of: user)) else { return false }
+        func seenAt(_ record: DeviceRecord) -> Int64 {
+            max(record.seenAt, gossip.presence.lastOnline(user: user, device: record.device) ?? 0)
+        }
+        let away = devices.filter { !gossip.isOnline(user, $0.device) }
+        if let oldest = away.min(by: { seenAt($0) < seenAt($1) }) {
+            let sighting = DeviceSighting(user: user, device: oldest.device, seenAt: oldest.seenAt)
+            return await node.propose(Command(ForgetDevicesCommand([sighting]))) == .done
+        }
+        guard let oldest = devices.min(by: { $0.seenAt < $1.seenAt }) else { return false }
+        return await node.propose(
+            Command(RevokeTokensCommand(user: user, .device(oldest.device, keeping: request.token?.id))))
+            == .done
+    }
+
+    private func turn(after nanoseconds: UInt64, at node: isolated Node) async {
+        count += 1
+        await withCheckedContinuation { [count] continuation in
+            waiting[count] = continuation
+            context.clock.schedule(after: nanoseconds, callback { $0.waiting.removeValue(forKey: count)?.resume() })
+        }
+    }
+
+    /// Wakes all waiting sessions, so that they are refused at once.
+    func endWaiting() {
+        for (_, continuation) in exchange(&waiting, with: [:]).sorted(by: { $0.key < $1.key }) { continuation.resume() }
+    }
+
+    private var refusalNow: SessionRefusal? {
+        guard life.phase == .serving, !life.isStopped else { return life.phase == .draining ? .draining : .unavailable }
+        return users.deviceCount < configuration.limits.maxConnections ? nil : .unavailable
+    }
+
+    /// `now` goes back ten seconds plus possible clock skew: delivering too much is safer than too little. An explicit
+    /// time is compared exactly with `sent_at`. A time in the future means `now`.
+    private func startAt(_ start: SessionRequest.Start) -> Int64 {
+        let now = clock.time
+        switch start {
+        case .all: return 0
+        case .now: return now - 12_000_000
+        case .at(let seconds):
+            let wanted = Int64((max(0, min(seconds, 9e9)) * 1e6).rounded())
+            return wanted <= now ? wanted : now - 12_000_000
+        }
+    }
+}
+
+/// A session whose upgrade is not answered yet.
+struct AdmittedSession: PendingSession {
+    let node: Node
+    let request: SessionRequest
+    let grant: SessionGrant
+    let slot: UInt32
+    let session: SessionID
+
+    func attach(_ socket: any SessionSocket) -> any SessionEvents {
+        node.onCore { $0.attach(self, socket) }
+    }
+
+    /// Nothing was announced yet.
+    func abandon() {}
+}

@@ -1,0 +1,143 @@
+import Logging
+internal import RoostChat
+import RoostCore
+internal import RoostStorage
+
+/// From a blank database to a node that is ready.
+///
+/// A node that has started serves its clients as soon as it can. It is ready, which tells a rollout to stop the next
+/// node, only once it can stand in for that one: it needs a link of its own to every living peer.
+final class Startup: NodePart {
+    /// How many ticks to wait for leaderless partitions before serving without them.
+    private static let patienceForLeaders = 100
+    /// How many ticks to wait for links: twice as long as DNS answers are usually cached.
+    private static let patienceForLinks = 600
+
+    let life: NodeLife
+    private let links: Links
+    private let streams: IncomingStreams
+    private let replicas: Replicas
+    private var founding: Founding
+    /// Ticks since all replicas were loaded.
+    private var loadedTicks = 0
+    private var servingTicks = 0
+    private var isReady = false
+    /// The last reason for waiting that was logged.
+    private var said: String?
+    private var waiters: [CheckedContinuation<Void, Never>] = []
+
+    init(_ life: NodeLife, _ links: Links, _ streams: IncomingStreams, _ replicas: Replicas) {
+        (self.life, self.links, self.streams, self.replicas) = (life, links, streams, replicas)
+        founding = Founding(
+            facts: life.facts, configuration: life.context.configuration, me: life.context.id,
+            seed: life.generator.next())
+    }
+
+    static func of(_ node: isolated Node) -> Startup { node.startup }
+
+    // MARK: Founding
+
+    func start() { drive { $0.start(into: &$1) } }
+    func linkUp(_ link: LinkPeer) { drive { $0.linkUp(link, into: &$1) } }
+    func linkDown(_ node: NodeID) { founding.linkDown(node) }
+    func received(_ message: FoundingMessage, from node: NodeID) {
+        drive { $0.receive(message, from: node, into: &$1) }
+    }
+    func offered(_ ring: Ring) { founding.offered(ring) }
+
+    private func drive(_ event: (inout Founding, inout [Founding.Action]) -> Void) {
+        var actions: [Founding.Action] = []
+        event(&founding, &actions)
+        for action in actions {
+            switch action {
+            case .save(let wanted):
+                life.saveFacts(
+                    { ($0.promised, $0.founded, $0.ring) = (wanted.promised, wanted.founded, wanted.ring ?? $0.ring) },
+                    synced: callback { $0.drive { $0.saved(into: &$1) } })
+            case .send(let message, let node): links.send(control: .founding(message), to: node)
+            case .founded(let record): founded(record)
+            case .report(let line): context.logger.warning("\(line)")
+            }
+        }
+    }
+
+    private func founded(_ record: FoundingRecord) {
+        guard Int(record.partitions) == configuration.partitions else {
+            life.fail(
+                "cluster.json says \(configuration.partitions) partitions, the cluster was founded with "
+                    + "\(record.partitions): put that number back")
+            return
+        }
+        let isFounder = record.members.contains { $0.node == me }
+        if isFounder, record.configurationHash != configuration.foundingHash {
+            context.logger.warning(
+                "cluster.json differs from what the cluster was founded with; the cluster's own record is used")
+        }
+        life.phase = .starting
+        context.logger.info("loading", metadata: ["cluster_id": "\(record.clusterID)"])
+        report { $0.founded(record) }
+    }
+
+    // MARK: Serving
+
+    /// Called every tick.
+    func advance(hasKeys: Bool) {
+        if life.phase == .starting { checkServing(hasKeys: hasKeys) }
+        if life.phase == .serving, !isReady { checkReady() }
+    }
+
+    /// Starts serving once there is a signing key and every partition has a leader. After a while, some leaders are
+    /// enough.
+    private func checkServing(hasKeys: Bool) {
+        guard replicas.loading.isEmpty else { return }
+        let (leaderless, count) = (streams.partitions(ledBy: nil).count, context.partitionCount)
+        loadedTicks += 1
+        guard leaderless == 0 || (leaderless < count && loadedTicks > Self.patienceForLeaders), hasKeys else { return }
+        if leaderless > 0 {
+            context.logger.warning("serving without \(leaderless) of \(count) partitions: they have no leader")
+        }
+        life.phase = .serving
+        context.logger.debug("serving")
+    }
+
+    /// It stays ready when a link is lost later.
+    private func checkReady() {
+        servingTicks += 1
+        if let missingLinks {
+            guard servingTicks > Self.patienceForLinks else { return }
+            context.logger.warning("ready without a link to \(missingLinks): stop no other node until it is up")
+        }
+        isReady = true
+        endWaiting()
+    }
+
+    private var missingLinks: String? {
+        let nodes = isReady ? [] : links.missing
+        return nodes.isEmpty ? nil : nodes.map(\.name).joined(separator: ", ")
+    }
+
+    func whenReady(_ waiter: CheckedContinuation<Void, Never>) {
+        if isReady || life.phase == .draining { waiter.resume() } else { waiters.append(waiter) }
+    }
+
+    func endWaiting() { for waiter in exchange(&waiters, with: []) { waiter.resume() } }
+
+    /// Logs why a start is taking long, once per reason.
+    func logWaiting() {
+        guard life.phase != .draining, let reason = waitingFor, reason != said else { return }
+        said = reason
+        context.logger.notice("not \(life.phase == .serving ? "ready" : "serving") yet: \(reason)")
+    }
+
+    /// Nil if the node is ready.
+    var waitingFor: String? {
+        switch life.phase {
+        case .founding: return founding.waitingFor
+        case .starting:
+            let leaderless = streams.partitions(ledBy: nil).count
+            return leaderless > 0 ? "\(leaderless) partitions have no leader yet" : "the first signing key"
+        case .draining: return "this node is draining"
+        case .serving: return missingLinks.map { "no link to \($0) yet" }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+import Logging
+import RoostChat
+import RoostCore
+internal import Synchronization
+
+/// Compares the wall clock with the peers', so that one wrong clock cannot corrupt timestamps.
+final class ClusterClock {
+    private let context: NodeContext
+    private let links: Links
+    private var clocks: ClockWatch
+
+    init(_ context: NodeContext, _ links: Links) {
+        (self.context, self.links) = (context, links)
+        clocks = ClockWatch(bound: Int64(context.configuration.timing.clockBoundMilliseconds) * 1_000)
+    }
+
+    /// Microseconds since 1970 by this node's clock, or by the others' where that is off by more than the bound.
+    var time: Int64 { inPlace(&clocks) { $0.time(own: context.clock.wall(), now: context.clock.now()) } }
+
+    /// The time used to decide what is old enough to remove. Nil until a peer's clock is known, if there are peers.
+    var removalTime: Int64? {
+        guard !links.others.isEmpty else { return time }
+        return clocks.removalTime(own: context.clock.wall(), now: context.clock.now())
+    }
+
+    /// How far this node's clock is ahead of its peers', in microseconds.
+    var skew: Int64 { clocks.skew(own: context.clock.wall(), now: context.clock.now()) }
+
+    /// How far each peer's clock is ahead of this one, in microseconds.
+    var differences: [(node: NodeID, ahead: Int64)] {
+        clocks.differences(own: context.clock.wall(), now: context.clock.now())
+    }
+
+    var problem: String? {
+        clocks.disputingPeer(own: context.clock.wall(), now: context.clock.now()).map { peer in
+            """
+            the clocks of \(context.id) and \(peer) differ by more than timing.clock_bound_ms, and there is no third \
+            to decide. Messages may get wrong dates: correct the wrong clock now (check NTP)
+            """
+        }
+    }
+
+    func received(_ wall: WallClock, from node: NodeID) {
+        clocks.heard(wall.microseconds, from: node, now: context.clock.now())
+    }
+
+    /// Runs once a second. Sends the time to peers, and logs when this clock goes wrong or recovers.
+    func compare() {
+        links.broadcast(control: .clock(WallClock(context.clock.wall())))
+        let skew = skew
+        context.clockCorrection.store(abs(skew) > clocks.bound ? skew : 0, ordering: .relaxed)
+        // Hysteresis, so that a clock near the limit does not flood the log.
+        let isOff = abs(skew) > (clocks.isOff ? clocks.bound / 2 : clocks.bound)
+        guard isOff != clocks.isOff else { return }
+        clocks.isOff = isOff
+        if isOff {
+            context.logger.error(
+                "this machine's clock is \(seconds(skew)) \(skew > 0 ? "ahead of" : "behind") the other nodes': messages are stamped by theirs until it is corrected (check NTP)"
+            )
+        } else {
+            context.logger.notice("this machine's clock agrees with the other nodes' again")
+        }
+    }
+
+    private func seconds(_ microseconds: Int64) -> String { "\(abs(microseconds) / 1_000_000) s" }
+}
+
+extension Partition {
+    /// The time for stamps, expiry and retention. See `ClusterClock`.
+    var clusterTime: Int64 { node.onCore { $0.clock.time } }
+    var removalTime: Int64? { node.onCore { $0.clock.removalTime } }
+}

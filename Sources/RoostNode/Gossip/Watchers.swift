@@ -1,0 +1,115 @@
+import RoostChat
+import RoostCore
+import RoostProtocol
+
+/// Tells devices when the users whom they watch come and go, at the lowest priority. `User` decides whom they may watch.
+final class Watchers: NodePart {
+    /// How long changes are batched, in nanoseconds.
+    private static let presenceTick: UInt64 = 50_000_000
+    /// Frames per tick, in total and per session, so that messages go first when a thousand users connect at once.
+    private static let framesATick = 2_000
+    private static let framesASession = 64
+    /// Sessions looked at in one tick.
+    private static let sessionsATick = 2_000
+    /// Users in one read.
+    private static let usersARead = 500
+
+    let life: NodeLife
+    private let users: Users
+    private let gossip: Gossip
+    private let leaders: LeaderCalls
+    private(set) var watch: PresenceWatch
+    private var alarm = Alarm()
+
+    init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ leaders: LeaderCalls) {
+        (self.life, self.users, self.gossip, self.leaders) = (life, users, gossip, leaders)
+        var limits = PresenceWatchLimits()
+        limits.debounce = UInt64(life.context.configuration.timing.presenceDebounceMilliseconds) * 1_000_000
+        watch = PresenceWatch(limits: limits, now: life.context.clock.now(), settles: 5_000_000_000)
+    }
+
+    static func of(_ node: isolated Node) -> Watchers { node.watchers }
+
+    /// False if the node's subscription limit is reached.
+    func subscribe(_ slot: UInt32, to watched: [UserID]) -> Bool {
+        defer { scheduleTelling() }
+        return watch.subscribe(slot, to: watched, now: now, isOnline: isOnline)
+    }
+
+    func revoke(_ watched: [UserID], from slot: UInt32) {
+        watch.revoke(watched, from: slot)
+        scheduleTelling()
+    }
+
+    func end(_ slot: UInt32) { watch.end(slot) }
+    func stop() { alarm.cancel() }
+
+    // MARK: Who is online
+
+    private func isOnline(_ user: UserID) -> Bool { !gossip.presence.sessions(of: user).isEmpty }
+
+    /// A device of the user came or went.
+    func changed(_ user: UserID, isGone: Bool = false) {
+        if isGone { watch.gone(user, now: now) }
+        guard watch.isWatched(user) else { return }
+        watch.changed(user, isOnline: isOnline(user), now: now)
+        scheduleTelling()
+    }
+
+    /// A node came or went.
+    func reread() {
+        watch.manyGone(now: now)
+        for user in watch.watchedUsers { changed(user) }
+    }
+
+    // MARK: Telling
+
+    private func scheduleTelling() {
+        guard let next = watch.hasReady ? now + Self.presenceTick : watch.nextDue else { return }
+        alarm.set(next, context.clock, callback { $0.tell() })
+    }
+
+    private func tell() {
+        alarm.hasRung()
+        let now = now
+        watch.settle(now: now)
+        var room = Self.framesATick
+        var asks: [UserID] = []
+        for _ in 0..<min(watch.readyCount, Self.sessionsATick) where room > 0 {
+            guard let slot = watch.nextReady() else { break }
+            guard let device = users.device(slot), device.onCore({ $0.hasRoomForPresence }) else {
+                watch.postpone(slot)
+                continue
+            }
+            let frames = watch.take(slot, limit: min(room, Self.framesASession), now: now, asks: &asks)
+                .map(PresenceFrame.init)
+            room -= frames.count
+            if !frames.isEmpty { device.onCore { $0.tell(frames) } }
+        }
+        readLastSeen(asks)
+        scheduleTelling()
+    }
+
+    /// If the read fails, the time is omitted.
+    private func readLastSeen(_ users: [UserID]) {
+        for (partition, users) in Dictionary(grouping: users, by: context.partition).sorted(by: { $0.key < $1.key }) {
+            for some in users.chunks(of: Self.usersARead) {
+                leaders.ask(LastSeenRead(of: some), of: partition, callback { $0.lastSeenRead(some, $1) })
+            }
+        }
+    }
+
+    private func lastSeenRead(_ users: [UserID], _ answer: Result<[UserLastSeen], Rejection>) {
+        var times: [UserID: Int64] = [:]
+        if case .success(let found) = answer {
+            for entry in found where !entry.isHidden {
+                times[entry.user] = entry.devices.map { device in
+                    gossip.presence.lastOnline(user: entry.user, device: device.device) ?? device.seenAt
+                }.max()
+            }
+        }
+        let now = context.clock.now()
+        for user in users { watch.seen(user, times[user], now: now) }
+        scheduleTelling()
+    }
+}

@@ -1,0 +1,200 @@
+import NIOCore
+import RoostChat
+import RoostCore
+internal import RoostStorage
+
+/// The other nodes: which of them can be reached, and the frames that go to them when the turn ends.
+///
+/// Two nodes that have lost the link between them talk through a third that has links with both: proposals, reads,
+/// streams, acknowledgements and presence, over one hop. Each node tells the others whom it has links with, so everyone
+/// knows who can relay. SWIM, Raft and the founding take no part: they judge the links themselves, and a leader that
+/// reaches a majority needs no detour.
+final class Links: NodePart {
+    /// Whether the others were just told about this node's links, and whether those have changed since.
+    private enum News { case none, justTold, due }
+
+    let life: NodeLife
+    /// Version of the peer protocol that all members speak.
+    var spoken: UInt16 = 1
+    /// This node is among them.
+    private var peers: [NodeID: PeerQueue] = [:]
+    /// The nodes that each peer has links to.
+    private var reaches: [NodeID: Set<NodeID>] = [:]
+    private var news = News.none
+    /// Those with frames from this turn.
+    private var marked: [PeerQueue] = []
+
+    init(_ life: NodeLife, to nodes: [NodeID]) {
+        self.life = life
+        add(nodes + [me])
+    }
+
+    static func of(_ node: isolated Node) -> Links { node.links }
+
+    // MARK: Who is there
+
+    /// Ascending, like `others` and `linked`.
+    var nodes: [NodeID] { peers.keys.sorted() }
+    var others: [NodeID] { peers.keys.filter { $0 != me }.sorted() }
+    var linked: [NodeID] { others.filter(isUp) }
+
+    func knows(_ node: NodeID) -> Bool { peers[node] != nil }
+    func isUp(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isUp } ?? false }
+    func isRelayed(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.relay != nil } ?? false }
+    func isReachable(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isReachable } ?? false }
+    func speaks(_ node: NodeID) -> UInt16? { peers[node]?.onCore { $0.link?.speaks } }
+    func store(of node: NodeID) -> StoreID? { node == me ? life.facts.store : peers[node]?.onCore { $0.link?.store } }
+    func epoch(of node: NodeID) -> Epoch? { node == me ? life.facts.epoch : peers[node]?.onCore { $0.link?.epoch } }
+
+    /// Peers that have no link with this node although others reach them, or that have not confirmed their link yet.
+    var missing: [NodeID] {
+        others.filter { node in
+            isUp(node) ? reaches[node]?.contains(me) != true : reaches.values.contains { $0.contains(node) }
+        }
+    }
+
+    func add(_ nodes: [NodeID]) {
+        for node in nodes where peers[node] == nil { peers[node] = PeerQueue(id: node, context: context) }
+    }
+
+    func remove(_ node: NodeID) { (peers[node], reaches[node]) = (nil, nil) }
+    func linkUp(_ link: LinkPeer) { peers[link.node]?.onCore { $0.linkUp(link) } }
+    func linkDown(_ node: NodeID) { peers[node]?.onCore { $0.linkDown() } }
+    func stop() { (peers, marked) = ([:], []) }
+
+    // MARK: Sending
+
+    private func toPeer(_ node: NodeID, onLink: Bool = false, _ body: @Sendable (inout PeerBatch) -> Void) {
+        guard let peer = peers[node], peer.onCore({ (onLink ? $0.isUp : $0.isReachable) && $0.gather(body) })
+        else { return }
+        marked.append(peer)
+        life.needTurn()
+    }
+
+    func hold(append envelope: RaftEnvelope, for peer: RaftPeer) {
+        peers[peer.node]?.onCore { $0.hold(append: envelope) }
+    }
+
+    func send(raft envelope: RaftEnvelope, to peer: RaftPeer) {
+        toPeer(peer.node, onLink: true) { $0.add(raft: envelope) }
+    }
+    func send(proposal: Proposal, to node: NodeID) { toPeer(node) { $0.proposals.append(proposal) } }
+    func send(result: ProposalResult, to node: NodeID) { toPeer(node) { $0.results.append(result) } }
+    func send(read: ReadCall, to node: NodeID) { toPeer(node) { $0.reads.append(read) } }
+    func send(reply: ReadReply, to node: NodeID) {
+        var reply = reply
+        // No large replies on a congested link: a full queue would hurt all its traffic.
+        if reply.isLarge, context.transport.queuedBytes(to: node) > context.configuration.limits.maxLinkQueueBytes / 4 {
+            reply.outcome = .answered(.failure(.unavailable))
+        }
+        toPeer(node) { [reply] in $0.replies.append(reply) }
+    }
+    func send(acks: AckBatch, to node: NodeID) { toPeer(node) { $0.acks.append(acks) } }
+    func send(stream frame: PeerFrame, to node: NodeID) {
+        let traits = FrameTraits(frame)
+        guard traits.since <= spoken else { return }
+        toPeer(node, onLink: !traits.mayBeRelayed) { $0.add(stream: frame) }
+    }
+    func send(control frame: PeerFrame, to node: NodeID) {
+        let traits = FrameTraits(frame)
+        guard traits.since <= spoken else { return }
+        toPeer(node, onLink: !traits.mayBeRelayed) { $0.control.append(frame) }
+    }
+
+    /// Signals are dropped first when a link is congested.
+    func send(signal frame: PeerFrame, to node: NodeID) {
+        guard context.transport.queuedBytes(to: node) < configuration.limits.maxLinkQueueBytes / 16 else { return }
+        send(stream: frame, to: node)
+    }
+
+    func answer(_ call: UInt64, of node: NodeID, with answer: ReadAnswer) {
+        send(reply: ReadReply(id: call, outcome: .answered(answer)), to: node)
+    }
+
+    func broadcast(control frame: PeerFrame) { for node in others { send(control: frame, to: node) } }
+    func broadcast(stream frame: PeerFrame) { for node in others { send(stream: frame, to: node) } }
+
+    // MARK: The end of the turn
+
+    var hasFrames: Bool { !marked.isEmpty }
+
+    /// Nil if this node has sent nothing to itself.
+    func takeOwnFrames() -> [PeerFrame]? {
+        guard let place = marked.firstIndex(where: { $0.id == me }) else { return nil }
+        return marked.remove(at: place).onCore { $0.takeForSelf() }
+    }
+
+    /// What was gathered for other nodes goes out.
+    func flush() {
+        let out = exchange(&marked, with: [])
+        for peer in out where peer.id != me { flush(peer) }
+        for peer in out where peer.id == me { marked.append(peer) }
+    }
+
+    /// On its link or through its relay.
+    private func flush(_ peer: PeerQueue) {
+        let detour = peer.onCore { $0.flush() }
+        guard !detour.isEmpty, let relay = peer.onCore({ $0.relay }) else { return }
+        for frame in detour {
+            var wire = ByteBuffer()
+            guard PeerFrameCodec.encode(frame, into: &wire) else { continue }
+            while let body = try? PeerFrameCodec.nextFrame(from: &wire) {
+                send(stream: .relayed(RelayedFrame(origin: me, target: peer.id, payload: body)), to: relay)
+            }
+        }
+    }
+
+    // MARK: Relays
+
+    /// The link to the node came or went.
+    func changed(to node: NodeID) {
+        tellLinks()
+        guard !isUp(node) else { return }
+        reaches[node] = nil
+        chooseRelays()
+    }
+
+    /// At most every 50 ms: a node that starts would otherwise tell every peer about each link in turn.
+    private func tellLinks() {
+        guard news == .none else { return news = .due }
+        news = .justTold
+        let up = linked
+        for node in up { send(control: .reaches(Reach(up)), to: node) }
+        schedule(afterMilliseconds: 50) { if exchange(&$0.news, with: .none) == .due { $0.tellLinks() } }
+    }
+
+    func received(_ reach: Reach, from node: NodeID) {
+        reaches[node] = Set(reach.nodes)
+        chooseRelays()
+    }
+
+    private func chooseRelays() {
+        let down = peers.keys.filter { !isUp($0) }
+        guard !down.isEmpty else { return }
+        let relays = reaches.filter { isUp($0.key) }
+        for node in down.sorted() {
+            guard let peer = peers[node] else { continue }
+            let former = peer.onCore { $0.relay }
+            if let former, relays[former]?.contains(node) == true { continue }
+            let relay = relays.filter { $0.value.contains(node) }.keys.min()
+            guard former != relay else { continue }
+            peer.onCore { $0.goThrough(relay) }
+            if former != nil { report { $0.lostTouch(with: node) } }
+            if relay != nil { report { $0.gotInTouch(with: node) } }
+        }
+    }
+
+    /// Returns a relayed frame that is for this node, and forwards others. Only a neighbour's own frames are forwarded,
+    /// so there is one hop at most.
+    func unwrap(_ relayed: RelayedFrame, from node: NodeID) -> PeerFrame? {
+        guard relayed.target == me else {
+            if relayed.origin == node, isUp(relayed.target) { send(stream: .relayed(relayed), to: relayed.target) }
+            return nil
+        }
+        var body = relayed.payload
+        guard relayed.origin != me, peers[relayed.origin] != nil, let frame = try? PeerFrameCodec.decode(&body),
+            FrameTraits(frame).mayBeRelayed
+        else { return nil }
+        return frame
+    }
+}

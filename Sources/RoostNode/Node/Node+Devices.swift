@@ -1,0 +1,94 @@
+import RoostChat
+internal import RoostCore
+import RoostModel
+import RoostProtocol
+
+/// Tells the parts when a device comes or goes, and does for devices what takes several parts.
+extension Node {
+    func attach(_ admitted: AdmittedSession, _ socket: any SessionSocket) -> any SessionEvents {
+        let device = users.add(admitted, on: socket)
+        let user = device.user
+        context.counters.sessionsOpened.increment()
+        if life.phase != .serving {
+            device.onCore { $0.sendElsewhere() }
+        } else if gossip.presence.newerSession(user: user.id, device: device.id, than: device.generation) != nil {
+            device.onCore { $0.replace() }
+        } else if user.onCore({ $0.admit(device) }) {
+            gossip.announce(device)
+            watchers.changed(user.id)
+            streams.join(device)
+            device.onCore { $0.start() }
+        }
+        return device
+    }
+
+    /// The device's socket is gone, or it was closed from here.
+    func detach(_ device: Device) {
+        guard users.remove(device) else { return }
+        gossip.withdraw(device)
+        watchers.changed(device.user.id, isGone: true)
+        watchers.end(device.slot)
+        // The device may reconnect elsewhere at once, so its leaders need its acknowledgements now.
+        acks.send()
+        streams.leave(device)
+        if users.deviceCount == 0 { departure.checkDrained() }
+    }
+
+    /// Called when an applied entry disables an account.
+    func signOut(_ user: UserID, everywhere: Bool) {
+        users.connected(user)?.onCore { $0.signOut() }
+        if everywhere { links.broadcast(stream: .revoked(RevokedUsers([user]))) }
+    }
+
+    /// Called when an applied entry revokes some of a user's tokens.
+    func revoke(_ revoked: UserRevocations, everywhere: Bool) {
+        users.connected(revoked.user)?.onCore { $0.judge(revoked.revocations) }
+        if everywhere { links.broadcast(stream: .tokensRevoked([revoked])) }
+    }
+
+    /// Sends the signal to the conversation's leader. Drops it if there is no leader.
+    func signal(_ signal: ClientSignal, from user: UserID) {
+        guard let leader = streams.leader(of: context.partition(of: signal.conversation)) else { return }
+        links.send(signal: .signals([UserSignal(signal, from: user)]), to: leader)
+    }
+
+    /// Has the leaders tell the devices of these people's contacts.
+    func spread(_ profiles: [Person]) {
+        for leader in Set(context.allPartitions.compactMap(streams.leader)).sorted() {
+            links.send(signal: .profiles(profiles), to: leader)
+        }
+    }
+
+    /// Reads from the local replica if it has everything up to `head`, otherwise from the leader: a lagging replica
+    /// would show outdated messages. Nil if neither can be read right now.
+    func backlog(
+        _ conversation: ConversationID, user: UserID, after: UInt64, head: UInt64, since: Int64, limit: Int,
+        _ completion: @escaping @Sendable (Backlog?) -> Void
+    ) {
+        let partition = context.partition(of: conversation)
+        let read = BacklogRead(
+            of: conversation, for: user, after: after, since: since, limit: UInt32(limit))
+        if let replica = replicas[partition], !repairs.isRepairing(partition),
+            replica.onCore({ $0.state.isCached(conversation) && $0.state.lastSeq(of: conversation) ?? 0 >= head })
+        {
+            replica.onCore { replica in
+                replica.backlog(conversation, user, after: after, since: since, limit: limit) {
+                    [weak self] replica, backlog in
+                    // The local tables lack it, and may for a while if the disk is full.
+                    if backlog == nil, !replica.isLeader, let self {
+                        self.onCore { _ = $0.leaders.ask(read) { completion(try? $0.get()) } }
+                    } else {
+                        completion(backlog)
+                    }
+                }
+            }
+            return
+        }
+        leaders.ask(read) { completion(try? $0.get()) }
+    }
+
+    /// Whether the conversation is in the state applied here; then both users of a direct one are known to exist.
+    func knowsConversation(_ conversation: ConversationID) -> Bool {
+        replicas[of: conversation]?.onCore { $0.state.lastSeq(of: conversation) != nil } ?? false
+    }
+}

@@ -1,0 +1,204 @@
+import Logging
+package import RoostChat
+package import RoostCore
+internal import RoostProtocol
+
+/// The transport's side: called on the core executor.
+extension Node: LinkEvents {
+    package nonisolated func identity() -> LinkIdentity { onCore { $0.ring.identity } }
+    package nonisolated func linkUp(_ peer: LinkPeer) { whileRunning { $0.linked(peer) } }
+    package nonisolated func linkDown(_ node: NodeID, reason: String) { whileRunning { $0.unlinked(node, reason) } }
+    package nonisolated func found(_ node: NodeID, at address: String) {
+        whileRunning { $0.ring.found(node, at: address) }
+    }
+    package nonisolated func received(_ frames: [PeerFrame], from node: NodeID) {
+        whileRunning { $0.receive(frames, from: node) }
+    }
+    package nonisolated func join(
+        _ member: RingMember, _ done: @escaping @Sendable (Result<JoinGrant, RingRefusal>) -> Void
+    ) {
+        onCore { RingChanges.of($0).admit(member, done) }
+    }
+    package nonisolated func refusedAsRemoved() { onCore { $0.departure.wasRemoved() } }
+
+    private nonisolated func whileRunning(_ body: @Sendable (isolated Node) -> Void) {
+        onCore { if !$0.life.isStopped { body($0) } }
+    }
+}
+
+/// Tells the parts when a peer comes or goes, and passes each frame to the part that it is for.
+extension Node {
+    private func linked(_ link: LinkPeer) {
+        let node = link.node
+        guard links.knows(node) else { return }
+        // Clean up after the previous link, even if its end was never reported.
+        if links.isRelayed(node) { lostTouch(with: node) }
+        if node != context.id { unlinked(node, "replaced by a newer one") }
+        links.linkUp(link)
+        // Whoever reads only notices and warnings has seen the node go, and must see it return.
+        context.logger.log(
+            level: gossip.hasMet(node) ? .notice : .info,
+            "\(node): link up", metadata: ["epoch": "\(link.epoch)", "store": "\(link.store)"])
+        // Send the time first, before any proposal needs a stamp.
+        links.send(control: .clock(WallClock(context.clock.wall())), to: node)
+        ring.linkUp(link)
+        startup.linkUp(link)
+        gossip.linkUp(link)
+        replicas.tell(.peerReachable(node))
+        if life.phase == .draining { links.send(control: .draining, to: node) }
+        links.changed(to: node)
+        fitness.linkUp(node)
+        gotInTouch(with: node)
+    }
+
+    private func unlinked(_ node: NodeID, _ reason: String) {
+        guard links.isUp(node) else { return }
+        links.linkDown(node)
+        // No warning if the node said goodbye, or has already been logged as dead.
+        let status = gossip.status(of: node)
+        let expected = status == .left || status == .dead || ring[node]?.state == .removed || fitness.isDraining(node)
+        context.logger.log(level: expected ? .debug : .warning, "\(node): link lost: \(reason)")
+        fitness.linkDown(node)
+        startup.linkDown(node)
+        gossip.tell(.linkDown(node))
+        replicas.tell(.peerUnreachable(node))
+        lostTouch(with: node)
+        signing.forget(node)
+        links.changed(to: node)
+    }
+
+    /// The node can be reached again, on a link or through a relay.
+    func gotInTouch(with node: NodeID) {
+        streams.reopen()
+        for id in streams.partitions(ledBy: node) { leaders.resend(of: id) }
+    }
+
+    /// Frames in transit to the node may have been lost.
+    func lostTouch(with node: NodeID) {
+        subscriptions.end(node: node)
+        streams.lostTouch(with: node)
+    }
+
+    func tellPartitions(lost node: NodeID) {
+        subscriptions.end(node: node)
+        replicas.tell(.peerUnreachable(node))
+    }
+
+    func forget(_ node: NodeID) {
+        unlinked(node, "it was removed from the cluster")
+        tellPartitions(lost: node)
+        lostTouch(with: node)
+        links.remove(node)
+        gossip.forget(node)
+        fitness.forget(node)
+    }
+
+    // MARK: Frames
+
+    func receive(_ frames: [PeerFrame], from node: NodeID) {
+        for frame in frames { receive(frame, from: node) }
+    }
+
+    private func receive(_ frame: PeerFrame, from node: NodeID) {
+        switch frame {
+        case .raft(let envelopes):
+            guard let store = links.store(of: node) else { return }
+            for envelope in envelopes where store.replicaNumber(of: envelope.fromStore) != nil {
+                if let partition = replicas[envelope.partition], partition.me.store == envelope.toStore {
+                    let sender = RaftPeer(node: node, store: envelope.fromStore)
+                    partition.onCore { $0.receive(.received(envelope.message, from: sender)) }
+                } else {
+                    keeper.consider(envelope)
+                }
+            }
+        case .propose(let proposals): for proposal in proposals { propose(proposal, from: node) }
+        case .proposalResults(let results): for result in results { leaders.received(result, from: node) }
+        case .read(let reads): for call in reads { read(call, from: node) }
+        case .readReplies(let replies): for reply in replies { leaders.received(reply, from: node) }
+        case .open(let request): for id in request.partitions { open(request, of: id, from: node) }
+        case .opened(let replies): for reply in replies { streams.opened(reply, by: node) }
+        case .unsubscribe(let ends): for end in ends { subscriptions.close(end, at: node) }
+        case .deliver(let batches): for batch in batches { streams.received(batch, from: node) }
+        case .streamStatus(let list):
+            for status in list where streams.received(status, from: node) { leaders.resend(of: status.partition) }
+        case .acks(let batches):
+            for batch in batches { replicas[batch.partition]?.onCore { $0.acknowledge(batch.cursors) } }
+        case .revoked(let revoked): for user in revoked.users { signOut(user, everywhere: false) }
+        case .tokensRevoked(let list): for revoked in list { revoke(revoked, everywhere: false) }
+        case .signals(let signals):
+            for item in signals {
+                replicas[of: item.signal.conversation]?.onCore { $0.signal(item.signal, from: item.user) }
+            }
+        case .news(let list):
+            for news in list { for slot in news.slots { users.device(slot)?.onCore { $0.tell(news) } } }
+        case .profiles(let people):
+            for person in people {
+                let home = context.partition(of: person.user)
+                for partition in replicas.all { partition.onCore { $0.tellProfile(person, isHome: $0.id == home) } }
+            }
+        case .trace(let message): tracer.received(message)
+        case .swim(let message): gossip.tell(.received(message, from: node))
+        case .presence(let message): gossip.received(message, from: node)
+        case .founding(let message): startup.received(message, from: node)
+        case .repair(let message): receive(message, from: node)
+        case .ring(let message): receive(message, from: node)
+        case .reaches(let reach): links.received(reach, from: node)
+        case .draining:
+            fitness.drains(node)
+            departure.handOverLeaderships()
+        case .relayed(let relayed):
+            if let frame = links.unwrap(relayed, from: node) { receive(frame, from: relayed.origin) }
+        case .clock(let wall): clock.received(wall, from: node)
+        case .linkPing, .linkPong: break  // The transport's own.
+        case .later: break
+        }
+    }
+
+    private func receive(_ message: RepairMessage, from node: NodeID) {
+        switch message {
+        case .ask(let partition, let indices): repairs.answer(partition, indices, to: node)
+        case .rows(let partition, let rows): repairs.mend(partition, with: rows, from: node)
+        case .unfit(let isFull, let partitions, let unfilled):
+            fitness.received(Unfitness(isFull: isFull, partitions: partitions, unfilled: Int(unfilled)), from: node)
+        case .regressed(let partition, let term, let store, let confirmed):
+            repairs.regressed(partition, term: term, store: store, confirmed: confirmed, says: node)
+        }
+    }
+
+    private func receive(_ message: RingMessage, from node: NodeID) {
+        switch message {
+        case .version(let version): ring.received(version: version, from: node)
+        case .record(let newer): if ring.record == nil { startup.offered(newer) } else { ring.learned(newer) }
+        case .isRemoved(let id, let store): keeper.asked(whetherRemoved: RaftPeer(node: node, store: store), from: id)
+        case .wasRemoved(let id, let store): if replicas[id]?.me.store == store { keeper.giveBack(id) }
+        }
+    }
+
+    private func propose(_ proposal: Proposal, from node: NodeID) {
+        if let partition = replicas[proposal.partition] { return partition.onCore { $0.propose(proposal, from: node) } }
+        let leader = streams.leader(of: proposal.partition)
+        links.send(result: ProposalResult(id: proposal.id, outcome: .notLeader(leader)), to: node)
+    }
+
+    private func open(_ request: OpenRequest, of id: PartitionID, from node: NodeID) {
+        if let partition = replicas[id] { return partition.onCore { $0.open(request, from: node) } }
+        let reply = OpenReply(
+            id: request.id, partition: id, slots: request.sessions.map(\.slot),
+            outcome: .notLeader(streams.leader(of: id)))
+        links.send(stream: .opened([reply]), to: node)
+    }
+
+    private func read(_ call: ReadCall, from node: NodeID) {
+        if features.all.contains(where: { $0.answer(call, from: node) }) { return }
+        if case .keysHeld(let read) = call.request {
+            links.answer(call.id, of: node, with: read.answer(signing.holds(read.digest)))
+        } else if case .nodeStatus(let read) = call.request {
+            guard let statusWriter else { return links.answer(call.id, of: node, with: .failure(.unavailable)) }
+            statusWriter(links.callback { $0.answer(call.id, of: node, with: read.answer($1)) })
+        } else if let partition = replicas[call.partition] {
+            partition.onCore { $0.read(call, from: node) }
+        } else {
+            links.send(reply: ReadReply(id: call.id, outcome: .notLeader(streams.leader(of: call.partition))), to: node)
+        }
+    }
+}

@@ -1,0 +1,45 @@
+import RoostCore
+import RoostStorage
+
+/// One responsibility of a node, with the state that it needs.
+///
+/// A part is not `Sendable`, so the compiler confines it to its `Node`. It is given the parts below it and calls them
+/// directly. What concerns a part above it, it reports to the node.
+protocol NodePart: SendableMetatype {
+    var life: NodeLife { get }
+    /// How a timer or an answer finds the part again.
+    static func of(_ node: isolated Node) -> Self
+}
+
+extension NodePart {
+    var context: NodeContext { life.context }
+    var configuration: ClusterConfig { life.context.configuration }
+    var me: NodeID { life.context.id }
+    var now: UInt64 { life.context.clock.now() }
+
+    func report(_ news: (isolated Node) -> Void) { life.node?.onCore(news) }
+
+    /// A closure that returns to this part, to be called on the core executor. It does not keep the node alive.
+    func callback(_ body: @escaping @Sendable (Self) -> Void) -> @Sendable () -> Void {
+        { [weak node = life.node] in node?.onCore { body(Self.of($0)) } }
+    }
+
+    func callback<Value: Sendable>(_ body: @escaping @Sendable (Self, Value) -> Void) -> @Sendable (Value) -> Void {
+        { [weak node = life.node] value in node?.onCore { body(Self.of($0), value) } }
+    }
+
+    @discardableResult
+    func schedule(afterMilliseconds delay: Int, _ body: @escaping @Sendable (Self) -> Void) -> any ScheduledTimer {
+        context.after(milliseconds: delay, callback(body))
+    }
+
+    /// Runs `job` on a reader thread, then `body` on this part.
+    func readStorage<Value: Sendable>(
+        _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> Value,
+        _ body: @escaping @Sendable (Self, Result<Value, StoreError>) -> Void
+    ) {
+        context.storage.read(job, completion: callback(body))
+    }
+
+    func storageFailed(_ error: StoreError, doing what: String) { report { $0.storageFailed(error, doing: what) } }
+}

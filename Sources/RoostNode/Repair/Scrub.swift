@@ -1,0 +1,81 @@
+import Logging
+import RoostCore
+import RoostStorage
+
+/// Scrubbing: slowly reads every row, to find damage in rarely read data before a second copy is lost too.
+final class Scrub: NodePart {
+    let life: NodeLife
+    private let replicas: Replicas
+    private let writer: Writer
+    private let repairs: Repairs
+    private let keeper: ReplicaKeeper
+    private(set) var scrubber: Scrubber
+    /// The size of the database at the last step.
+    private(set) var bytes: UInt64 = 0
+
+    init(_ life: NodeLife, _ replicas: Replicas, _ writer: Writer, _ repairs: Repairs, _ keeper: ReplicaKeeper) {
+        (self.life, self.replicas, self.writer, self.repairs, self.keeper) = (life, replicas, writer, repairs, keeper)
+        let begin = life.generator.next() % UInt64(max(1, life.context.partitionCount))
+        scrubber = Scrubber(options: life.context.configuration.durability, begin: begin)
+    }
+
+    static func of(_ node: isolated Node) -> Scrub { node.scrub }
+
+    /// Runs once a second, unless storage is busy.
+    func step() {
+        guard writer.hasTimeToSpare, let step = scrubber.nextStep(wall: context.clock.wall(), size: bytes)
+        else { return }
+        readStorage({ (store: any NodeStore) throws(StoreError) -> (ScrubStep, UInt64) in
+            var found = try store.scrub(step.place, limit: step.limit, maxBytes: Scrubber.maxBytes)
+            // An empty table is not worth a second.
+            while found.rows == 0, found.isClean, let next = found.next {
+                found = try store.scrub(next, limit: step.limit, maxBytes: Scrubber.maxBytes)
+            }
+            return (found, try store.size())
+        }) { $0.ended($1) }
+    }
+
+    private func ended(_ result: Result<(ScrubStep, UInt64), StoreError>) {
+        let wall = context.clock.wall()
+        switch result {
+        case .success(let (found, size)):
+            bytes = size
+            let before = scrubber.passes
+            scrubber.ended(found, wall: wall)
+            heal(found)
+            if scrubber.passes > before {
+                context.logger.debug("every row of the database was read and checked")
+            }
+        case .failure(let error):
+            scrubber.ended(nil, wall: wall)
+            storageFailed(error, doing: "checking the database")
+        }
+    }
+
+    private func heal(_ found: ScrubStep) {
+        guard !found.isClean else { return }
+        for damage in found.entries {
+            // What Raft has removed since is no loss.
+            let last = replicas[damage.partition]?.onCore { $0.raft.lastIndex }
+            if let last, damage.index <= last { repairs.damaged(damage) }
+        }
+        for (partition, text) in found.states { keeper.rebuildState(of: partition, because: text) }
+        // The correct values are still in memory.
+        for id in found.hardStates {
+            guard let partition = replicas[id] else { continue }
+            context.logger.error("partition \(id): its term and vote on disk are damaged; they are written again")
+            let state = partition.onCore { RaftHardState(term: $0.raft.term, vote: $0.raft.vote) }
+            writer.write(PartitionWrite(partition: id, hardState: state), .soon, completion: countRepair())
+        }
+        if found.isIdentityDamaged {
+            context.logger.error("the node's identity on disk is damaged; it is written again")
+            life.saveFacts(synced: countRepair())
+        }
+    }
+
+    /// Counts a damaged row. The closure counts its repair.
+    private func countRepair() -> @Sendable () -> Void {
+        context.counters.damagedRows.increment()
+        return callback { $0.context.counters.repairedRows.increment() }
+    }
+}

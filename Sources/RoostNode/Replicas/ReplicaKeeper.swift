@@ -1,0 +1,277 @@
+import Logging
+internal import RoostChat
+import RoostCore
+import RoostStorage
+
+/// Loads, rebuilds and deletes local replicas. Only the founding or a leader creates one, and only a committed entry
+/// removes it.
+final class ReplicaKeeper: NodePart {
+    /// The log is deleted from its end in small steps, so that the rest is always a valid log.
+    private static let rowsAStep: UInt64 = 1_000
+
+    let life: NodeLife
+    private let links: Links
+    private let replicas: Replicas
+    private let writer: Writer
+    private let ring: RingKeeper
+    private let repairs: Repairs
+    private let fitness: Fitness
+    /// The nodes that held each partition at the founding.
+    private var founding: [[NodeID]] = []
+    /// The replica identities under which leaders have addressed this node.
+    private var wanted: [PartitionID: StoreID] = [:]
+    /// Replicas that failed to load. Leaders' messages do not trigger another attempt until the pause is over.
+    private var resting: Set<PartitionID> = []
+    /// Partitions whose tables are being emptied.
+    private var clearing: Set<PartitionID> = []
+    /// Partitions being rebuilt, and the index that each must reach before it may lead.
+    private(set) var rebuilding: [PartitionID: UInt64] = [:]
+
+    init(
+        _ life: NodeLife, _ links: Links, _ replicas: Replicas, _ writer: Writer, _ ring: RingKeeper,
+        _ repairs: Repairs, _ fitness: Fitness
+    ) {
+        (self.life, self.links, self.replicas, self.writer) = (life, links, replicas, writer)
+        (self.ring, self.repairs, self.fitness) = (ring, repairs, fitness)
+    }
+
+    static func of(_ node: isolated Node) -> ReplicaKeeper { node.keeper }
+
+    var isBusy: Bool { !replicas.loading.isEmpty || !rebuilding.isEmpty || repairs.waitingRows > 0 }
+    var deleting: [PartitionID] { life.facts.givenBack.filter(\.isBeingDeleted).map(\.partition) }
+
+    private func givenBack(_ id: PartitionID) -> GivenBack? { life.facts.givenBack.first { $0.partition == id } }
+    private func number(of store: StoreID) -> UInt64? { life.facts.store.replicaNumber(of: store) }
+
+    // MARK: Coming
+
+    /// Loads the replicas that this node has or that the record gives it, and resumes interrupted deletions.
+    func start(_ record: FoundingRecord) {
+        founding = Placement.layout(
+            partitions: Int(record.partitions), among: record.members.map(\.node), count: Int(record.replication))
+        for id in deleting { continueDeleting(id) }
+        for id in context.allPartitions { load(id) }
+    }
+
+    /// Handles a message for a replica that does not exist here under that identity: a leader has just added it.
+    func consider(_ envelope: RaftEnvelope) {
+        let id = envelope.partition
+        guard envelope.message.isOfLeader, ring.record != nil, Int(id.value) < context.partitionCount,
+            let number = number(of: envelope.toStore), !replicas.loading.contains(id), rebuilding[id] == nil,
+            !repairs.isRepairing(id)
+        else { return }
+        if let given = givenBack(id), number < given.number || given.isBeingDeleted { return }
+        if let partition = replicas[id] {
+            // The removal of the older one is committed, or the leader could not have made this one.
+            guard let own = self.number(of: partition.me.store), number > own else { return }
+            end(partition)
+            // Its last rows must be written first, or the tables would get ahead of the new replica's state.
+            replicas.beginLoading(id)
+            write(PartitionWrite(partition: id), .now) {
+                $0.replicas.endLoading(id)
+                $0.load(id)
+            }
+        }
+        wanted[id] = envelope.toStore
+        load(id)
+    }
+
+    /// Loads the partition off the core executor and starts its replica. Rows without which it cannot start are asked
+    /// of other replicas first; damaged tables are cleared, and the log is replayed. Nothing is loaded that is about to be
+    /// cleared or deleted.
+    func load(_ id: PartitionID) {
+        guard ring.record != nil, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true, !clearing.contains(id),
+            !resting.contains(id), replicas.beginLoading(id)
+        else { return }
+        readStorage({ (store: any NodeStore) throws(StoreError) in try store.loadPartition(id) }) { $0.loaded(id, $1) }
+    }
+
+    private func loaded(_ id: PartitionID, _ result: Result<RestoredPartition, StoreError>) {
+        replicas.endLoading(id)
+        switch result {
+        case .success(let restored):
+            guard repairs.allowsStart(of: id, restored) else { return }
+            if let damage = restored.stateDamage { clearState(of: id, because: damage) } else { start(id, restored) }
+        case .failure(let error):
+            storageFailed(error, doing: "loading partition \(id)")
+            resting.insert(id)
+            schedule(afterMilliseconds: error.isFull ? 1_000 : 30_000) {
+                $0.resting.remove(id)
+                $0.load(id)
+            }
+        }
+    }
+
+    private func start(_ id: PartitionID, _ restored: RestoredPartition) {
+        guard replicas[id] == nil, let identity = identity(of: id, restored), let node = life.node else { return }
+        let partition = Partition(
+            id: id, me: RaftPeer(node: me, store: identity), founding: foundingConfiguration(of: id),
+            restored: restored, node: node, context: context, seed: life.generator.next())
+        replicas.add(partition)
+        if id == 0 {
+            if !restored.state.signingKeys.isEmpty { report { $0.signing.learned(restored.state.signingKeys) } }
+            if let known = restored.state.ring { ring.learned(known) }
+        }
+        let unreachable = Set(links.nodes + partition.onCore { $0.memberNodes }).filter { !links.isUp($0) }.sorted()
+        let draining = fitness.drainingPeers + (life.phase == .draining ? [me] : [])
+        let (isWhole, isFull) = (rebuilding[id] == nil, writer.isFull)
+        if !isWhole { rebuilding[id] = restored.lastIndex }
+        partition.onCore { partition in
+            if !isWhole { partition.receive(.fitness(false)) }
+            partition.start()
+            for node in unreachable { partition.receive(.peerUnreachable(node)) }
+            for node in draining { partition.receive(.draining(node)) }
+            if isFull { partition.receive(.storageFull) }
+        }
+        fitness.tellUnfit(partition)
+    }
+
+    /// As founded: the configuration before any entry of the log.
+    private func foundingConfiguration(of id: PartitionID) -> RaftConfiguration {
+        guard let record = ring.record, Int(id.value) < founding.count else { return RaftConfiguration(voters: []) }
+        let stores = Dictionary(uniqueKeysWithValues: record.members.map { ($0.node, $0.store) })
+        return RaftConfiguration(
+            voters: founding[Int(id.value)].compactMap { node in
+                stores[node].map { RaftPeer(node: node, store: $0) }
+            })
+    }
+
+    /// The local replica's identity, from its log and the leader. Nil if this node should have no replica: there is no
+    /// data, the founding placed it elsewhere, and no leader has asked for it.
+    private func identity(of id: PartitionID, _ restored: RestoredPartition) -> StoreID? {
+        let given = givenBack(id)?.number ?? 0
+        let founder = RaftPeer(node: me, store: life.facts.store)
+        let configurations = [foundingConfiguration(of: id)] + restored.configurations.compactMap(\.configuration)
+        let mentioned = configurations.flatMap { $0.voters + $0.learners + $0.tombstones }
+            .compactMap { $0.node == me ? number(of: $0.store) : nil }.max()
+        let asked = wanted[id].flatMap { number(of: $0) }
+        let isFounded = given == 0 && configurations[0].voters.contains(founder)
+        guard isFounded || asked != nil || restored.lastIndex > 0 else { return nil }
+        return life.facts.store.replica(max(given, mentioned ?? 0, asked ?? 0))
+    }
+
+    private func write(
+        _ write: PartitionWrite, _ urgency: PendingWrite.Urgency, then: @escaping @Sendable (ReplicaKeeper) -> Void
+    ) {
+        writer.write(write, urgency, completion: callback(then))
+    }
+
+    // MARK: Tables from the log
+
+    /// A state row is damaged. Stops the replica, clears its tables and replays the log. The other replicas keep
+    /// serving.
+    func rebuildState(of id: PartitionID?, because damage: String) {
+        guard let id else {
+            for partition in replicas.all { rebuildState(of: partition.id, because: damage) }
+            return
+        }
+        guard let partition = replicas[id] else { return }
+        end(partition)
+        clearState(of: id, because: damage)
+    }
+
+    /// The write is queued after all of the replica's earlier writes.
+    private func clearState(of id: PartitionID, because damage: String) {
+        rebuilding[id] = .max
+        clearing.insert(id)
+        context.counters.statesRebuilt.increment()
+        context.logger.error("\(damage); rebuilding the tables of partition \(id) from its log")
+        write(PartitionWrite(partition: id, clearsState: true), .now) {
+            $0.clearing.remove(id)
+            $0.load(id)
+        }
+    }
+
+    /// The partitions whose rebuilding has ended since the last call, ascending.
+    func takeRebuilt() -> [PartitionID] {
+        let done = rebuilding.filter { id, target in
+            replicas[id]?.onCore { $0.state.appliedIndex >= min(target, $0.raft.lastIndex) } ?? false
+        }
+        for id in done.keys { rebuilding[id] = nil }
+        return done.keys.sorted()
+    }
+
+    // MARK: Going
+
+    /// Replicas that are unwanted or missing from their configuration ask whether they were removed.
+    func askForRemovals() {
+        for partition in replicas.all {
+            let id = partition.id
+            let configuration = partition.onCore { inPlace(&$0.raft) { $0.configuration } }
+            let isMember = configuration.voters.contains(partition.me) || configuration.learners.contains(partition.me)
+            guard !isMember || !ring.holders(of: id).contains(me) else { continue }
+            if partition.onCore({ $0.raft.isTombstone(partition.me) }) {
+                giveBack(id)
+                continue
+            }
+            let others = Set(ring.holders(of: id) + configuration.voters.map(\.node)).sorted()
+            for node in others where node != me && links.isUp(node) {
+                links.send(control: .ring(.isRemoved(partition: id, store: partition.me.store)), to: node)
+            }
+        }
+    }
+
+    /// Answers such a question.
+    func asked(whetherRemoved peer: RaftPeer, from id: PartitionID) {
+        guard let partition = replicas[id] else { return }
+        if partition.onCore({ $0.raft.isTombstone(peer) }) {
+            links.send(control: .ring(.wasRemoved(partition: id, store: peer.store)), to: peer.node)
+        } else if !ring.holders(of: id).contains(peer.node) {
+            partition.onCore { $0.bury(peer) }
+        }
+    }
+
+    private func end(_ partition: Partition) {
+        partition.onCore { $0.retire() }
+        replicas.remove(partition.id)
+        report { $0.streams.leaderUnknown(of: partition.id) }
+    }
+
+    /// Deletes a replica that a committed entry has removed. Syncs that fact first, so that a restart does not mistake
+    /// the remains for a replica.
+    func giveBack(_ id: PartitionID) {
+        guard let partition = replicas[id] else { return }
+        let given = GivenBack(partition: id, number: (number(of: partition.me.store) ?? 0) + 1, isBeingDeleted: true)
+        let last = partition.onCore { $0.raft.lastIndex }
+        end(partition)
+        (wanted[id], rebuilding[id]) = (nil, nil)
+        repairs.forget(id)
+        context.logger.debug("partition \(id): its replica was removed from here")
+        life.saveFacts({ $0.set(given) }, synced: callback { $0.delete(id, last: last) })
+        report { $0.reviewFitness() }
+    }
+
+    private func continueDeleting(_ id: PartitionID) {
+        readStorage({ (store: any NodeStore) throws(StoreError) -> UInt64 in
+            try store.loadPartition(id).lastIndex
+        }) { keeper, result in
+            switch result {
+            case .success(let last): keeper.delete(id, last: last)
+            case .failure(let error): keeper.storageFailed(error, doing: "deleting partition \(id)")
+            }
+        }
+    }
+
+    private func delete(_ id: PartitionID, last: UInt64) {
+        write(PartitionWrite(partition: id, clearsState: true), .soon) { $0.deleteLog(id, from: last) }
+    }
+
+    private func deleteLog(_ id: PartitionID, from last: UInt64) {
+        guard last > 0 else {
+            guard let given = givenBack(id) else { return }
+            return life.saveFacts({ $0.set(GivenBack(partition: id, number: given.number, isBeingDeleted: false)) })
+        }
+        let first = last > Self.rowsAStep ? last - Self.rowsAStep + 1 : 1
+        write(PartitionWrite(partition: id, truncateFrom: first), .soon) { $0.deleteLog(id, from: first - 1) }
+    }
+}
+
+extension RaftMessage {
+    /// Whether only a leader sends this message.
+    var isOfLeader: Bool {
+        switch self {
+        case .append, .heartbeat: true
+        default: false
+        }
+    }
+}

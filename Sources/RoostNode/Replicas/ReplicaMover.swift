@@ -1,0 +1,126 @@
+import Logging
+import RoostCore
+
+/// Moves replicas and leaderships to where the ring wants them. That refills nodes that lost their disk too.
+final class ReplicaMover: NodePart {
+    /// How many replicas this node fills at a time, so that sends are not slowed down.
+    private static let fillsAtOnce = 8
+
+    let life: NodeLife
+    private let links: Links
+    private let replicas: Replicas
+    private let ring: RingKeeper
+    private let gossip: Gossip
+    private let fitness: Fitness
+    /// The last logged counts: replicas being filled from here, by node, and unfilled local replicas.
+    private var saidFilling: [NodeID: Int] = [:]
+    private var saidUnfilled = 0
+
+    init(
+        _ life: NodeLife, _ links: Links, _ replicas: Replicas, _ ring: RingKeeper, _ gossip: Gossip,
+        _ fitness: Fitness
+    ) {
+        (self.life, self.links, self.replicas) = (life, links, replicas)
+        (self.ring, self.gossip, self.fitness) = (ring, gossip, fitness)
+    }
+
+    static func of(_ node: isolated Node) -> ReplicaMover { node.mover }
+
+    /// Adjusts the membership of every group that this node leads.
+    /// - Parameter isLoading: replicas here may be missing only because they are being loaded or repaired.
+    func mend(isLoading: Bool) {
+        let stores = links.others.reduce(into: [NodeID: StoreID]()) { $0[$1] = links.store(of: $1) }
+        var adding = replicas.all.reduce(0) { $0 + $1.onCore { $0.learners.count } }
+        for partition in replicas.led {
+            let wanted = ring.holders(of: partition.id)
+            let heirs = wanted.filter { fitness.mayTakeOver($0, partition.id) }
+            let mayAdd = adding < Self.fillsAtOnce
+            adding += partition.onCore { partition in
+                let before = partition.learners.count
+                partition.mend(wanted: wanted, stores: stores, heirs: heirs, mayAdd: mayAdd)
+                return max(0, partition.learners.count - before)
+            }
+        }
+        logFilling()
+        if !isLoading { logUnfilled() }
+    }
+
+    /// Moves leadership to the replica that the layout prefers, if that is healthy.
+    func balanceLeaders() {
+        guard life.phase == .serving else { return }
+        var moved = 0
+        for partition in replicas.all where moved < max(4, context.partitionCount / 32) {
+            guard let preferred = ring.holders(of: partition.id).first, preferred != me,
+                fitness.mayTakeOver(preferred, partition.id), gossip.status(of: preferred) == .alive,
+                let store = links.store(of: preferred)
+            else { continue }
+            let target = RaftPeer(node: preferred, store: store)
+            let ready = partition.onCore { partition in
+                partition.isLeader && !partition.raft.isTransferring
+                    && partition.raft.peerStatus.contains {
+                        $0.peer == target && $0.isVoter && $0.matchIndex + 64 >= partition.raft.lastIndex
+                    }
+            }
+            guard ready, partition.onCore({ $0.hasNothingWaiting() }) else { continue }
+            moved += 1
+            partition.onCore { $0.receive(.transferLeadership(to: target)) }
+        }
+    }
+
+    // MARK: Progress
+
+    /// Replicas that should be here and have no vote: blank, being filled, or not made yet.
+    var unfilled: Int {
+        context.allPartitions.count { ring.holders(of: $0).contains(me) && replicas[$0]?.onCore { $0.isVoter } != true }
+    }
+
+    /// The number of partitions led here whose replicas are not yet on the right nodes, and the unreachable nodes that
+    /// they wait for.
+    var unsettled: (count: Int, awaited: [NodeID]) {
+        let unsettled = replicas.led.filter { partition in
+            !ReplicaPlan.isDone(partition.onCore { $0.raft.configuration }, wanted: ring.holders(of: partition.id))
+        }
+        let holders = Set(unsettled.flatMap { ring.holders(of: $0.id) })
+        return (unsettled.count, holders.filter { $0 != me && !links.isUp($0) }.sorted())
+    }
+
+    var filling: [NodeView.Filling] {
+        var found: [NodeID: NodeView.Filling] = [:]
+        for partition in replicas.all {
+            for (node, missing) in partition.onCore({ $0.learners }) {
+                var item = found[node] ?? NodeView.Filling(node: node, replicas: 0, missingEntries: 0)
+                item.replicas += 1
+                item.missingEntries += missing
+                found[node] = item
+            }
+        }
+        return found.values.sorted { $0.node < $1.node }
+    }
+
+    /// The start and end of a refill, on the leaders.
+    private func logFilling() {
+        let now = Dictionary(uniqueKeysWithValues: filling.map { ($0.node, $0.replicas) })
+        for node in Set(now.keys).union(saidFilling.keys).sorted()
+        where (now[node] == nil) != (saidFilling[node] == nil) {
+            if let count = now[node] {
+                context.logger.notice("\(node): filling \(count) of its replicas from here")
+            } else {
+                context.logger.notice("\(node): its replicas that this node leads are filled")
+            }
+        }
+        saidFilling = now
+    }
+
+    /// The same on the node that is filled.
+    private func logUnfilled() {
+        let missing = unfilled
+        if missing == 0, saidUnfilled > 0 {
+            context.logger.notice("all replicas here are filled and vote again")
+        }
+        if missing > 0, saidUnfilled == 0 {
+            context.logger.notice(
+                "\(missing) replicas here are blank: they have no vote until the leaders have filled them")
+        }
+        saidUnfilled = missing
+    }
+}

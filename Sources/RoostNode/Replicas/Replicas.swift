@@ -1,0 +1,83 @@
+import RoostCore
+import RoostModel
+
+/// The replicas that run on this node, and what they have collected in this turn.
+final class Replicas {
+    private let life: NodeLife
+    private var running: [PartitionID: Partition] = [:] {
+        didSet { all = running.values.sorted { $0.id < $1.id } }
+    }
+    /// Ascending.
+    private(set) var all: [Partition] = []
+    /// Those that cannot start until a read or a write has ended.
+    private(set) var loading: Set<PartitionID> = []
+    private var marked: [Partition] = []
+    /// Partitions whose state rows are not with the writer yet.
+    private var unflushed: Set<PartitionID> = []
+    private var catchUp: CatchUpBudget
+
+    init(_ life: NodeLife) {
+        self.life = life
+        catchUp = CatchUpBudget(bytesPerSecond: life.context.configuration.durability.catchUpBytesPerSecond)
+    }
+
+    subscript(id: PartitionID) -> Partition? { running[id] }
+    subscript<Kind>(of key: Identifier<Kind>) -> Partition? { running[life.context.partition(of: key)] }
+
+    /// The conversation's replica here, if that leads.
+    func leading(_ conversation: ConversationID) -> Partition? {
+        self[of: conversation].flatMap { $0.onCore { $0.isLeader } ? $0 : nil }
+    }
+
+    var led: [Partition] { all.filter { $0.onCore { $0.isLeader } } }
+
+    /// Spreads work over the ticks, so that each partition has its turn once in `period` of them.
+    func due(at tick: UInt64, period: UInt64) -> [Partition] {
+        stride(from: Int(tick % period), to: all.count, by: Int(period)).map { all[$0] }
+    }
+
+    func tell(_ event: RaftGroup.Event) { for partition in all { partition.onCore { $0.receive(event) } } }
+
+    /// How long entries for a replica that is far behind must wait, in nanoseconds. All groups share one rate.
+    func paceCatchUp(bytes: Int) -> UInt64 { catchUp.charge(bytes: bytes, now: life.context.clock.now()) }
+
+    /// False if it is loading already.
+    @discardableResult
+    func beginLoading(_ id: PartitionID) -> Bool { loading.insert(id).inserted }
+    func endLoading(_ id: PartitionID) { loading.remove(id) }
+    func add(_ partition: Partition) { running[partition.id] = partition }
+    func remove(_ id: PartitionID) { running[id] = nil }
+
+    func stop() {
+        for partition in all { partition.onCore { $0.stop() } }
+        (running, marked, unflushed) = ([:], [], [])
+    }
+
+    // MARK: The end of the turn
+
+    var hasMarked: Bool { !marked.isEmpty }
+    var hasRowsDue: Bool { !unflushed.isEmpty }
+
+    func mark(_ partition: Partition) {
+        guard partition.onCore({ !exchange(&$0.isMarked, with: true) }) else { return }
+        marked.append(partition)
+        life.needTurn()
+    }
+
+    func flushProposals() {
+        for partition in exchange(&marked, with: []) {
+            let hasRowsDue = partition.onCore {
+                $0.isMarked = false
+                $0.flushProposals()
+                return inPlace(&$0.rows) { $0.isDue }
+            }
+            if hasRowsDue { unflushed.insert(partition.id) }
+        }
+    }
+
+    func flushRows() {
+        guard hasRowsDue else { return }
+        for id in unflushed.sorted() { running[id]?.onCore { $0.flushState(urgent: false) } }
+        unflushed.removeAll(keepingCapacity: true)
+    }
+}

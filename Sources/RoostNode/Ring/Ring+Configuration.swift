@@ -1,0 +1,77 @@
+import RoostCore
+
+extension Ring {
+    init(founding record: FoundingRecord, _ configuration: ClusterConfig) {
+        self.init(
+            version: 1,
+            members: record.members.compactMap { member in
+                let node = configuration.node(member.node)
+                return RingMember(
+                    member.node, peerAddress: member.address, clientPort: node?.clientPort ?? 0,
+                    adminPort: node?.adminPort ?? 0)
+            })
+    }
+}
+
+extension RingMember {
+    /// `host:port` or `[host]:port`; an address that is neither is kept as a name that nobody can dial.
+    init(_ node: NodeID, peerAddress: String, clientPort: Int, adminPort: Int) {
+        let colon = peerAddress.lastIndex(of: ":")
+        var host = colon.map { peerAddress[..<$0] } ?? peerAddress[...]
+        if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
+        let port = colon.flatMap { UInt16(peerAddress[peerAddress.index(after: $0)...]) } ?? 0
+        self.init(
+            node: node, host: String(host), peerPort: port, clientPort: UInt16(clamping: clientPort),
+            adminPort: UInt16(clamping: adminPort))
+    }
+
+    var knownClientPort: Int? { clientPort > 0 ? Int(clientPort) : nil }
+    var knownAdminPort: Int? { adminPort > 0 ? Int(adminPort) : nil }
+
+    package init(_ node: ClusterConfig.Node, speaks version: UInt16) {
+        self.init(node.id, peerAddress: node.peerAddress, clientPort: node.clientPort, adminPort: node.adminPort)
+        speaks = version
+        zone = node.zone
+    }
+
+    /// The addresses to try. `cluster.json` overrides the ring, unless the node has announced a move.
+    func addresses(inFile file: String?) -> [String] {
+        guard let file, file != peerAddress else { return [peerAddress] }
+        return moved > 0 ? [peerAddress, file] : [file]
+    }
+}
+
+/// Where the nodes are, by the ring and `cluster.json`.
+extension RingKeeper {
+    /// Where clients reach the nodes of the cluster.
+    var clientURLs: [String] {
+        let scheme = configuration.security.clientCertificate == nil ? "http" : "https"
+        var urls: [String] = []
+        for id in newest?.active ?? configuration.nodes.map(\.id) {
+            let listed = self[id]
+            let node = fileEntry(of: id)
+            var url = configuration.node(id)?.clientURL
+            if url == nil, let host = node?.host ?? listed?.host, !ClusterConfig.Node.isWildcard(host),
+                let port = node?.clientPort ?? listed?.knownClientPort
+            {
+                url = "\(scheme)://\(host.contains(":") ? "[\(host)]" : host):\(port)"
+            }
+            if let url, !urls.contains(url) { urls.append(url) }
+        }
+        return urls
+    }
+
+    func view(of state: MemberState) -> NodeView.Member {
+        let (listed, node) = (self[state.node], fileEntry(of: state.node))
+        return NodeView.Member(
+            id: state.node, status: state.isHeard ? state.status : .suspect, epoch: state.epoch,
+            incarnation: state.incarnation, host: node?.host ?? listed?.host ?? state.address,
+            clientPort: node?.clientPort ?? listed?.knownClientPort,
+            adminPort: node?.adminPort ?? listed?.knownAdminPort)
+    }
+
+    /// Nil for a node that has moved: its own announcement is newer than the file.
+    private func fileEntry(of node: NodeID) -> ClusterConfig.Node? {
+        self[node].map { $0.moved > 0 } == true ? nil : configuration.node(node)
+    }
+}

@@ -1,0 +1,134 @@
+import RoostChat
+import RoostCore
+
+/// Checks and proposes what operators and blank nodes ask for: joining, leaving and removing nodes.
+struct RingChanges: NodePart {
+    typealias Admission = @Sendable (Result<JoinGrant, RingRefusal>) -> Void
+
+    let life: NodeLife
+    let links: Links
+    let gossip: Gossip
+    let leaders: LeaderCalls
+    let ring: RingKeeper
+
+    static func of(_ node: isolated Node) -> RingChanges {
+        RingChanges(life: node.life, links: node.links, gossip: node.gossip, leaders: node.leaders, ring: node.ring)
+    }
+
+    /// Handles a blank node's request to join.
+    func admit(_ member: RingMember, _ done: @escaping Admission) {
+        guard life.phase == .serving else {
+            return done(.failure(RingRefusal("this node is not serving", retry: true)))
+        }
+        if links.isUp(member.node) || member.node == me {
+            return done(
+                .failure(
+                    RingRefusal("\(member.node) is in the cluster already, and alive: is the id right?", retry: true)))
+        }
+        leaders.call(
+            .propose(Command(RingChange.join(member))),
+            callback { changes, outcome in
+                guard case .applied(.done) = outcome else { return done(.failure(Self.refusal(outcome))) }
+                changes.leaders.ask(RingRead(), changes.callback { done($0.grant(to: member.node, by: $1)) })
+            })
+    }
+
+    private func grant(to node: NodeID, by answer: Result<Ring?, Rejection>) -> Result<JoinGrant, RingRefusal> {
+        guard case .success(let newest?) = answer else { return .failure(Self.isSilent) }
+        ring.learned(newest)
+        guard let record = ring.record, newest[node]?.state == .active else {
+            return .failure(RingRefusal("\(node) was removed meanwhile", retry: false))
+        }
+        return .success(JoinGrant(record: record, ring: newest))
+    }
+
+    /// Starts moving the node's replicas away. Returns before that is finished; the ring shows the progress.
+    func leave(_ node: NodeID, through service: isolated Node) async -> Result<Void, RingRefusal> {
+        var result = Result<Void, RingRefusal>.failure(Self.isSilent)
+        // If the ring changed concurrently, check again with the new one.
+        for _ in 0..<Ring.maxMembers {
+            guard case .success(let ring?) = await service.read(RingRead()) else { return .failure(Self.isSilent) }
+            let heirs = ring.active.filter { $0 != node }
+            if ring[node]?.state == .active, !heirs.isEmpty, !heirs.contains(where: isAlive) {
+                let names = heirs.map(\.name).joined(separator: ", ")
+                return .failure(RingRefusal("no node is up to take its replicas: start \(names) first", retry: true))
+            }
+            let answer = await service.propose(Command(RingChange.leaveAt(version: ring.version, node)))
+            result = Self.outcome(answer)
+            guard answer == .rejected(.conflict) else { break }
+        }
+        return result
+    }
+
+    private func isAlive(_ node: NodeID) -> Bool {
+        node == me || links.isUp(node) || gossip.swim.state(of: node)?.isActive == true
+    }
+
+    /// Removes a node that is gone for good. A live node needs `force`, and then exits. Refused until the replicas of
+    /// previously removed nodes are replaced, because a partition could lose two of three.
+    func remove(_ node: NodeID, force: Bool, through service: isolated Node) async -> Result<Void, RingRefusal> {
+        if isAlive(node) && !force {
+            return .failure(
+                RingRefusal("\(node) is alive: use \"roost leave\", or remove it with --force", retry: false))
+        }
+        guard case .success(let ring?) = await service.read(RingRead()) else {
+            return .failure(Self.isSilent)
+        }
+        guard ring[node].map({ $0.state != .removed }) == true else {
+            return Self.outcome(await service.propose(Command(RingChange.remove(node))))
+        }
+        if let refusal = Self.speaksAgainstRemoving(
+            node, of: ring, voters: await service.readAll(VotersRead()), force: force)
+        {
+            return .failure(refusal)
+        }
+        return Self.outcome(await service.propose(Command(RingChange.removeAt(version: ring.version, node))))
+    }
+
+    /// - Parameter voters: what the leader of each partition says.
+    private static func speaksAgainstRemoving(
+        _ node: NodeID, of ring: Ring, voters: [Result<[NodeID], Rejection>], force: Bool
+    ) -> RingRefusal? {
+        var silent = 0
+        var unreplaced: [NodeID: Int] = [:]
+        for answer in voters {
+            guard case .success(let nodes) = answer else {
+                silent += 1
+                continue
+            }
+            for voter in nodes where voter != node && ring[voter].map({ $0.state == .removed }) ?? true {
+                unreplaced[voter, default: 0] += 1
+            }
+        }
+        if let (other, count) = unreplaced.min(by: { $0.key < $1.key }) {
+            return RingRefusal(
+                "\(count) replicas of \(other), which was removed before, are not replaced yet: wait until "
+                    + "`roost status` reports no moving partitions", retry: true)
+        }
+        // `force` also ignores partitions without a majority, which waiting would not help.
+        guard silent > 0, !force else { return nil }
+        return RingRefusal(
+            "\(silent) partitions have no leader, so it is unknown whether they still need this node: try again, "
+                + "or remove it with --force", retry: true)
+    }
+
+    private static let isSilent = RingRefusal("partition 0 does not answer", retry: true)
+
+    private static func outcome(_ result: CommandResult) -> Result<Void, RingRefusal> {
+        result == .done ? .success(()) : .failure(refusal(.applied(result)))
+    }
+
+    private static func refusal(_ outcome: CallOutcome) -> RingRefusal {
+        switch outcome {
+        case .applied(.rejected(.invalid)): RingRefusal("there is no such node in the cluster", retry: false)
+        case .applied(.rejected(.notAllowed)): RingRefusal("it is the last node that holds replicas", retry: false)
+        case .applied(.rejected(.conflict)):
+            RingRefusal("it is already leaving, or another change came first: try again", retry: true)
+        case .applied(.rejected(.limitExceeded)):
+            RingRefusal("the cluster has \(Ring.maxMembers) nodes already", retry: false)
+        case .applied(.rejected(.outdated)):
+            RingRefusal("its build is older than the cluster's: install the version that the others have", retry: false)
+        default: isSilent
+        }
+    }
+}

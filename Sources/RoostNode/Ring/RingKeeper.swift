@@ -1,0 +1,203 @@
+import Logging
+import RoostChat
+import RoostCore
+import RoostStorage
+
+typealias NodeAddress = (node: NodeID, address: String)
+
+/// Tracks the newest ring, and keeps links, SWIM and replica placement in line with it.
+final class RingKeeper: NodePart {
+    let life: NodeLife
+    private let links: Links
+    private let gossip: Gossip
+    private let leaders: LeaderCalls
+    private let replicas: Replicas
+    /// Nil until the cluster is founded, like `newest`.
+    private(set) var record: FoundingRecord?
+    private(set) var newest: Ring?
+    /// By partition: the nodes that should hold it, the one that should lead it first.
+    private(set) var layout: [[NodeID]] = []
+    /// An earlier ring listed this node as leaving.
+    private(set) var wasLeaving = false
+    private var isProposing = false
+    /// The new addresses that peers have announced.
+    private var announced: [NodeID: String] = [:]
+
+    init(_ life: NodeLife, _ links: Links, _ gossip: Gossip, _ leaders: LeaderCalls, _ replicas: Replicas) {
+        (self.life, self.links, self.gossip, self.leaders, self.replicas) = (life, links, gossip, leaders, replicas)
+    }
+
+    static func of(_ node: isolated Node) -> RingKeeper { node.ring }
+
+    /// The nodes of `cluster.json` before the founding, and those of the ring after it, with the address to dial first.
+    static func members(_ facts: NodeFacts, _ configuration: ClusterConfig) -> [NodeAddress] {
+        guard let record = facts.founded else { return configuration.nodes.map { ($0.id, $0.peerAddress) } }
+        let ring = facts.ring ?? Ring(founding: record, configuration)
+        return ring.present.map { ($0.node, $0.addresses(inFile: configuration.node($0.node)?.peerAddress)[0]) }
+    }
+
+    var version: UInt64 { newest?.version ?? 0 }
+    subscript(node: NodeID) -> RingMember? { newest?[node] }
+    func holders(of id: PartitionID) -> [NodeID] { Int(id.value) < layout.count ? layout[Int(id.value)] : [] }
+
+    func founded(_ record: FoundingRecord) {
+        self.record = record
+        follow(life.facts.ring ?? Ring(founding: record, configuration), record)
+    }
+
+    /// Adopts a ring from the log, a peer or the disk, if it is newer.
+    func learned(_ newer: Ring) {
+        guard let record, newer.version > version else { return }
+        if self[me]?.state == .leaving { wasLeaving = true }
+        life.saveFacts({ $0.ring = newer })
+        logChanges(from: newest, to: newer)
+        follow(newer, record)
+        for node in links.linked { links.send(control: .ring(.record(newer)), to: node) }
+    }
+
+    /// Brings links, SWIM and the wanted replicas in line.
+    private func follow(_ ring: Ring, _ record: FoundingRecord) {
+        newest = ring
+        links.spoken = ring.speaks
+        guard ring.speaks <= configuration.speaks else {
+            return life.fail(
+                "the cluster speaks version \(ring.speaks) of the peer protocol by now, this build only "
+                    + "\(configuration.speaks): it cannot read the newer log entries. Install the version that the "
+                    + "other nodes have")
+        }
+        let members = Self.members(life.facts, configuration)
+        links.add(members.map(\.node))
+        layout = Placement.layout(
+            partitions: Int(record.partitions), among: ring.active, zones: ring.zones, count: Int(record.replication))
+        gossip.setMembers(members)
+        context.transport.peersChanged()
+        // Give removed nodes time to receive the new ring.
+        if !removedPeers.isEmpty { schedule(afterMilliseconds: 300) { $0.dropRemovedPeers() } }
+        if ring[me]?.state == .removed { report { $0.departure.wasRemoved() } }
+    }
+
+    private var removedPeers: [NodeID] { links.others.filter { self[$0]?.state ?? .removed == .removed } }
+
+    private func dropRemovedPeers() {
+        guard !life.isStopped else { return }
+        for node in removedPeers {
+            report { $0.forget(node) }
+            announced[node] = nil
+        }
+        context.transport.peersChanged()
+    }
+
+    private func logChanges(from former: Ring?, to newer: Ring) {
+        for member in newer.members where former?[member.node]?.state != member.state && member.node != me {
+            let version: Logger.Metadata = ["ring": "\(newer.version)"]
+            switch (former?[member.node]?.state, member.state) {
+            case (_, .active): context.logger.notice("\(member.node) joined the cluster", metadata: version)
+            case (_, .leaving):
+                context.logger.notice(
+                    "\(member.node) is leaving: its replicas move to the other nodes", metadata: version)
+            case (.leaving, .removed): context.logger.notice("\(member.node) left the cluster", metadata: version)
+            case (_, .removed):
+                context.logger.notice("\(member.node) was removed from the cluster", metadata: version)
+            }
+        }
+    }
+
+    // MARK: Spreading
+
+    func linkUp(_ link: LinkPeer) {
+        guard let newest else { return }
+        // A blank node that joined after the founding needs the ring to know that it is a member.
+        let isBlank = link.clusterID == .zero
+        links.send(control: .ring(isBlank ? .record(newest) : .version(newest.version)), to: link.node)
+    }
+
+    func received(version: UInt64, from node: NodeID) {
+        if let newest, newest.version > version { links.send(control: .ring(.record(newest)), to: node) }
+    }
+
+    /// One at a time: it does nothing while another one is unanswered.
+    func propose(_ command: Command, whenDone: @escaping @Sendable () -> Void = {}) {
+        guard !exchange(&isProposing, with: true) else { return }
+        leaders.call(
+            .propose(command), partition: 0,
+            callback { ring, outcome in
+                ring.isProposing = false
+                if case .applied(.done) = outcome { whenDone() }
+            })
+    }
+
+    /// The leader of partition 0 writes the initial ring to the log, which allows changes to it. After `roost recover`
+    /// it also restores a newer ring that the log has lost.
+    func ensureInLog() {
+        guard let known = newest,
+            replicas[0]?.onCore({ $0.isLeader && $0.state.ring?.version ?? 0 < known.version }) == true
+        else { return }
+        propose(Command(known.version == 1 ? withVersions(known) : known))
+    }
+
+    /// The founding record does not say what its members speak, but their links do. So a new cluster has all features
+    /// from the start, without waiting for each member's announcement.
+    private func withVersions(_ founding: Ring) -> Ring {
+        var members = founding.members
+        for place in members.indices {
+            let node = members[place].node
+            members[place].speaks = node == me ? configuration.speaks : links.speaks(node) ?? 1
+        }
+        return members == founding.members ? founding : Ring(version: founding.version + 1, members: members)
+    }
+
+    // MARK: Addresses
+
+    /// What the transport needs for handshakes and dialling.
+    var identity: LinkIdentity {
+        var others: [NodeID: String] = [:]
+        var alternatives: [NodeID: [String]] = [:]
+        let inFile = Dictionary(configuration.nodes.map { ($0.id, $0.peerAddress) }) { first, _ in first }
+        for node in links.others {
+            let addresses = addresses(of: node, inFile: inFile[node])
+            others[node] = addresses.first
+            if addresses.count > 1 { alternatives[node] = Array(addresses.dropFirst()) }
+        }
+        var identity = LinkIdentity(
+            cluster: configuration.cluster, clusterID: life.facts.founded?.clusterID ?? .zero, node: me,
+            store: life.facts.store,
+            epoch: life.facts.epoch, address: configuration.node(me)?.peerAddress ?? "", peers: others,
+            removed: (newest?.removed ?? []).filter { !links.knows($0) })
+        identity.alternatives = alternatives
+        identity.hasMoved = hasMoved
+        identity.speaks = configuration.speaks
+        return identity
+    }
+
+    /// Where a node may be, the likeliest first.
+    private func addresses(of node: NodeID, inFile file: String?) -> [String] {
+        var list = self[node]?.addresses(inFile: file) ?? file.map { [$0] } ?? []
+        if let found = announced[node] {
+            list.removeAll { $0 == found }
+            list.insert(found, at: 0)
+        }
+        return list
+    }
+
+    /// This node listens elsewhere than the ring says.
+    private var hasMoved: Bool {
+        guard let listed = self[me], let own = configuration.node(me) else { return false }
+        return listed.state != .removed && listed.peerAddress != own.peerAddress
+    }
+
+    /// A node that restarts at a new address tells the peers that would dial it, then updates the ring.
+    func found(_ node: NodeID, at address: String) {
+        let known = addresses(of: node, inFile: configuration.node(node)?.peerAddress)
+        guard links.knows(node), node != me, known.first != address else { return }
+        announced[node] = address
+        context.logger.notice("\(node): has moved", metadata: ["address": "\(address)"])
+    }
+
+    /// Records this node's address and protocol version in the ring if they have changed.
+    func announceOwn() {
+        guard life.phase == .serving, let listed = self[me], let own = configuration.node(me),
+            hasMoved || listed.state != .removed && (listed.speaks, listed.zone) != (configuration.speaks, own.zone)
+        else { return }
+        propose(Command(RingChange.move(RingMember(own, speaks: configuration.speaks))))
+    }
+}

@@ -1,0 +1,136 @@
+import DequeModule
+import RoostChat
+import RoostCore
+
+/// The users at this node, and their devices by the slots under which leaders address them.
+final class Users {
+    /// Further absent users share one `User`, so that inventing users gains nothing.
+    private static let maxAbsent = 65_536
+
+    private let life: NodeLife
+    private var present: [UserID: User] = [:]
+    /// Users without a device here. They are kept until their shares have recovered, or reconnecting would reset those.
+    private var absent: [UserID: User] = [:]
+    private let crowd: User
+    private var sweptAt: UInt64 = 0
+    private var devices: [UInt32: Device] = [:]
+    private var nextSlot: UInt32
+    private var digests = DigestHistory()
+    /// In the order in which they are due. One queue costs less than a timer for each session.
+    private var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
+    /// Those with frames from this turn.
+    private var marked: [Device] = []
+
+    init(_ life: NodeLife) {
+        self.life = life
+        crowd = User(UserID(.zero), context: life.context)
+        // Start at a random slot, so that frames for sessions from before a restart miss the new ones.
+        nextSlot = UInt32(truncatingIfNeeded: life.generator.next()) & 0x0fff_ffff
+    }
+
+    private var now: UInt64 { life.context.clock.now() }
+
+    // MARK: Users
+
+    func connected(_ id: UserID) -> User? { present[id] }
+
+    /// Any user, for their fair shares.
+    subscript(id: UserID) -> User {
+        if let user = present[id] ?? absent[id] { return user }
+        if absent.count >= Self.maxAbsent { sweep() }
+        guard absent.count < Self.maxAbsent else { return crowd }
+        let user = User(id, context: life.context)
+        absent[id] = user
+        return user
+    }
+
+    /// Runs at most once a second, because it visits every absent user.
+    func sweep() {
+        guard sweptAt == 0 || now >= sweptAt + 1_000_000_000 else { return }
+        sweptAt = now
+        absent = absent.filter { !$0.value.onCore { $0.isRested } }
+    }
+
+    // MARK: Devices
+
+    var deviceCount: Int { devices.count }
+    /// By ascending slot.
+    var allDevices: [Device] { devices.values.sorted { $0.slot < $1.slot } }
+    func device(_ slot: UInt32) -> Device? { devices[slot] }
+
+    /// Whether a leader's digest is of the sessions that are here, or were a moment ago.
+    func matches(digest: UInt64) -> Bool { digests.matches(digest, now: now) }
+
+    func takeSlot() -> UInt32 {
+        repeat { nextSlot &+= 1 } while devices[nextSlot] != nil || nextSlot == 0
+        return nextSlot
+    }
+
+    func add(_ admitted: AdmittedSession, on socket: any SessionSocket) -> Device {
+        let id = admitted.request.user
+        let user = present[id] ?? absent.removeValue(forKey: id) ?? User(id, context: life.context)
+        let device = Device(admitted, of: user, on: socket)
+        (present[id], devices[device.slot]) = (user, device)
+        digests.toggle(device.subscription.digest, now: now)
+        scheduleHeartbeat(of: device.slot)
+        return device
+    }
+
+    /// False if it is not here.
+    func remove(_ device: Device) -> Bool {
+        guard devices[device.slot] === device else { return false }
+        devices[device.slot] = nil
+        digests.toggle(device.subscription.digest, now: now)
+        let user = device.user
+        user.onCore { $0.remove(device) }
+        if !user.onCore({ $0.isConnected }) {
+            present[user.id] = nil
+            if !user.onCore({ $0.isRested }) { absent[user.id] = user }
+        }
+        return true
+    }
+
+    private func scheduleHeartbeat(of slot: UInt32) {
+        heartbeats.append((now + UInt64(life.context.configuration.timing.heartbeatSeconds) * 1_000_000_000, slot))
+    }
+
+    func sendHeartbeats() {
+        let now = now
+        while let (due, slot) = heartbeats.first, due <= now {
+            heartbeats.removeFirst()
+            guard let device = devices[slot] else { continue }
+            scheduleHeartbeat(of: slot)
+            device.onCore { $0.heartbeat() }
+        }
+    }
+
+    func stop() {
+        for user in present.values { user.onCore { $0.stop() } }
+        (present, devices, marked) = ([:], [:], [])
+    }
+
+    func checkInvariants() -> [String] {
+        var broken: [String] = []
+        for device in allDevices {
+            broken += device.onCore { $0.window.checkInvariants() }.map { "session \(device.session): \($0)" }
+            if present[device.user.id]?.onCore({ $0.has(device) }) != true {
+                broken.append("session \(device.session): not among those of its user")
+            }
+        }
+        if devices.values.reduce(0, { $0 ^ $1.subscription.digest }) != digests.current {
+            broken.append("the digest is not of the sessions that are here")
+        }
+        return broken
+    }
+
+    // MARK: The end of the turn
+
+    var hasMarked: Bool { !marked.isEmpty }
+
+    func mark(_ device: Device) {
+        marked.append(device)
+        life.needTurn()
+    }
+
+    func flush() { for device in exchange(&marked, with: []) { device.onCore { $0.flush() } } }
+}
