@@ -19,7 +19,8 @@ package struct TrustedCAs: Sendable {
         for directory in environment["SSL_CERT_DIR", default: ""].split(separator: ":").map(String.init)
         where !Self.systemPaths.contains(directory) {
             guard let names = try? FileManager.default.contentsOfDirectory(atPath: directory) else {
-                throw EnvironmentError("SSL_CERT_DIR: \(Self.unreadable(directory, expecting: "a directory"))")
+                let reason = BoundedFile.Unreadable(directory, expecting: "a directory").reason
+                throw EnvironmentError("SSL_CERT_DIR: \(directory) \(reason)")
             }
             // Such a directory may hold keys and other files too.
             for name in names { try? add(file: "\(directory)/\(name)") }
@@ -27,17 +28,13 @@ package struct TrustedCAs: Sendable {
     }
 
     package mutating func add(file path: String) throws(EnvironmentError) {
-        let bytes: Data
-        do {
-            let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: path))
-            defer { try? file.close() }
-            bytes = try file.read(upToCount: Self.maxFileBytes + 1) ?? Data()
-        } catch {
-            throw Self.unreadable(path, expecting: "a file")
+        let bytes: [UInt8]?
+        do { bytes = try BoundedFile.read(path, atMost: Self.maxFileBytes) } catch {
+            throw EnvironmentError("\(path) \(error.reason)")
         }
-        guard bytes.count <= Self.maxFileBytes else { throw EnvironmentError("\(path) is larger than 4 MiB") }
+        guard let bytes else { throw EnvironmentError("\(path) is larger than 4 MiB") }
         // PEM is ASCII. This drops byte order marks and the zeros of UTF-16, which would hide a certificate.
-        let ascii = String(decoding: [UInt8](bytes).filter { (1..<0x80).contains($0) }, as: UTF8.self)
+        let ascii = String(decoding: bytes.filter { (1..<0x80).contains($0) }, as: UTF8.self)
         let text = Array(ascii.split(whereSeparator: \.isNewline).joined(separator: "\n").utf8)
         guard !text.isEmpty, let certificates = try? NIOSSLCertificate.fromPEMBytes(text) else {
             throw EnvironmentError("\(path): no CA certificates in PEM, or a damaged one")
@@ -51,10 +48,5 @@ package struct TrustedCAs: Sendable {
         configuration.minimumTLSVersion = .tlsv12
         configuration.additionalTrustRoots = [.certificates(added)]
         return configuration
-    }
-
-    private static func unreadable(_ path: String, expecting kind: String) -> EnvironmentError {
-        let reason = access(path, R_OK) == 0 ? "it is not \(kind)" : String(cString: strerror(errno))
-        return EnvironmentError("\(path) can't be read: \(reason)")
     }
 }

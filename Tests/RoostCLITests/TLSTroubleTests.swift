@@ -2,8 +2,9 @@ import Foundation
 import NIOCore
 import NIOPosix
 import RoostClient
-import RoostServer
 import Testing
+
+@testable import RoostServer
 
 /// What a client is told of a server whose certificate it does not believe: in one line, what is wrong and what to do.
 @Suite("TLS trouble of clients", .timeLimit(.minutes(2))) struct TLSTroubleTests {
@@ -34,10 +35,12 @@ import Testing
         let files = CertificateFiles(directory: directory, name: "server")
         try files.write(
             authorityPEM: authority.certificatePEM, certificatePEM: leaf.certificatePEM, keyPEM: leaf.keyPEM)
-        let listener = try await HTTPListener.start(
-            group: Self.group, host: "127.0.0.1", port: 0, limits: Self.limits,
-            connections: ConnectionLimits(total: maxConnections),
-            tls: ListenerTLS(certificate: files.certificate, key: files.key), service: Nobodys())
+        let listener = try await HTTPListener(
+            HTTPPort(
+                host: "127.0.0.1", number: 0, limits: Self.limits,
+                connections: ConnectionLimits(total: maxConnections),
+                tls: ListenerTLS(certificate: files.certificate, key: files.key)),
+            on: Self.group, service: Nobodys())
         do {
             try await body(listener.port, files.authority)
         } catch {
@@ -112,9 +115,11 @@ import Testing
     }
 
     @Test func plainTextWhereTLSIsAsked() async throws {
-        let listener = try await HTTPListener.start(
-            group: Self.group, host: "127.0.0.1", port: 0, limits: Self.limits,
-            connections: ConnectionLimits(total: 10), service: Nobodys())
+        let listener = try await HTTPListener(
+            HTTPPort(
+                host: "127.0.0.1", number: 0, limits: Self.limits,
+                connections: ConnectionLimits(total: 10)),
+            on: Self.group, service: Nobodys())
         try await expect("it does not speak TLS", "https://127.0.0.1:\(listener.port)", caFile: nil)
         await listener.stop()
     }

@@ -139,7 +139,7 @@ import Testing
 
     @Test func aFullQueueRefuses() async throws {
         let hasher = PasswordHasher(logN: 4, threads: 1, maxQueued: 0)
-        await #expect(throws: PasswordHasher.Busy.self) { try await hasher.hash("x", for: .account(nil)) }
+        await #expect(throws: PasswordHasher.busy) { try await hasher.hash("x", for: .account(nil)) }
         await hasher.stop()
     }
 

@@ -107,7 +107,7 @@ import Testing
     @Test("A file that is removed after the cut stays in the backup")
     func lateRemoval() async throws {
         let file = FileID(.zero)
-        try await commitAltered { $0.files[file.description] = [] }
+        try await commitAltered { $0.blobs[file.description] = [] }
         let next = try await backUp { self.append(Command(FileCommand(file, .release([])))) }
         #expect(next.logs[0].prerequisites.isEmpty)
     }

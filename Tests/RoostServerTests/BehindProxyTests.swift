@@ -1,4 +1,5 @@
 import Foundation
+import Logging
 import NIOHTTP1
 import RoostModel
 import RoostNode
@@ -69,7 +70,7 @@ import Testing
         let ticket = FileTicket(purpose: .download, file: FileID(.zero), user: UserID(.zero))
         let headers: HTTPHeaders = ["host": "example.org", "x-forwarded-prefix": "/told/"]
         let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/", headers: headers)
-        let request = Request(HTTPCall(head: head))
+        let request = Request(HTTPCall(head: head), Logger(label: "test"))
         #expect(try await ticket.url(for: request, at: FakeNode()).hasPrefix("http://example.org/told/files/"))
         let node = FakeNode { $0.nodes[0].clientURL = "https://example.org/chat" }
         #expect(try await ticket.url(for: request, at: node).hasPrefix("https://example.org/chat/files/"))

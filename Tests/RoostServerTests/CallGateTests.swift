@@ -62,9 +62,9 @@ import Testing
     @Test(arguments: [false, true]) func aCallEndsWithItsClient(isReset: Bool) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let service = Endless()
-        let listener = try await HTTPListener.start(
-            group: group, host: "127.0.0.1", port: 0, limits: .patient(), connections: ConnectionLimits(total: 9),
-            service: service)
+        let listener = try await HTTPListener(
+            HTTPPort(host: "127.0.0.1", number: 0, limits: .patient(), connections: ConnectionLimits(total: 9)),
+            on: group, service: service)
         let connection = try await TestConnection.connect(port: listener.port)
         try await connection.send("GET / HTTP/1.1\r\nhost: x\r\n\r\n")
         #expect(try await service.events.next() == "began")

@@ -2,6 +2,7 @@ import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
 import RoostChat
+import RoostCore
 import RoostModel
 import Testing
 

@@ -1,5 +1,6 @@
 import NIOHTTP1
 import RoostChat
+import RoostCore
 import RoostModel
 import Testing
 

@@ -332,9 +332,9 @@ import Testing
     ) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let service = Large()
-        let listener = try await HTTPListener.start(
-            group: group, host: "127.0.0.1", port: 0, limits: limits, connections: ConnectionLimits(total: 9),
-            service: service)
+        let listener = try await HTTPListener(
+            HTTPPort(host: "127.0.0.1", number: 0, limits: limits, connections: ConnectionLimits(total: 9)),
+            on: group, service: service)
         do { try await body(service, listener) } catch { Issue.record(error) }
         await listener.stop()
         try await group.shutdownGracefully()

@@ -1,6 +1,8 @@
 import Foundation
 import NIOCore
+import RoostChat
 import RoostModel
+import RoostProtocol
 import Testing
 
 @testable import RoostServer

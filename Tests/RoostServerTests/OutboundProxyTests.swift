@@ -23,7 +23,7 @@ import Testing
 
     /// The status, or the error.
     private func get(_ url: String, by client: OutboundClient, allowPrivate: Bool = true) async -> String {
-        let request = OutboundRequest(.GET, url, timeoutMilliseconds: 300_000, allowPrivate: allowPrivate)
+        let request = OutboundRequest(method: .GET, url: url, timeoutMilliseconds: 300_000, allowPrivate: allowPrivate)
         do { return try await String(client.send(request).status) } catch { return error.description }
     }
 

@@ -24,7 +24,7 @@ import Testing
         defer { server.close(promise: nil) }
         return try await OutboundClient().send(
             OutboundRequest(
-                .GET, "http://\(host):\(server.localAddress?.port ?? 0)/", timeoutMilliseconds: timeout,
+                method: .GET, url: "http://\(host):\(server.localAddress?.port ?? 0)/", timeoutMilliseconds: timeout,
                 maxResponseBytes: 4, allowPrivate: allowPrivate))
     }
 

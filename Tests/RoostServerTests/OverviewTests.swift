@@ -5,6 +5,7 @@ import RoostChat
 import RoostCore
 import RoostModel
 import RoostNode
+import RoostProtocol
 import Testing
 
 @testable import RoostServer
@@ -89,9 +90,11 @@ import Testing
         node.state.withLockedValue { state in
             state.view.links = (0..<40_000).map { LinkInfo(node: NodeID("node-\($0)"), connected: true) }
         }
-        let text = await NodeStatus(node: node, loop: LoopMonitor(), certificates: nil).text()
-        let status = try JSONSerialization.jsonObject(with: Data(text.bytes.readableBytesView)) as? [String: Any]
-        #expect(status?.keys.sorted() == ["answered", "cluster", "metrics", "node_id", "partitions"])
+        try await TestServer.run(node: node) { server in
+            let text = await HealthRoutes(services: server.services).ownStatus()
+            let status = try JSONSerialization.jsonObject(with: Data(text.bytes.readableBytesView)) as? [String: Any]
+            #expect(status?.keys.sorted() == ["answered", "cluster", "metrics", "node_id", "partitions"])
+        }
     }
 
     @Test func fromAUserToAMessage() async throws {

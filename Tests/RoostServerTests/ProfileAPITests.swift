@@ -1,5 +1,6 @@
 import Foundation
 import NIOConcurrencyHelpers
+import RoostChat
 import RoostModel
 import RoostNode
 import Testing

@@ -1,5 +1,6 @@
 import Crypto
 import Foundation
+import RoostNode
 import Testing
 
 @testable import RoostServer
@@ -44,8 +45,7 @@ import Testing
 
     @Test("3.5: secrets are long enough") func shortSecret() throws {
         let json = #"{"issuers":[{"name":"a","issuer":"a","audience":"a","secret":"hunter2"}]}"#
-        let value = try ConfigJSONParser.parse(Array(json.utf8))
-        let error = #expect(throws: ConfigError.self) { try AuthKeys.read(value) }
+        let error = #expect(throws: ConfigError.self) { try AuthConfig(json: json) }
         #expect(error?.path == "auth.issuers[0].secret")
     }
 

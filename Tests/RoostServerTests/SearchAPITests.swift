@@ -1,6 +1,7 @@
 import NIOConcurrencyHelpers
 import NIOCore
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
 import Testing

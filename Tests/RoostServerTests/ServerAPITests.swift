@@ -1,6 +1,7 @@
 import Logging
 import NIOConcurrencyHelpers
 import NIOCore
+import RoostChat
 import RoostModel
 import RoostNode
 import Testing

@@ -1,5 +1,6 @@
 import Crypto
 import NIOConcurrencyHelpers
+import RoostChat
 import RoostModel
 import RoostNode
 import RoostProtocol
@@ -144,7 +145,7 @@ import Testing
 
     @Test(arguments: [(#"{"registration":"closed"}"#, "unauthorized"), (#"{"passwords":false}"#, "passwords_disabled")])
     func passwordsCanBeRestricted(json: String, login: String) async throws {
-        let auth = try AuthKeys.read(ConfigJSONParser.parse(Array(json.utf8)))
+        let auth = try AuthConfig(json: json)
         try await TestServer.run(node: FakeNode { $0.auth = auth }) { server in
             let body = #"{"username":"ann","password":"secret"}"#
             let ways = try await server.once("GET", "/api/auth", nil)
@@ -157,7 +158,7 @@ import Testing
     @Test func aSecretAlwaysMeansHS256() throws {
         let keys = #""secret":"\#(TestProvider.secrets[0])","algorithms":["RS256","ES256","EdDSA"]"#
         let json = #"{"issuers":[{"name":"a","issuer":"a","audience":"a",\#(keys)}]}"#
-        #expect(try AuthKeys.read(ConfigJSONParser.parse(Array(json.utf8))).issuers.map(\.algorithms) == [["HS256"]])
+        #expect(try AuthConfig(json: json).issuers.map(\.algorithms) == [["HS256"]])
     }
 
     @Test(arguments: [
@@ -167,8 +168,8 @@ import Testing
         (#""audience":"a","jwks_url":"https://a/","algorithms":["RS256","HS256"]"#, ".algorithms"),
     ])
     func aWrongIssuerIsNamed(fields: String, key: String) throws {
-        let value = try ConfigJSONParser.parse(Array(#"{"issuers":[{"name":"a","issuer":"a",\#(fields)}]}"#.utf8))
-        let error = #expect(throws: ConfigError.self) { try AuthKeys.read(value) }
+        let json = #"{"issuers":[{"name":"a","issuer":"a",\#(fields)}]}"#
+        let error = #expect(throws: ConfigError.self) { try AuthConfig(json: json) }
         #expect(error?.path == "auth.issuers[0]" + key)
     }
 }

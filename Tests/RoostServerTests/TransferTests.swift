@@ -27,13 +27,13 @@ import Testing
     private func call(_ purpose: FileTicket.Purpose, by user: UserID) async throws -> HTTPCall {
         var call = HTTPCall(head: HTTPRequestHead(version: .http1_1, method: .HEAD, uri: "/"))
         let ticket = FileTicket(purpose: purpose, file: file, user: user)
-        call.head.uri = try await ticket.url(for: Request(call), at: node)
+        call.head.uri = try await ticket.url(for: Request(call, logger), at: node)
         return call
     }
 
     @Test func anAddressExpires() async throws {
         for (purpose, seconds) in [(FileTicket.Purpose.download, 300 as Int64), (.upload, 3_600)] {
-            let request = Request(try await call(purpose, by: ada))
+            let request = Request(try await call(purpose, by: ada), logger)
             node.state.withLockedValue { $0.wall += (seconds - 1) * 1_000_000 }
             #expect(try await FileTicket.verify(request, purpose, of: file, at: node).user == ada)
             node.state.withLockedValue { $0.wall += 1_000_000 }
@@ -46,16 +46,17 @@ import Testing
     @Test func oneUserGetsFewOfTheTransfers() async throws {
         let answer = FileRead(file, for: ada).answer(.init(file: file, name: "a", type: "a/b", size: 1))
         node.state.withLockedValue { $0.onRead = { _ in answer } }
-        let table = RouteTable()
-        TransferRoutes(node: node, store: store(), limits: CallLimits(node: node)).add(to: table)
-        table.seal()
-        let service = table.service(logger)
-        // A response keeps its place until it is written.
-        var open: [Response] = []
-        for user in Array(repeating: ada, count: 17) + [bob] {
-            if case .reply(let reply) = await service.answer(try await call(.download, by: user)) { open.append(reply) }
+        try await TestServer.run(node: node) { server in
+            let routes = RouteTable([try TransferRoutes(services: server.services)]).routes
+            let router = Router(routes, behind: [.anybody: []], logger: logger)
+            // A response keeps its place until it is written.
+            var open: [Response] = []
+            for user in Array(repeating: ada, count: 17) + [bob] {
+                let answer = await router.answer(try await call(.download, by: user))
+                if case .reply(let reply) = answer { open.append(reply) }
+            }
+            #expect(open.suffix(3).map(\.status.code) == [200, 429, 200])
         }
-        #expect(open.suffix(3).map(\.status.code) == [200, 429, 200])
     }
 
     @Test func aFileThatTheCallerHasIsNotSentAgain() async throws {

@@ -3,6 +3,7 @@ import NIOConcurrencyHelpers
 import NIOCore
 import RoostModel
 import RoostNode
+import RoostProtocol
 import Testing
 
 @testable import RoostServer

@@ -3,6 +3,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
 import Testing

@@ -20,7 +20,8 @@ import Testing
 
     /// Each knob of `cluster.json`: a row with its default and its range.
     @Test func knobsHaveTheirRow() throws {
-        let knobs = try SourceTree.text("Sources/RoostServer/Configuration/ConfigKnobs.swift")
+        let knobs = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostServer/") }
+            .map { try SourceTree.text($0.path) }.filter { $0.contains("[ConfigKnob<") }.joined()
         let config = try SourceTree.text("Sources/RoostNode/ClusterConfig.swift")
         let document = try SourceTree.text("docs/configuration.md")
         let found = knobs.matches(of: /\.init\("(\w+)", \\\.(\w+), ([\d_]+)\.\.\.([\d_]+)\)/)

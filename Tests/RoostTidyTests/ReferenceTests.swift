@@ -1,8 +1,8 @@
 import Foundation
 import Testing
 
-/// The documents in `Web/reference` describe the routes and frames that the code has. `Tests/Reference/check.py`
-/// compares them with the answers of a running node.
+/// The documents in `Web/reference` describe the frames that the code has; `RouteReferenceTests` sees to the routes.
+/// `Tests/Reference/check.py` compares them with the answers of a running node.
 @Suite struct ReferenceTests {
     private static let openAPI = ["openapi.json", "admin/openapi.json"]
 
@@ -22,17 +22,6 @@ import Testing
     private func compare(_ code: Set<String>, _ described: Set<String>) {
         for item in code.subtracting(described).sorted() { Issue.record("Web/reference does not describe \(item)") }
         for item in described.subtracting(code).sorted() { Issue.record("Web/reference: there is no \(item)") }
-    }
-
-    @Test func everyRouteIsDescribed() throws {
-        let added = try lines(with: "table.", in: "RoostServer").matches(
-            of: /table\.(get|put|post|delete)\("?([^"\n]*)/)
-        let routes = added.map { "\($0.1) \($0.2.replacing(/:\w+/, with: "*"))" }
-        let besideTheTable = ["get /api/ws/*", "get /openapi.json", "get /asyncapi.json"]
-        let described = try Self.openAPI.flatMap { try object($0, "paths") }.flatMap { path, methods in
-            methods.keys.map { "\($0) \(path.replacing(/\{\w+\}/, with: "*"))" }
-        }
-        compare(Set(routes + besideTheTable), Set(described))
     }
 
     @Test func everyFrameIsDescribed() throws {

@@ -58,10 +58,10 @@ import Testing
                     "Sources/RoostServer/SignIn/IdentityProvider.swift", "Task {",
                     because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostServer/Keys/APIKeyCache.swift", "Task {",
+                    "Sources/RoostServer/Keys/APIKeyCheck.swift", "Task {",
                     because: "one read at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostServer/Cluster/NodeStatus.swift", "Task {",
+                    "Sources/RoostServer/Cluster/HealthRoutes.swift", "Task {",
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(
                     "Sources/RoostServer/Files/FileStore.swift", "Task {",

@@ -54,7 +54,7 @@ struct NodeCommand: AsyncParsableCommand {
         if exitWithParent { watchParent(drainMilliseconds: config.timing.drainMilliseconds) }
         do {
             try await NodeRunner.run(
-                config: config, node: node, join: own.join.map { JoinOptions(seed: $0) }, web: pages,
+                config: config, node: node, join: own.join, web: pages,
                 logger: logger)
         } catch {
             if error.startsAgain, Restart.isWorthwhile {

@@ -1,3 +1,5 @@
+internal import RoostModel
+
 /// Where a node listens to clients, as a URL says it: `http://host:port`, or `https://` where it speaks TLS.
 public struct ServerAddress: Sendable, Hashable, CustomStringConvertible {
     public let host: String
@@ -45,6 +47,6 @@ public struct ServerAddress: Sendable, Hashable, CustomStringConvertible {
     }
 
     /// `host:port`, as the Host header wants it.
-    public var authority: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+    public var authority: String { RoostBase.authority(host: host, port: port) }
     public var description: String { "\(isSecure ? "https" : "http")://\(authority)\(path)" }
 }

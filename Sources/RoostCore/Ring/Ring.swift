@@ -66,7 +66,7 @@ package struct RingMember: Sendable, Equatable {
     }
     package var effectiveZone: String { zone.isEmpty ? host : zone }
     package var isReachable: Bool { !node.name.isEmpty && !host.isEmpty && peerPort > 0 }
-    package var peerAddress: String { host.contains(":") ? "[\(host)]:\(peerPort)" : "\(host):\(peerPort)" }
+    package var peerAddress: String { authority(host: host, port: peerPort) }
 }
 
 extension RingMember: WireValue {

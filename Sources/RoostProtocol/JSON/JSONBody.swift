@@ -24,11 +24,17 @@ package struct JSONBody: Sendable, JSONReadable {
 
     package var names: [String] { fields.keys.sorted() }
 
+    /// Even if it is null.
+    package func has(_ name: String) -> Bool { fields[name] != nil }
+
+    /// Nil if the field is absent, or of another type.
+    package subscript<Value: JSONReadable>(name: String) -> Value? {
+        fields[name].flatMap { span in text.withUnsafeReadableBytes { Value(json: JSONNode(bytes: $0, span: span)) } }
+    }
+
     package func required<Value: JSONReadable>(_ name: StaticString) throws(FrameError) -> Value {
-        guard let span = fields[name.description] else { throw .missing(name) }
-        guard let value = text.withUnsafeReadableBytes({ Value(json: JSONNode(bytes: $0, span: span)) }) else {
-            throw .invalid(name, Value.expected)
-        }
+        guard has(name.description) else { throw .missing(name) }
+        guard let value: Value = self[name.description] else { throw .invalid(name, Value.expected) }
         return value
     }
 

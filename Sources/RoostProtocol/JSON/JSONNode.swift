@@ -6,12 +6,34 @@ package struct JSONNode {
     let bytes: UnsafeRawBufferPointer
     let span: JSONSpan
 
-    package func error(_ reason: String) -> JSONError { JSONError(offset: span.range.lowerBound, reason: reason) }
+    package var kind: JSONKind { span.kind }
 
     /// The only value of a text.
     package static func root(of bytes: UnsafeRawBufferPointer) throws(JSONError) -> Self {
         Self(bytes: bytes, span: try JSONScanner.check(bytes))
     }
+
+    /// Like `root`, for a small text that every parser must read alike, such as a token or a configuration: no key may
+    /// stand twice at any depth, and every number must be finite.
+    package static func unambiguousRoot(of bytes: UnsafeRawBufferPointer) throws(JSONError) -> Self {
+        let root = try root(of: bytes)
+        try root.checkUnambiguous(depth: 0)
+        return root
+    }
+
+    private func checkUnambiguous(depth: Int) throws(JSONError) {
+        // Each level scans its part of the text again.
+        guard depth <= 16 else { throw error("nested too deeply") }
+        guard kind != .number || Double(json: self) != nil else { throw error("the number is too large") }
+        var keys: Set<String> = []
+        for (name, value) in members ?? [] {
+            guard keys.insert(name.unquoted).inserted else { throw name.error("duplicate key \"\(name.unquoted)\"") }
+            try value.checkUnambiguous(depth: depth + 1)
+        }
+        for element in elements({ $0 }) ?? [] { try element.checkUnambiguous(depth: depth + 1) }
+    }
+
+    private func error(_ reason: String) -> JSONError { JSONError(offset: span.range.lowerBound, reason: reason) }
 
     /// The value as it is written. It shares the storage of `text`, the buffer that was scanned.
     func slice(of text: ByteBuffer) -> ByteBuffer? {

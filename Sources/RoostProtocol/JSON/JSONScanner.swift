@@ -5,10 +5,19 @@ package struct JSONError: Error, Equatable {
     package var reason: String
 }
 
+/// As a message names it.
+package enum JSONKind: String {
+    case object = "an object"
+    case array = "an array"
+    case string = "a string"
+    case number = "a number"
+    case bool = "a boolean"
+    case null
+}
+
 /// The position of a JSON value in a text, without surrounding white space.
 struct JSONSpan: Equatable {
-    enum Kind: Equatable { case object, array, string, number, bool, null }
-    var kind: Kind
+    var kind: JSONKind
     /// Bytes of the value; a string's quotes included.
     var range: Range<Int>
     /// A string with a backslash in it.

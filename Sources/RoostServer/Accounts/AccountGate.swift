@@ -1,11 +1,11 @@
 internal import NIOConcurrencyHelpers
 internal import RoostChat
-package import RoostModel
-package import RoostNode
+internal import RoostModel
+internal import RoostNode
 
 /// Caches for under a second whether an account is disabled and which tokens are revoked, because a valid signature
 /// says neither. Older knowledge is never used: while the account's partition has no leader, calls wait or get 503.
-package final class AccountGate: Sendable {
+final class AccountGate: Sendable {
     /// In microseconds from the start of the lookup, so that a revocation takes effect within a second.
     private static let lifetime: Int64 = 800_000
     private static let capacity = 4_096
@@ -26,10 +26,10 @@ package final class AccountGate: Sendable {
     private let node: any NodeService
     private let entries = NIOLockedValueBox<[UserID: Entry]>([:])
 
-    package init(node: any NodeService) { self.node = node }
+    init(node: any NodeService) { self.node = node }
 
     /// - Throws: 401 for a disabled account or one that does not exist, and for a revoked token.
-    package func check(_ caller: Caller) async throws(Problem) {
+    func check(_ caller: Caller) async throws(Problem) {
         try Self.check(caller, against: await account(caller.user))
     }
 
@@ -70,5 +70,5 @@ package final class AccountGate: Sendable {
     }
 
     /// Drops the cached entry after the account was changed through this node.
-    package func forget(_ user: UserID) { entries.withLockedValue { $0[user] = nil } }
+    func forget(_ user: UserID) { entries.withLockedValue { $0[user] = nil } }
 }

@@ -5,13 +5,17 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
+extension ServerFeature {
+    static let accounts = ServerFeature(
+        parts: [
+            AccountRoutes.self, ProfileRoutes.self, PasswordRoutes.self, UserRoutes.self, ServerUserRoutes.self,
+            AdminUserRoutes.self,
+        ], readKeys: AuthKeys.read)
+}
+
 /// `/register`, `/login`, and `/auth`, which says whether they work.
-struct AccountRoutes {
-    let node: any NodeService
-    let tokens: TokenAuthority
-    let passwords: PasswordHasher
-    let limits: CallLimits
-    let accounts: AccountGate
+struct AccountRoutes: FeaturePart {
+    let services: Services
 
     /// The body of both calls.
     struct Credentials {
@@ -25,13 +29,10 @@ struct AccountRoutes {
         }
     }
 
-    /// These need no token: they are sealed before the rest.
     func add(to table: RouteTable) {
-        table.post("/api/register") { request, context in try await register(request, context) }
-        table.post("/api/login") { request, context in try await login(request, context) }
-        table.get("/api/auth") { _, _ in ways() }
-        // Anybody can call these, so the body is limited to what a long name and password need.
-        table.seal(behind: [MemoryMiddleware(node: node, maxBytes: min(8_192, node.configuration.limits.maxHTTPBody))])
+        table.post("/api/register", .anybody) { try await register($0) }
+        table.post("/api/login", .anybody) { try await login($0) }
+        table.get("/api/auth", .anybody) { _ in ways() }
     }
 
     private func ways() -> Response {
@@ -46,30 +47,27 @@ struct AccountRoutes {
         }
     }
 
-    private func register(
-        _ request: Request, _ context: APIContext
-    ) async throws -> Response {
+    private func register(_ request: Request) async throws -> Response {
         guard node.configuration.auth.isRegistrationOpen else {
             throw Problem(.forbidden, "registration_closed", "registration is closed: ask for an account")
         }
-        try limits.admitRegistration(from: context.address)
+        try services.limits.admitRegistration(from: request.address)
         let credentials = try Credentials(request.json())
         let role = credentials.role ?? .user
         if role != .user {
             guard let token = request.bearerToken else { throw Problem.forbidden("only an admin can create admins") }
-            let caller = try await tokens.verify(token)
-            try await accounts.confirm(caller)
+            let caller = try await services.tokens.verify(token)
+            try await services.gate.confirm(caller)
             guard caller.role == .admin else { throw Problem.forbidden("only an admin can create admins") }
-            context.logger.notice(
+            request.logger.notice(
                 "audit",
                 metadata: [
-                    "by": "\(caller.user)", "from": "\(context.address.text)", "method": "POST",
+                    "by": "\(caller.user)", "from": "\(request.address.text)", "method": "POST",
                     "path": "/api/register", "what": "role=\(role.name) username=\(credentials.username)",
                 ])
         }
-        let account = try await Accounts(node: node, passwords: passwords)
-            .create(
-                username: credentials.username, password: credentials.password, role: role, from: context.address)
+        let account = try await services.accounts.create(
+            username: credentials.username, password: credentials.password, role: role, from: request.address)
         return .object {
             $0.field("message", "user \(account.username) is registered")
             $0.field("user_id", account.user.description)
@@ -77,33 +75,32 @@ struct AccountRoutes {
         }
     }
 
-    private func login(_ request: Request, _ context: APIContext) async throws -> Response {
+    private func login(_ request: Request) async throws -> Response {
         let body = try request.json()
         let credentials = try Credentials(body)
         let device = try body.device()
         let user = UsernameRules.userID(of: credentials.username)
-        let guesser = Guesser(
-            user: user, address: context.address, token: await formerToken(in: request, of: user))
-        let check = PasswordCheck(node: node, passwords: passwords, limits: limits)
-        guard let account = try await check.account(with: credentials.password, by: guesser) else { throw Self.refused }
+        let guesser = Guesser(user: user, address: request.address, token: await formerToken(in: request, of: user))
+        guard let account = try await services.accounts.account(with: credentials.password, by: guesser) else {
+            // The same for a wrong password, an unknown name and a disabled account.
+            throw Problem.unauthorized("username or password is wrong, or the account is disabled")
+        }
         let role = credentials.role ?? account.role
         guard role == .user || account.role == .admin else {
             throw Problem.forbidden("the account does not have this role")
         }
-        let issued = try await tokens.issue(to: account, role: role, device: device)
+        let issued = try await services.tokens.issue(to: account, role: role, device: device)
         return .json { $0.token(issued, of: account.user) }
     }
 
     /// The id of an earlier token for this account, if the caller presents one.
     private func formerToken(in request: Request, of user: UserID?) async -> UUID128? {
-        guard let token = request.bearerToken, let caller = try? await tokens.verify(token, evenExpired: true) else {
+        guard let token = request.bearerToken, let caller = try? await services.tokens.verify(token, evenExpired: true)
+        else {
             return nil
         }
         return caller.user == user ? caller.token.id : nil
     }
-
-    /// The same for a wrong password, an unknown name and a disabled account.
-    private static let refused = Problem.unauthorized("username or password is wrong, or the account is disabled")
 }
 
 extension JSONText {

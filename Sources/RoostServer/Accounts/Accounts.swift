@@ -4,7 +4,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// Making accounts, for users by `/register` and for operators by the admin port.
+/// Makes accounts, and sets their passwords and verifies them under the limits on guessing.
 struct Accounts: Sendable {
     /// Bytes of UTF-8.
     static let passwordLength = 1...1_024
@@ -13,6 +13,7 @@ struct Accounts: Sendable {
 
     let node: any NodeService
     let passwords: PasswordHasher
+    let limits: CallLimits
 
     /// - Parameters:
     ///   - address: who asks for it.
@@ -34,7 +35,7 @@ struct Accounts: Sendable {
         guard try await node.ask(AccountRead(user)) == nil else { throw Self.taken }
         var account = AccountRecord(
             user: user, username: UsernameRules.shown(username),
-            passwordHash: try await hash(password, for: .init(address, user)), role: role,
+            passwordHash: try await passwords.hash(password, for: .init(address, user)), role: role,
             createdAt: node.wall())
         switch await node.propose(Command(account)) {
         case .created(let at):
@@ -62,23 +63,23 @@ struct Accounts: Sendable {
         }
     }
 
-    func hash(_ password: String, for asker: PasswordHasher.Asker) async throws -> String {
-        do {
-            return try await passwords.hash(password, for: asker)
-        } catch is PasswordHasher.Busy {
-            throw Self.busy
+    /// Nil for a wrong password, an unknown name and a disabled account alike, after the same work.
+    /// - Throws: 403, 429, 503.
+    func account(with password: String, by guesser: Guesser) async throws -> AccountRecord? {
+        guard node.configuration.auth.allowsPasswords else {
+            throw Problem(.forbidden, "passwords_disabled", "passwords are turned off: sign in through the application")
         }
-    }
-
-    func isPassword(_ password: String, of account: AccountRecord?, for asker: PasswordHasher.Asker) async throws
-        -> Bool
-    {
-        guard let account else { return false }
-        do {
-            return try await passwords.verify(password, against: account.passwordHash, for: asker)
-        } catch is PasswordHasher.Busy {
-            throw Self.busy
-        }
+        guard password.utf8.count <= Self.passwordLength.upperBound else { return nil }
+        let wait = try limits.admitLogin(of: guesser)
+        var account: AccountRecord?
+        if let user = guesser.user { account = try await node.ask(AccountRead(user)) }
+        if let wait { try await Task.sleep(for: .nanoseconds(wait)) }
+        // Unknown names share one queue, so inventing names gains no extra turns.
+        let matches = try await passwords.verify(
+            password, against: account?.passwordHash, for: .init(guesser.address, account?.user))
+        if let account, matches, !account.disabled { return account }
+        if wait == nil { limits.loginFailed(of: guesser) }
+        return nil
     }
 
     /// A password would be a way in that the user's identity provider cannot close.
@@ -87,11 +88,11 @@ struct Accounts: Sendable {
     }
 
     /// Sets a password without asking for the old one, which ends all of the user's tokens.
-    func resetPassword(of account: AccountRecord, _ request: Request, _ context: APIContext) async throws -> Response {
+    func resetPassword(of account: AccountRecord, _ request: Request) async throws -> Response {
         let password: String = try request.json().required("password")
         try requirePasswords(for: account.username)
-        try require(password, of: account.role, byOperator: context.key == nil)
-        let hash = try await hash(password, for: .init(context.address, account.user))
+        try require(password, of: account.role, byOperator: request.key == nil)
+        let hash = try await passwords.hash(password, for: .init(request.address, account.user))
         try await node.apply(ChangeAccountCommand(account.user, .passwordHash(hash)))
         return .object { $0.field("status", "updated") }
     }
@@ -103,7 +104,5 @@ struct Accounts: Sendable {
         return found
     }
 
-    static let busy = Problem(
-        .serviceUnavailable, "busy", "too many passwords are being checked at the moment", retryAfterSeconds: 2)
     private static let taken = Problem(.conflict, "username_taken", "the username is taken")
 }

@@ -6,34 +6,31 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Accounts as an operator sees and makes them.
-struct AdminUserRoutes {
+struct AdminUserRoutes: FeaturePart {
     private static let maxPage: UInt32 = 1_000
     /// Enough members to tell conversations apart.
     private static let shownMembers = 3
 
-    let node: any NodeService
-    let passwords: PasswordHasher
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/admin/users") { request, _ in try await list(request) }
-        table.post("/admin/users") { request, context in try await create(request, context) }
-        table.get("/admin/users/:id") { _, context in try await show(context.id("id")) }
-        table.get("/admin/users/:id/conversations") { request, context in
-            try await conversations(request, of: context.id("id"))
-        }
-        table.post("/admin/users/:id/disable") { _, context in try await set(context.id("id"), disabled: true) }
-        table.post("/admin/users/:id/enable") { _, context in try await set(context.id("id"), disabled: false) }
-        table.post("/admin/users/:id/logout") { _, context in try await logout(context.id("id")) }
-        table.post("/admin/users/:id/password") { request, context in
-            guard let account = try await node.ask(AccountRead(context.user("id"))) else { throw Problem(.unknownUser) }
-            return try await Accounts(node: node, passwords: passwords).resetPassword(of: account, request, context)
+        table.get("/admin/users", .admin) { try await list($0) }
+        table.post("/admin/users", .admin) { try await create($0) }
+        table.get("/admin/users/:id", .admin) { try await show($0.id("id")) }
+        table.get("/admin/users/:id/conversations", .admin) { try await conversations($0, of: $0.id("id")) }
+        table.post("/admin/users/:id/disable", .admin) { try await set($0.id("id"), disabled: true) }
+        table.post("/admin/users/:id/enable", .admin) { try await set($0.id("id"), disabled: false) }
+        table.post("/admin/users/:id/logout", .admin) { try await logout($0.id("id")) }
+        table.post("/admin/users/:id/password", .admin) {
+            guard let account = try await node.ask(AccountRead($0.user("id"))) else { throw Problem(.unknownUser) }
+            return try await services.accounts.resetPassword(of: account, $0)
         }
     }
 
     /// A page by user id; a full one says where the next begins (RFC 8288).
     private func list(_ request: Request) async throws -> Response {
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? Self.maxPage
-        let after = try request.id("after", UserID.self)
+        let after = try request.query("after", as: UserID.self)
         let accounts = try await node.askAll { _ in AccountsRead(after: after, limit: limit) }
         let page = Array(accounts.joined().sorted { $0.user < $1.user }.prefix(Int(limit)))
         var response = Response.json { $0.objects(page) { $0.fields(of: $1) } }
@@ -44,12 +41,12 @@ struct AdminUserRoutes {
         return response
     }
 
-    private func create(_ request: Request, _ context: APIContext) async throws -> Response {
+    private func create(_ request: Request) async throws -> Response {
         let credentials = try AccountRoutes.Credentials(request.json())
-        context.audit.set("username=\(credentials.username) role=\(credentials.role ?? .user)")
-        let account = try await Accounts(node: node, passwords: passwords).create(
+        request.audit.set("username=\(credentials.username) role=\(credentials.role ?? .user)")
+        let account = try await services.accounts.create(
             username: credentials.username, password: credentials.password,
-            role: credentials.role ?? .user, from: context.address, byOperator: true)
+            role: credentials.role ?? .user, from: request.address, byOperator: true)
         return .object { $0.fields(of: account) }
     }
 

@@ -1,12 +1,13 @@
 internal import Foundation
 internal import NIOConcurrencyHelpers
+internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCore
 internal import RoostModel
 
 /// Hashes and verifies passwords on its own threads, because each takes tens of milliseconds and must not delay
 /// messages. The queue is bounded and fair, so a flood only slows down its sender.
-package final class PasswordHasher: Sendable {
+final class PasswordHasher: Sendable {
     /// An address; on loopback, where all clients of a proxy have the same one, an account.
     enum Asker: Hashable {
         case address(ClientAddress)
@@ -17,8 +18,9 @@ package final class PasswordHasher: Sendable {
         }
     }
 
-    /// The queue is full: 503, with a `Retry-After`.
-    struct Busy: Error {}
+    /// The queue is full.
+    static let busy = Problem(
+        .serviceUnavailable, "busy", "too many passwords are being checked at the moment", retryAfterSeconds: 2)
 
     private let pool: NIOThreadPool
     private let logN: Int
@@ -29,7 +31,7 @@ package final class PasswordHasher: Sendable {
     /// What an unknown user's password is compared with, so that both take the same time.
     private let decoy: PasswordHash
 
-    package init(logN: Int, threads: Int, maxQueued: Int) {
+    init(logN: Int, threads: Int, maxQueued: Int) {
         self.logN = logN
         waiting = NIOLockedValueBox(FairQueue(capacity: maxQueued))
         pool = NIOThreadPool(numberOfThreads: max(1, threads))
@@ -59,7 +61,7 @@ package final class PasswordHasher: Sendable {
         }
     }
 
-    package func stop() async {
+    func stop() async {
         try? await pool.shutdownGracefully()
     }
 
@@ -75,7 +77,7 @@ package final class PasswordHasher: Sendable {
                     })
             }
             guard waiting.withLockedValue({ $0.append(check, of: asker) }) != nil else {
-                return continuation.resume(throwing: Busy())
+                return continuation.resume(throwing: Self.busy)
             }
             // Runs whichever check is next in the fair queue, not necessarily this one.
             pool.submit { [self] state in

@@ -5,44 +5,39 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Token renewal, password changes and account deletion.
-struct PasswordRoutes {
-    let node: any NodeService
-    let tokens: TokenAuthority
-    let passwords: PasswordHasher
-    let limits: CallLimits
-    let accounts: AccountGate
+struct PasswordRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/api/token") { _, context in try await renew(context.caller()) }
-        table.put("/api/me/password") { request, context in try await change(request, context) }
-        table.delete("/api/me") { request, context in try await delete(request, context) }
+        table.post("/api/token", .user) { try await renew($0.caller()) }
+        table.put("/api/me/password", .user) { try await change($0) }
+        table.delete("/api/me", .user) { try await delete($0) }
     }
 
     /// Issues a token like the caller's, with a fresh lifetime.
     private func renew(_ caller: Caller) async throws -> Response {
         // Otherwise a token of minutes would buy access that the provider can never end.
         if caller.credential == .provider { throw Problem.forbidden("get a new token from your identity provider") }
-        return try await token(for: accounts.confirm(caller), caller)
+        return try await token(for: services.gate.confirm(caller), caller)
     }
 
     private func token(for account: AccountRecord, _ caller: Caller) async throws -> Response {
-        let issued = try await tokens.issue(to: account, role: caller.role, device: caller.device)
+        let issued = try await services.tokens.issue(to: account, role: caller.role, device: caller.device)
         return .json { $0.token(issued, of: caller.user) }
     }
 
     /// Revokes all of the account's tokens, and returns a new one.
-    private func change(_ request: Request, _ context: APIContext) async throws -> Response {
-        let caller = try context.caller()
+    private func change(_ request: Request) async throws -> Response {
+        let caller = try request.caller()
         let body = try request.json()
         let new: String = try body.required("new")
-        let account = try await account(of: caller, with: body.required("old"), as: "old", context)
-        let accounts = Accounts(node: node, passwords: passwords)
-        try accounts.require(new, of: account.role)
-        let hash = try await accounts.hash(new, for: .init(context.address, caller.user))
+        let account = try await account(of: caller, with: body.required("old"), as: "old", request)
+        try services.accounts.require(new, of: account.role)
+        let hash = try await services.accounts.passwords.hash(new, for: .init(request.address, caller.user))
         // Hashing is slow, and the token may have been revoked or the password reset in the meantime.
-        try await self.accounts.confirm(caller)
+        try await services.gate.confirm(caller)
         try await node.apply(ChangeAccountCommand(caller.user, .passwordHash(hash, replacing: account.passwordHash)))
-        self.accounts.forget(caller.user)
+        services.gate.forget(caller.user)
         guard let changed = try await node.ask(AccountRead(caller.user)), changed.passwordHash == hash,
             !changed.disabled
         else { throw Problem.unauthorized("the account was changed meanwhile: log in again") }
@@ -50,8 +45,8 @@ struct PasswordRoutes {
     }
 
     /// One log entry ends the account. Its leader cleans up afterwards, whatever happens to this node.
-    private func delete(_ request: Request, _ context: APIContext) async throws -> Response {
-        let caller = try context.caller()
+    private func delete(_ request: Request) async throws -> Response {
+        let caller = try request.caller()
         let body = try request.json(mayBeEmpty: true)
         let cleanup: AccountCleanup =
             switch try request.query("messages") ?? body.optional("messages") {
@@ -60,20 +55,19 @@ struct PasswordRoutes {
             default: throw Problem.invalid("messages must be keep or remove")
             }
         if let password: String = try body.optional("password") {
-            _ = try await account(of: caller, with: password, as: "password", context)
+            _ = try await account(of: caller, with: password, as: "password", request)
         }
-        try await accounts.confirm(caller)
+        try await services.gate.confirm(caller)
         try await node.apply(ChangeAccountCommand(caller.user, .deleted(cleanup)))
-        accounts.forget(caller.user)
+        services.gate.forget(caller.user)
         return .object { $0.field("status", "deleted") }
     }
 
     private func account(
-        of caller: Caller, with password: String, as field: String, _ context: APIContext
+        of caller: Caller, with password: String, as field: String, _ request: Request
     ) async throws -> AccountRecord {
-        let guesser = Guesser(user: caller.user, address: context.address, token: caller.token.id)
-        let check = PasswordCheck(node: node, passwords: passwords, limits: limits)
-        guard let account = try await check.account(with: password, by: guesser) else {
+        let guesser = Guesser(user: caller.user, address: request.address, token: caller.token.id)
+        guard let account = try await services.accounts.account(with: password, by: guesser) else {
             throw Problem.forbidden("\(field) is not the password")
         }
         return account

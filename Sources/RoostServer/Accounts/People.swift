@@ -1,4 +1,6 @@
+internal import NIOHTTP1
 internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -11,55 +13,59 @@ extension NodeService {
         return Dictionary(found.map { ($0.user, $0) }) { first, _ in first }
     }
 
-    func people(in conversations: [ConversationSnapshot]) async throws -> [UserID: Person] {
-        try await people(conversations.lazy.flatMap { $0.members.lazy.map(\.user) })
-    }
-}
-
-extension NodeService {
-    /// - Throws: 403, 404, 503.
-    func conversationAnswer(_ id: ConversationID, for user: UserID) async throws -> Response {
-        guard let conversation = try await ask(ConversationRead(id, for: user)) else {
-            throw Problem(.noConversation(id))
+    /// Checks that `guest` may add these users to a group.
+    /// - Parameter written: the users as the request named them.
+    /// - Throws: 404 naming unknown users, 403 naming those who refuse, or 503.
+    func requireWelcome(_ guest: UserID, by users: [UserID], as written: [String]) async throws {
+        func list(_ users: Set<UserID>) -> String {
+            let named = written.filter { UsernameRules.userID(named: $0).map(users.contains) ?? false }
+            return named.sorted().joined(separator: ", ")
         }
-        return try await answer(conversation)
-    }
-
-    func answer(_ conversation: ConversationSnapshot) async throws -> Response {
-        let people = try await people(in: [conversation])
-        return .json { $0.conversation(conversation, people) }
-    }
-}
-
-extension JSONText {
-    mutating func conversation(_ conversation: ConversationSnapshot, _ people: [UserID: Person]) {
-        object {
-            $0.field("id", conversation.id.description)
-            $0.field("type", conversation.type.name)
-            $0.field("name", conversation.name)
-            $0.field("avatar", conversation.avatar)
-            $0.field("ttl", conversation.ttl > 0 ? conversation.ttl : nil)
-            $0.field("created_at", Timestamps.rfc3339(conversation.createdAt))
-            $0.field("last_seq", conversation.lastSeq)
-            $0.field("member_count", Int(conversation.memberCount))
-            $0.array("members", conversation.members) { $0.member($1, people) }
-            conversation.settings.writeFields(to: &$0)
-            // Omitted while a full disk keeps the tables out of date.
-            guard let reading = conversation.reading else { return }
-            $0.field("read_seq", reading.readSeq)
-            $0.field("unread", reading.unread)
-            $0.field("mentions", reading.mentions)
-            $0.field("last_message", reading.lastMessage)
+        let welcomes = try await byPartition(users, of: \.uuid) {
+            try await ask(WelcomesRead(by: $0, of: guest), of: $1)
+        }
+        let unknown = Set(users).subtracting(welcomes.map(\.user))
+        guard unknown.isEmpty else {
+            throw Problem(.notFound, "unknown_user", "there is no such user: \(list(unknown))")
+        }
+        var refusing = Set(welcomes.filter { $0.isBlocked || $0.reachability != .everyone }.map(\.user))
+        let maybe = welcomes.filter { !$0.isBlocked && $0.reachability == .contacts }.map(\.user)
+        if !maybe.isEmpty {
+            for answer in await readAll(ContactsRead(of: guest, among: maybe)) {
+                refusing.subtract(try answer.mapError(Problem.init).get())
+            }
+        }
+        guard refusing.isEmpty else {
+            throw Problem(.forbidden, "not_allowed", "you may not add these users: \(list(refusing))")
         }
     }
 
-    mutating func member(_ member: MemberSnapshot, _ people: [UserID: Person]) {
-        object {
-            people.known(member.user).writeFields(to: &$0)
-            $0.field("role", member.role.name)
-            $0.field("delivered_seq", member.delivered)
-            $0.field("read_seq", member.read)
+    /// Before the first direct conversation of the two.
+    func requireWelcome(_ guest: UserID, by host: UserID, as written: String) async throws {
+        switch await knock(guest, at: host) {
+        case .welcome: break
+        case .refused: throw Problem(.forbidden, "not_allowed", "\(written) does not accept messages from you")
+        case .blocked: throw Problem(.blocked)
+        case .unknownUser: throw Problem(.notFound, "unknown_user", "there is no such user: \(written)")
+        case .unavailable: throw Problem(Rejection.unavailable)
         }
+    }
+
+    /// Whether `watcher` shares a conversation with the user in which the user has written.
+    /// - Throws: 503 where no partition says so, and not all have answered.
+    func isContact(_ user: UserID, of watcher: UserID) async throws -> Bool {
+        var isWhole = true
+        for answer in await readAll(ContactsRead(of: watcher, among: [user])) {
+            guard case .success(let found) = answer else {
+                isWhole = false
+                continue
+            }
+            if !found.isEmpty { return true }
+        }
+        guard isWhole else {
+            throw Problem.unavailable("the users you share conversations with cannot be looked up right now")
+        }
+        return false
     }
 }
 

@@ -5,13 +5,16 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/me`: the caller's profile.
-struct ProfileRoutes {
-    let node: any NodeService
+/// `/me` and `/settings`: the caller's profile and privacy settings.
+struct ProfileRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/me") { _, context in try await get(context.caller()) }
-        table.put("/api/me") { request, context in try await change(request, context) }
+        table.get("/api/me", .user) { try await get($0.caller()) }
+        table.put("/api/me", .user) { try await change($0) }
+        table.get("/api/settings", .user) { try await settings(of: $0.caller()) }
+        table.put("/api/settings", .user) { try await changeSettings($0, $0.caller()) }
+        table.post("/api/settings", .user) { try await changeSettings($0, $0.caller()) }
     }
 
     private func get(_ caller: Caller) async throws -> Response {
@@ -29,14 +32,32 @@ struct ProfileRoutes {
     }
 
     /// What is left out stays as it is; null removes it.
-    private func change(_ request: Request, _ context: APIContext) async throws -> Response {
+    private func change(_ request: Request) async throws -> Response {
         let body = try request.json()
         let hides: Bool? = try body.optional("hide_receipts")
-        let caller = try context.caller(calls: hides == nil ? 1 : node.callsOfAll)
+        let caller = try request.caller(calls: hides == nil ? 1 : node.callsOfAll)
         let change = try body.profileChange()
         if let hides { try await hideReceipts(hides, of: caller.user) }
         try await node.apply(ChangeAccountCommand(caller.user, .profile(change)))
         return try await get(caller)
+    }
+
+    private func settings(of caller: Caller) async throws -> Response {
+        guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
+        return .object {
+            $0.field("hide_last_seen", account.hidesLastSeen)
+            $0.field("reachable_by", "\(account.reachability)")
+        }
+    }
+
+    private func changeSettings(_ request: Request, _ caller: Caller) async throws -> Response {
+        let body = try request.json()
+        var changes: [AccountChange] = []
+        if let hides: Bool = try body.optional("hide_last_seen") { changes.append(.hidesLastSeen(hides)) }
+        if let who: Reachability = try body.optional("reachable_by") { changes.append(.reachability(who)) }
+        guard !changes.isEmpty else { throw Problem.invalid("give hide_last_seen, reachable_by or both") }
+        for change in changes { try await node.apply(ChangeAccountCommand(caller.user, change)) }
+        return try await settings(of: caller)
     }
 }
 

@@ -7,64 +7,61 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Accounts and their tokens, as an application's back end manages them.
-struct ServerUserRoutes {
-    let node: any NodeService
-    let tokens: TokenAuthority
-    let passwords: PasswordHasher
-    let gate: AccountGate
-    private var accounts: Accounts { Accounts(node: node, passwords: passwords) }
+struct ServerUserRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.put("/api/server/users/:user") { request, context in try await upsert(request, context) }
-        table.post("/api/server/tokens") { request, context in try await mint(request, context) }
+        table.put("/api/server/users/:user", .apiKey) { try await upsert($0) }
+        table.post("/api/server/tokens", .apiKey) { try await mint($0) }
         // The admin port has the same call, but back ends cannot reach that.
-        table.post("/admin/users/:id/password") { request, context in
-            guard let account = try await account(context.user("id"), context) else { throw Problem(.unknownUser) }
-            defer { gate.forget(account.user) }
-            return try await accounts.resetPassword(of: account, request, context)
+        table.post("/admin/users/:id/password", .apiKey) {
+            guard let account = try await account($0.user("id"), $0) else { throw Problem(.unknownUser) }
+            defer { services.gate.forget(account.user) }
+            return try await services.accounts.resetPassword(of: account, $0)
         }
     }
 
     /// The account, if the key of the call may manage it.
-    private func account(_ user: UserID, _ context: APIContext) async throws -> AccountRecord? {
-        let key = try context.apiKey(.write)
+    private func account(_ user: UserID, _ request: Request) async throws -> AccountRecord? {
+        let key = try request.apiKey(.write)
         let account = try await node.ask(AccountRead(user))
         if account?.role == .admin { try key.require(.admin) }
         return account
     }
 
     /// Writes only what differs, so a back end may repeat it at every sign-in without logging anybody out.
-    private func upsert(_ request: Request, _ context: APIContext) async throws -> Response {
-        let user = try context.user("user")
-        let former = try await account(user, context)
+    private func upsert(_ request: Request) async throws -> Response {
+        let user = try request.user("user")
+        let former = try await account(user, request)
         if former?.isDeleted == true {
             throw Problem(.notFound, "unknown_user", "the account was deleted, and its name cannot be used again")
         }
         let body = try request.json(mayBeEmpty: true)
         let profile = try body.profileChange()
         let disabled: Bool? = try body.optional("disabled")
-        let username = try former?.username ?? newUsername(context)
+        let username = try former?.username ?? newUsername(request)
         var changes: [AccountChange] = []
         let shown = former?.profile ?? UserProfile(name: profile.name ?? nil)
         if profile.changes(shown) { changes.append(.profile(profile)) }
         if let password: String = try body.optional("password") {
-            context.audit.set("password")
-            try accounts.requirePasswords(for: username)
-            try accounts.require(password, of: former?.role ?? .user)
-            let asker = PasswordHasher.Asker(context.address, user)
-            if try await !accounts.isPassword(password, of: former, for: asker) {
-                changes.append(.passwordHash(try await accounts.hash(password, for: asker)))
-            }
+            request.audit.set("password")
+            try services.accounts.requirePasswords(for: username)
+            try services.accounts.require(password, of: former?.role ?? .user)
+            let asker = PasswordHasher.Asker(request.address, user)
+            let passwords = services.accounts.passwords
+            var isSame = false
+            if let former { isSame = try await passwords.verify(password, against: former.passwordHash, for: asker) }
+            if !isSame { changes.append(.passwordHash(try await passwords.hash(password, for: asker))) }
         }
         if let disabled, disabled != (former?.disabled ?? false) {
-            context.audit.set("disabled=\(disabled)")
+            request.audit.set("disabled=\(disabled)")
             changes.append(.disabled(disabled))
         }
 
-        defer { gate.forget(user) }
+        defer { services.gate.forget(user) }
         if former == nil, try await !node.ensureAccount(user, username: username, name: shown.name) {
             // Somebody else created it meanwhile, perhaps as an admin's. Accounts never go, so this happens once.
-            return try await upsert(request, context)
+            return try await upsert(request)
         }
         for change in changes { try await node.apply(ChangeAccountCommand(user, change)) }
         if disabled == true { await node.revokeSessions(of: user) }
@@ -76,25 +73,25 @@ struct ServerUserRoutes {
         }
     }
 
-    private func newUsername(_ context: APIContext) throws -> String {
+    private func newUsername(_ request: Request) throws -> String {
         // An id does not tell the name that it was derived from.
-        guard let name = context.parameters["user"]?.removingPercentEncoding, UserID(name) == nil else {
+        guard let name = request.parameters["user"]?.removingPercentEncoding, UserID(name) == nil else {
             throw Problem(.unknownUser)
         }
         return AccountRecord.isExternal(name) ? name : UsernameRules.shown(name)
     }
 
-    private func mint(_ request: Request, _ context: APIContext) async throws -> Response {
-        try context.apiKey(.write)
+    private func mint(_ request: Request) async throws -> Response {
+        try request.apiKey(.write)
         let body = try request.json()
         let name: String = try body.required("user")
         let device = try body.device()
-        guard let user = UsernameRules.userID(named: name), let account = try await account(user, context) else {
+        guard let user = UsernameRules.userID(named: name), let account = try await account(user, request) else {
             throw Problem(.unknownUser)
         }
-        context.audit.set("user=\(user)")
+        request.audit.set("user=\(user)")
         guard !account.disabled else { throw Problem.forbidden("the account is disabled") }
-        let issued = try await tokens.issue(to: account, role: account.role, device: device)
+        let issued = try await services.tokens.issue(to: account, role: account.role, device: device)
         return .json { $0.token(issued, of: user) }
     }
 }

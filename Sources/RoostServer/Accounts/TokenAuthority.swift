@@ -1,16 +1,16 @@
 internal import Foundation
 internal import JWTKit
 internal import NIOCore
-package import RoostChat
-package import RoostModel
-package import RoostNode
+internal import RoostChat
+internal import RoostModel
+internal import RoostNode
 internal import RoostProtocol
 
 /// Signs and verifies access tokens: JWTs following RFC 8725, HS256 only, with the cluster's signing keys.
-package actor TokenAuthority {
-    package static let issuer = "roost"
+actor TokenAuthority {
+    static let issuer = "roost"
     /// Bytes.
-    package static let maxTokenLength = ClientToken.maxLength
+    static let maxTokenLength = ClientToken.maxLength
     /// Partition 0 is asked for an unknown key at most once in this time, microseconds.
     private static let refreshInterval: Int64 = 1_000_000
     /// How often keys are copied from the node, in microseconds.
@@ -18,9 +18,9 @@ package actor TokenAuthority {
     /// Seconds by which the clock of the node that issued a token may be ahead.
     private static let maxAhead: Int64 = 300
 
-    package struct Issued: Sendable {
-        package var token: String
-        package var expiresIn: Int
+    struct Issued: Sendable {
+        var token: String
+        var expiresIn: Int
     }
 
     private let node: any NodeService
@@ -31,7 +31,7 @@ package actor TokenAuthority {
     private var lastRefresh: Int64?
     private var lastSync: Int64?
 
-    package init(node: any NodeService) {
+    init(node: any NodeService) {
         self.node = node
         audience = node.configuration.cluster
         lifetimeSeconds = node.configuration.security.tokenLifetimeSeconds
@@ -40,7 +40,7 @@ package actor TokenAuthority {
     /// - Parameters:
     ///   - account: read from the leader, so that its generation is current.
     ///   - device: restricts the token to one device.
-    package func issue(
+    func issue(
         to account: AccountRecord, role: AccountRole, device: DeviceID? = nil
     ) async throws -> Issued {
         await sync(always: true)
@@ -61,7 +61,7 @@ package actor TokenAuthority {
     /// Checks signature and claims. `AccountGate` and the user's partition check for revocation.
     /// - Parameter evenExpired: accepts an expired token, as proof of an earlier login.
     /// - Throws: 401, or 503 if the keys are unavailable.
-    package func verify(_ token: String, evenExpired: Bool = false) async throws(Problem) -> Caller {
+    func verify(_ token: String, evenExpired: Bool = false) async throws(Problem) -> Caller {
         let bytes = Array(token.utf8)
         guard bytes.count <= Self.maxTokenLength else {
             throw .unauthorized("the token is too long: it may have \(Self.maxTokenLength) bytes")

@@ -4,27 +4,28 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostStorage
 
-/// `/users`: public profiles.
-struct UserRoutes {
+/// `/users` and `/blocks`: public profiles, and whose messages a user does not want to see.
+struct UserRoutes: FeaturePart {
     /// Users per call.
     private static let maxListed = 100
     private static let maxFound: UInt32 = 50
     /// The shortest query. With one letter, a few calls would list everybody. One Chinese character may be a name.
     private static let minBeginning = 2
 
-    let node: any NodeService
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/users") { request, context in
-            if let beginning = request.query("q") {
-                return try await find(beginning, request, context.caller(calls: node.callsOfAll))
-            }
-            return try await list(request)
-        }
+        table.get("/api/users", .user) { try await list($0) }
+        table.get("/api/blocks", .user) { try await blocked(by: $0.caller()) }
+        table.put("/api/blocks/:user", .user) { try await set($0.user("user"), true, $0.caller()) }
+        table.delete("/api/blocks/:user", .user) { try await set($0.user("user"), false, $0.caller()) }
     }
 
-    /// Looks up one user by name, or several by id.
+    /// Looks up users by the beginning of a name, by id, or one by name.
     private func list(_ request: Request) async throws -> Response {
+        if let beginning = request.query("q") {
+            return try await find(beginning, request, request.caller(calls: node.callsOfAll))
+        }
         if request.query("ids") != nil {
             let users = try request.users("ids", atMost: Self.maxListed)
             let people = try await node.people(users)
@@ -54,5 +55,20 @@ struct UserRoutes {
         }
         let found = try await node.askAll { _ in read }.joined().sorted { rank($0) < rank($1) }
         return .json { $0.value(Array(found.prefix(Int(limit)))) }
+    }
+
+    private func blocked(by caller: Caller) async throws -> Response {
+        guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
+        let people = try await node.people(account.blocked)
+        return .json { $0.value(account.blocked.compactMap { people[$0] }) }
+    }
+
+    /// Changes the account first, which stops first messages and group invitations. Safe to retry after a failure.
+    private func set(_ other: UserID, _ isBlocked: Bool, _ caller: Caller) async throws -> Response {
+        guard other != caller.user else { throw Problem.invalid("nobody can block themselves") }
+        if isBlocked, try await node.people([other]).isEmpty { throw Problem(.unknownUser) }
+        try await node.apply(ChangeAccountCommand(caller.user, isBlocked ? .block(other) : .unblock(other)))
+        try await node.apply(SetBlockedCommand(other, by: caller.user, isBlocked))
+        return .object { $0.field("status", isBlocked ? "blocked" : "unblocked") }
     }
 }

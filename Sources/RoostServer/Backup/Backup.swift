@@ -7,17 +7,14 @@ internal import RoostProtocol
 
 /// `roost backup`: copies the committed logs and the attachments of a running cluster. Decision 18 explains the order.
 package struct Backup {
-    /// Each of them costs the client's whole patience.
-    private static let maxUnreadable = 16
-
     private let client: DataClient
     private let store: BackupStore
     package private(set) var manifest: BackupManifest
-    /// Attachments that were left out because the cluster could not supply them.
-    package private(set) var unreadable: Set<String> = []
-    /// Attachments in this backup and those that it builds on.
-    private var files: Set<String> = []
+    private var blobs = BlobCopies()
     private var copies: [LogCopy]
+
+    /// Attachments that were left out because the cluster could not supply them.
+    package var unreadable: Set<String> { blobs.unreadable }
 
     /// - Parameter isFull: copy everything again, even if there is a backup to build on.
     package static func take(from client: DataClient, to store: BackupStore, isFull: Bool = false) async throws
@@ -48,13 +45,13 @@ package struct Backup {
         for (number, log) in zip(copies.indices, last.logs) {
             copies[number].log = BackupManifest.Log(lastIndex: log.lastIndex, lastMark: log.lastMark)
         }
-        files = Set(chain.flatMap(\.files.keys))
+        blobs.copied = Set(chain.blobs.keys)
         manifest.isFull = false
     }
 
     private mutating func copy() async throws {
         // The bulk first, then what came meanwhile, so that the logs can be cut almost at once.
-        try await copyFiles()
+        try await copyBlobs()
         for atOnce in [2, 8] {
             try await eachLog(atOnce: atOnce) {
                 try await $0.catchUp()
@@ -64,10 +61,11 @@ package struct Backup {
         }
         manifest.moment = Timestamps.rfc3339(Date().microseconds)
         try await eachLog(atOnce: 32) { try await $0.catchUp() }
-        try await copyFiles()
-        try await eachLog(atOnce: 8) { [files] in try await $0.finish(files: files) }
+        try await copyBlobs()
+        try await eachLog(atOnce: 8) { [blobs] in try await $0.finish(blobs: blobs.copied) }
         manifest.logs = copies.map(\.log)
-        manifest.bytes += copies.reduce(0) { $0 + $1.bytes }
+        manifest.blobs = blobs.added
+        manifest.bytes = copies.reduce(blobs.bytes) { $0 + $1.bytes }
     }
 
     private mutating func eachLog(atOnce: Int, _ body: @escaping @Sendable (inout LogCopy) async throws -> Void)
@@ -80,32 +78,9 @@ package struct Backup {
         }
     }
 
-    private mutating func copyFiles() async throws {
-        let lists = try await concurrently(manifest.cluster.partitionIDs) { [client, files] partition -> [FileRecord] in
-            var (new, page) = ([FileRecord](), [FileRecord]())
-            repeat {
-                page = try await client.ask(FilesRead(after: page.last?.id), of: partition)
-                new += page.filter { $0.stage == .stored && !files.contains($0.id.description) }
-            } while page.count == FilesRead.limit
-            return new
-        }
-        for record in lists.joined() { try await copy(record) }
-    }
-
-    private mutating func copy(_ record: FileRecord) async throws {
-        let id = record.id.description
-        guard !unreadable.contains(id) else { return }
-        do {
-            var parts: [String] = []
-            guard try await client.download(record, write: { parts.append(try await store.add($0)) }) else { return }
-            files.insert(id)
-            manifest.files[id] = parts
-            manifest.bytes += Int(record.size)
-        } catch let error as NodeRunError where error.exitCode == NodeRunError.Code.unavailable.rawValue {
-            // One lost file must not prevent all backups.
-            guard unreadable.count < Self.maxUnreadable else { throw error }
-            _ = try await client.ask(FilesRead(among: [record.id]))
-            unreadable.insert(id)
+    private mutating func copyBlobs() async throws {
+        for archive in ServerFeature.archives {
+            try await archive.backUp(manifest.cluster.partitionIDs, from: client, to: store, into: &blobs)
         }
     }
 }
@@ -141,25 +116,17 @@ private struct LogCopy: Sendable {
         }
     }
 
-    /// Another log may have been cut later than this one, and have messages whose sender or file is recorded beyond this
-    /// cut. Accounts and files depend on nothing else in the log, so their entries can be taken on their own.
-    mutating func finish(files: Set<String>) async throws {
+    /// Another log may have been cut later than this one, and have messages whose sender or blob is recorded beyond this
+    /// cut. Accounts and blobs depend on nothing else in the log, so their entries can be taken on their own.
+    mutating func finish(blobs: Set<String>) async throws {
         log.segments += try await flush(above: 0)
         var page = LogPage()
         while !page.isLast {
             page = try await client.ask(LogRead(after: page.entries.last?.index ?? log.lastIndex), of: partition)
             unwritten.entries += page.entries.filter { entry in
-                switch entry.stamped?.command {
-                case .other(is AccountRecord): true
-                case .other(let command as FileCommand):
-                    switch command.step {
-                    case .store: files.contains(command.file.description)
-                    // A message that was deleted after the cut comes back, and needs its file.
-                    case .release, .forget: !files.contains(command.file.description)
-                    default: true
-                    }
-                default: false
-                }
+                guard let command = entry.stamped?.command else { return false }
+                return command.as(AccountRecord.self) != nil
+                    || ServerFeature.archives.contains { $0.isPrerequisite(command, given: blobs) }
             }
             log.prerequisites += try await flush(above: page.isLast ? 0 : BackupStore.objectBytes)
         }

@@ -30,10 +30,15 @@ package struct BackupManifest: Codable, Sendable {
     /// By partition.
     var logs: [Log] = []
     /// The objects of each new attachment, by its id.
-    var files: [String: [String]] = [:]
+    var blobs: [String: [String]] = [:]
     package var bytes = 0
 
-    package var fileCount: Int { files.count }
+    private enum CodingKeys: String, CodingKey {
+        case format, number, previous, isFull, cluster, moment, logs, bytes
+        case blobs = "files"
+    }
+
+    package var fileCount: Int { blobs.count }
 
     fileprivate func isValid(before next: BackupManifest?) -> Bool {
         guard logs.count == cluster.partitions, number > 0, previous != nil || isFull && number == 1 else {
@@ -147,7 +152,7 @@ package struct BackupStore: Sendable {
                 return try await bucket.get(key, maxBytes: Self.maxObjectBytes).map { Data($0.readableBytesView) }
             }
             let path = "\(location)/\(key)"
-            guard try FileDirectory.exists(path) else { return nil }
+            guard try Disk.exists(path) else { return nil }
             // A pipe or a device might never end.
             let file = URL(fileURLWithPath: path).resolvingSymlinksInPath()
             let found = try file.resourceValues(forKeys: [.isRegularFileKey, .fileSizeKey])
@@ -160,7 +165,7 @@ package struct BackupStore: Sendable {
     private func write(_ data: Data, to key: String) async throws {
         try await access(key) {
             if let bucket { return try await bucket.put(key, ByteBuffer(bytes: data)) }
-            try FileDirectory.replace(URL(fileURLWithPath: "\(location)/\(key)"), with: ByteBuffer(bytes: data))
+            try Disk.replace(URL(fileURLWithPath: "\(location)/\(key)"), with: ByteBuffer(bytes: data))
         }
     }
 
@@ -174,12 +179,16 @@ extension Array<BackupManifest> {
     var chain: ArraySlice<BackupManifest> { self[(lastIndex(where: \.isFull) ?? 0)...] }
 }
 
+extension ArraySlice<BackupManifest> {
+    var blobs: [String: [String]] { Dictionary(flatMap { $0.blobs.map { ($0, $1) } }) { $1 } }
+}
+
 extension NodeRunError {
     init(accessing path: String, _ error: any Error) {
         switch error {
         case let error as NodeRunError: self = error
-        case FileDirectory.Failure.full: self.init(.cannotCreate, "\(path): the disk is full")
-        case FileDirectory.Failure.failed(let reason): self.init(.inputOutput, reason)
+        case Disk.Failure.full: self.init(.cannotCreate, "\(path): the disk is full")
+        case Disk.Failure.failed(let reason): self.init(.inputOutput, reason)
         case let error as S3Failure where error.kind == .setup: self.init(.configuration, error.description)
         case is CocoaError: self.init(.inputOutput, "\(path): \(error.localizedDescription)")
         default: self.init(.inputOutput, "\(path): \(error)")

@@ -1,4 +1,3 @@
-internal import Crypto
 internal import Foundation
 internal import NIOConcurrencyHelpers
 internal import NIOCore
@@ -76,38 +75,13 @@ package final class DataClient: Sendable {
         return results
     }
 
-    /// Passes a file to `write` in parts, and checks its digest. Returns false if it was removed in the meantime.
-    func download(_ record: FileRecord, write: (Data) async throws -> Void) async throws -> Bool {
-        var (hash, part, offset) = (SHA256(), Data(), 0)
-        while offset < record.size {
-            do {
-                let bytes = try await call("GET", "files/\(record.id)?offset=\(offset)")
-                offset += bytes.count
-                part += bytes
-            } catch let refusal as Refusal where refusal.status == 404 {
-                return false
-            }
-            guard part.count >= BackupStore.objectBytes || offset >= record.size else { continue }
-            hash.update(data: part)
-            try await write(part)
-            part = Data()
-        }
-        guard hex(hash.finalize()) == record.digest else {
-            throw NodeRunError(.unavailable, "the cluster's copy of the file \(record.id) is damaged")
-        }
-        return true
-    }
-
-    func upload(_ file: FileID, _ bytes: Data) async throws {
-        _ = try await call("PUT", "uploads/\(file)", Array(bytes))
-    }
-
     private func post<Answer: Decodable>(_ target: String, _ body: some Encodable) async throws -> Answer {
         let answer = try await call("POST", target, Array(JSONEncoder().encode(body)))
         return try JSONDecoder().decode(Answer.self, from: Data(answer))
     }
 
-    private func call(_ method: String, _ target: String, _ body: [UInt8]? = nil) async throws -> [UInt8] {
+    /// - Parameter target: below `/admin/data/`.
+    func call(_ method: String, _ target: String, _ body: [UInt8]? = nil) async throws -> [UInt8] {
         let (first, hasAnswered, restsUntil) = state.withLockedValue { $0 }
         try await Task.sleep(until: restsUntil)
         let start = ContinuousClock.now

@@ -7,19 +7,22 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
+extension ServerFeature {
+    static let backup = ServerFeature(parts: [DataRoutes.self])
+}
+
 /// `/admin/data`: what `roost backup`, `export` and `import` call. The node keeps no state for them, so they can carry on
 /// at another node at any time. Reads and commands travel in the encoding of the peer protocol.
-struct DataRoutes {
+struct DataRoutes: FeaturePart {
     /// Leaves the last command of a batch most of the call's time.
     private static let batchNanoseconds: UInt64 = 500_000_000
 
-    let node: any NodeService
-    let files: FileStore
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/admin/data/begin") { request, context in
+        table.post("/admin/data/begin", .admin) { request in
             let purpose: String = try request.json().optional("purpose") ?? ""
-            context.audit.set(String(purpose.prefix(128)))
+            request.audit.set(String(purpose.prefix(128)))
             let id = await node.view().clusterID
             guard id != .zero else { throw Problem.unavailable("the cluster is not founded yet") }
             return .object {
@@ -31,63 +34,27 @@ struct DataRoutes {
             }
         }
         // Not a GET, which a link or a URL fetcher on this machine could be made to send.
-        table.post("/admin/data/read") { request, _ in try await read(request) }
-        table.get("/admin/data/files/:id") { request, context in
-            try await read(context.id("id"), from: request.query("offset", in: 0...Int.max) ?? 0)
-        }
-        table.post("/admin/data/import") { request, _ in
-            try await apply(request.json().optional("commands") ?? [])
-        }
-        table.post("/admin/data/backed-up") { _, _ in
+        table.post("/admin/data/read", .admin, .revealing) { try await read($0) }
+        table.post("/admin/data/import", .admin) { try await apply($0.json().optional("commands") ?? []) }
+        table.post("/admin/data/backed-up", .admin) { _ in
             // A node with a full disk can still be backed up.
-            try? Data().write(to: URL(fileURLWithPath: Self.backupMark(of: node)))
+            try? Data().write(to: URL(fileURLWithPath: backupMark))
             return .object { $0.field("status", "noted") }
         }
     }
 
-    /// This route reads its body itself.
-    func addUpload(to table: RouteTable) {
-        table.put("/admin/data/uploads/:id") { _, context in
-            try await files.explainingFailures { try await files.receive(context.id("id"), from: context.body) }
-        }
-    }
-
-    private static func backupMark(of node: any NodeService) -> String {
-        (node.configuration.node(node.nodeID)?.dataDirectory ?? ".") + "/last-backup"
-    }
+    private var backupMark: String { services.dataDirectory + "/last-backup" }
 
     /// When the last backup through this node was finished.
-    static func lastBackup(at node: any NodeService) -> Date? {
-        try? FileManager.default.attributesOfItem(atPath: backupMark(of: node))[.modificationDate] as? Date
-    }
+    var lastBackup: Date? { try? FileManager.default.attributesOfItem(atPath: backupMark)[.modificationDate] as? Date }
 
     private func read(_ request: Request) async throws -> Response {
         let number = try request.query("partition", in: 0...UInt16(node.configuration.partitions - 1))
         guard let read = ReadRequest(base64URL: try request.json().optional("request") ?? "") else {
             throw Problem.invalid("request cannot be decoded: use the same version of roost as the node")
         }
-        switch read {
-        case .log, .files, .account, .accounts, .readableConversations, .archivedConversation, .archivedMessages:
-            return Self.response(
-                try await node.read(read, of: number.map { PartitionID($0) }).mapError(Problem.init).get())
-        default: throw Problem.invalid("request is not part of a backup or an export")
-        }
-    }
-
-    private func read(_ file: FileID, from offset: Int) async throws -> Response {
-        guard let record = try await node.ask(FilesRead(among: [file])).first, record.stage == .stored else {
-            throw Problem(.unknownFile)
-        }
-        guard offset < record.size else { throw Problem.invalid("offset must be below \(record.size)") }
-        return try await files.explainingFailures {
-            let range = (offset..<Int(record.size)).prefix(S3Bucket.readSize)
-            var bytes = ByteBuffer()
-            while bytes.readableBytes < range.count {
-                let rest = range.dropFirst(bytes.readableBytes)
-                bytes.writeImmutableBuffer(try await files.read(rest, of: file, for: FilePace.upkeep))
-            }
-            return Self.response(bytes)
-        }
+        guard read.isExport else { throw Problem.invalid("request is not part of a backup or an export") }
+        return .bytes(try await node.read(read, of: number.map { PartitionID($0) }).mapError(Problem.init).get())
     }
 
     /// Applies commands one after the other, as many as it has time for. All of them are safe to repeat.
@@ -104,19 +71,22 @@ struct DataRoutes {
         }
         return .object { $0.array("results", results) { $0.value($1.base64URL) } }
     }
+}
 
-    private static func response(_ bytes: ByteBuffer) -> Response {
-        Response(status: .ok, headers: ["content-type": "application/octet-stream"], body: bytes)
+extension ReadRequest {
+    fileprivate var isExport: Bool {
+        switch self {
+        case .log, .account, .accounts, .readableConversations, .archivedConversation, .archivedMessages: true
+        default: ServerFeature.archives.contains { $0.needs(self) }
+        }
     }
 }
 
 extension Command {
     fileprivate var isImport: Bool {
         switch self {
-        case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation),
-            .other(is FileCommand):
-            true
-        default: sending?.importedTime != nil
+        case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation): true
+        default: sending?.importedTime != nil || ServerFeature.archives.contains { $0.needs(self) }
         }
     }
 }

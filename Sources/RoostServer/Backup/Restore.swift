@@ -51,7 +51,7 @@ package struct Restore {
     /// Reads every object of the backup.
     package func check() async throws {
         for partition in manifest.cluster.partitionIDs { try await readLog(of: partition) { _ in } }
-        for name in chain.flatMap({ $0.files.values.joined() }) { _ = try await store.object(name) }
+        for name in chain.flatMap({ $0.blobs.values.joined() }) { _ = try await store.object(name) }
     }
 
     package func write(to own: ClusterConfig.Node, of config: ClusterConfig) async throws {
@@ -102,31 +102,17 @@ package struct Restore {
             partitions: manifest.cluster.partitions, replication: UInt16(config.replication), members: members)
         try database.saveFacts(NodeFacts(store: me.store, epoch: 1, founded: record))
 
-        let files = FileDirectory(own.dataDirectory + "/files", partitions: config.partitions, minFreeBytes: 0)
-        let parts = Dictionary(chain.flatMap { $0.files.map { ($0, $1) } }) { $1 }
+        let objects = chain.blobs
         for partition in manifest.cluster.partitionIDs {
             var replay = LogReplay(
                 partition, of: config.partitions, into: database, cacheBytes: config.durability.cacheBytes)
             try await readLog(of: partition) { try replay.append($0) }
             try replay.end(voter: me)
-            for file in replay.storedFiles {
-                if let parts = parts[file.description] { try await restore(file, from: parts, in: files) }
+            for archive in ServerFeature.archives {
+                try await archive.restore(
+                    replay, of: config.partitions, from: store, objects: objects, in: own.dataDirectory)
             }
         }
-    }
-
-    /// The node passes the file on to its holders, or to the bucket.
-    private func restore(_ file: FileID, from parts: [String], in directory: FileDirectory) async throws {
-        var draft = try await directory.makeDraft(size: 0)
-        for name in parts {
-            var bytes = ByteBuffer(bytes: try await store.object(name))
-            while bytes.readableBytes > 0,
-                let block = bytes.readSlice(length: min(bytes.readableBytes, FileDirectory.blockSize))
-            {
-                try await directory.append(block, to: &draft)
-            }
-        }
-        try await directory.keep(draft, as: file)
     }
 
     // MARK: The data directory
@@ -141,9 +127,10 @@ package struct Restore {
 
     /// Everything but what an operator prepares: certificates, mounted disks, and a link to the disk for attachments.
     private static func contents(of directory: String) -> [String] {
-        [directory, directory + "/files"].flatMap { folder in
+        let prepared = ServerFeature.archives.map(\.folder)
+        return ([directory] + prepared.map { "\(directory)/\($0)" }).flatMap { folder in
             ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted()
-                .filter { !["tls", "files", "lost+found"].contains($0) }.map { "\(folder)/\($0)" }
+                .filter { !(["tls", "lost+found"] + prepared).contains($0) }.map { "\(folder)/\($0)" }
         }
     }
 

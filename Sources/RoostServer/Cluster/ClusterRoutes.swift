@@ -4,22 +4,22 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// The cluster as this node sees it: members, partitions, links, presence; and draining it.
-struct ClusterRoutes {
-    private static let maxUsers = 1_000
-    private static let maxPage: UInt32 = 10_000
+extension ServerFeature {
+    static let cluster = ServerFeature(parts: [ClusterRoutes.self, HealthRoutes.self, MetricsRoutes.self])
+}
 
-    let node: any NodeService
-    var certificates: NodeCertificates?
+/// The cluster as this node sees it: members, partitions, links; and draining it.
+struct ClusterRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/admin/cluster") { _, _ in .json(cluster(await node.view())) }
-        table.get("/admin/partitions") { _, _ in .json(partitions(await node.view().partitions)) }
-        table.get("/admin/links") { _, _ in .json(links(await node.view().links)) }
-        table.get("/admin/presence") { request, _ in try await presence(request) }
-        table.post("/admin/leave") { request, context in try await leave(request, context.audit) }
-        table.post("/admin/remove") { request, context in try await remove(request, context.audit) }
-        table.post("/admin/drain") { _, _ in
+        table.get("/admin/cluster", .admin) { _ in .json(cluster(await node.view())) }
+        table.get("/admin/partitions", .admin) { _ in .json(partitions(await node.view().partitions)) }
+        table.get("/admin/links", .admin) { _ in .json(links(await node.view().links)) }
+        table.get("/admin/log", .admin) { _ in .json { $0.value(services.log.oldestFirst) } }
+        table.post("/admin/leave", .admin) { try await leave($0) }
+        table.post("/admin/remove", .admin) { try await remove($0) }
+        table.post("/admin/drain", .admin) { _ in
             await node.drain()
             return .object { $0.field("status", "drained") }
         }
@@ -27,18 +27,18 @@ struct ClusterRoutes {
 
     // MARK: The ring
 
-    private func leave(_ request: Request, _ audit: AuditNote) async throws -> Response {
+    private func leave(_ request: Request) async throws -> Response {
         let name = NodeID(try request.json().required("node_id") as String)
-        audit.set("node_id=\(name.name)")
+        request.audit.set("node_id=\(name.name)")
         return try answer(await node.leave(name), "leaving")
     }
 
-    private func remove(_ request: Request, _ audit: AuditNote) async throws -> Response {
+    private func remove(_ request: Request) async throws -> Response {
         let body = try request.json()
         let name = NodeID(try body.required("node_id") as String)
         // A string, because it comes from a command line.
         let force = try body.optional("force") == "true"
-        audit.set("node_id=\(name.name) force=\(force)")
+        request.audit.set("node_id=\(name.name) force=\(force)")
         return try answer(await node.remove(name, force: force), "removed")
     }
 
@@ -71,7 +71,7 @@ struct ClusterRoutes {
                 json.field("missing_entries", filling.missingEntries)
             }
             $0.field("online_devices", view.onlineDevices)
-            $0.objects("certificates", certificates?.inUse ?? []) { json, certificate in
+            $0.objects("certificates", services.certificates?.inUse ?? []) { json, certificate in
                 json.field("kind", certificate.kind)
                 json.field("valid_from", Int(certificate.leaf.starts.timeIntervalSince1970))
                 json.field("expires_at", Int(certificate.leaf.expires.timeIntervalSince1970))
@@ -151,30 +151,6 @@ struct ClusterRoutes {
             }
         }
     }
-
-    private func presence(_ request: Request) async throws -> Response {
-        let view = await node.view()
-        var users = try request.ids("user_id", UserID.self, atMost: Self.maxUsers)
-        var next: UserID?
-        if users.isEmpty {
-            let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? 1_000
-            let after = try request.id("after", UserID.self)
-            users = await node.onlineUsers(after: after, limit: Int(limit))
-            if users.count == Int(limit) { next = users.last }
-        }
-        let devices = await node.presence(of: users).sorted { ($0.user, $0.device) < ($1.user, $1.device) }
-        return .object {
-            $0.object("version") { json in
-                for part in view.presenceVersions { json.field(part.node.name, part.version) }
-            }
-            $0.field("online_devices", view.onlineDevices)
-            $0.objects("users", devices.chunked { $0.user == $1.user }) { json, group in
-                json.field("user_id", group[0].user.description)
-                json.array("devices", group) { $0.presence($1) }
-            }
-            $0.field("next_after", next)
-        }
-    }
 }
 
 extension JSONText {
@@ -200,16 +176,6 @@ extension JSONText {
                 $0.field("started_at", view.scrubStartedAt.map(Timestamps.rfc3339))
                 $0.field("last_pass_at", view.lastScrubAt.map(Timestamps.rfc3339))
             }
-        }
-    }
-
-    mutating func presence(_ view: PresenceView) {
-        object {
-            $0.field("device_id", view.device.text)
-            $0.field("node_id", view.node.name)
-            $0.field("session", view.session.description)
-            $0.field("online", view.online)
-            $0.field("since", Timestamps.rfc3339(view.since))
         }
     }
 }

@@ -1,8 +1,8 @@
 internal import NIOConcurrencyHelpers
-package import NIOCore
+internal import NIOCore
 
 /// Measures the lag of the core event loop with a task that is due every 100 ms.
-package final class LoopMonitor: Sendable {
+final class LoopMonitor: Sendable {
     private static let interval = TimeAmount.milliseconds(100)
 
     private struct Lag {
@@ -16,9 +16,9 @@ package final class LoopMonitor: Sendable {
     private let lag = NIOLockedValueBox(Lag())
     private let task = NIOLockedValueBox<RepeatedTask?>(nil)
 
-    package init() {}
+    init() {}
 
-    package func start(on loop: any EventLoop) {
+    func start(on loop: any EventLoop) {
         let due = NIOLockedValueBox(NIODeadline.now() + Self.interval)
         let repeated = loop.scheduleRepeatedTask(initialDelay: Self.interval, delay: Self.interval) { [lag] _ in
             let now = NIODeadline.now()
@@ -36,7 +36,7 @@ package final class LoopMonitor: Sendable {
         task.withLockedValue { $0 = repeated }
     }
 
-    package func stop() {
+    func stop() {
         task.withLockedValue { $0?.cancel() }
     }
 

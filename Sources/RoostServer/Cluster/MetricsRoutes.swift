@@ -5,14 +5,12 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// `/metrics`: what the node counts, and what its process costs.
-struct MetricsRoutes {
-    let node: any NodeService
-    let loop: LoopMonitor
-    var certificates: NodeCertificates?
+struct MetricsRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/metrics") { _, _ in
-            let families = await families(lag: loop.take())
+        table.get("/metrics", .admin) { _ in
+            let families = await families(lag: services.monitor.take())
             return Response(
                 status: .ok, headers: ["content-type": "text/plain; version=0.0.4; charset=utf-8"],
                 body: ByteBuffer(string: PrometheusText.write(families)))
@@ -21,7 +19,7 @@ struct MetricsRoutes {
 
     /// For the dashboard, which polls once a second.
     func recent() async -> JSONText {
-        let families = await families(lag: loop.recent())
+        let families = await families(lag: services.monitor.recent())
         return JSONText { $0.metrics(families) }
     }
 
@@ -33,7 +31,7 @@ struct MetricsRoutes {
     }
 
     private func expiries() -> MetricsView.Family? {
-        guard let all = certificates?.inUse, !all.isEmpty else { return nil }
+        guard let all = services.certificates?.inUse, !all.isEmpty else { return nil }
         return MetricsView.Family(
             name: "roost_certificate_expiry_timestamp_seconds",
             help: "When a certificate expires, in UNIX seconds.",
@@ -57,7 +55,7 @@ struct MetricsRoutes {
                 samples: [MetricsView.Sample(labels: [("version", Release.version)], value: 1)]),
             family("roost_partitions", "Partitions of the cluster.", .gauge, Double(config.partitions)),
         ]
-        let backup = DataRoutes.lastBackup(at: node)?.timeIntervalSince1970.rounded(.down) ?? 0
+        let backup = DataRoutes(services: services).lastBackup?.timeIntervalSince1970.rounded(.down) ?? 0
         families.append(
             family(
                 "roost_last_backup_timestamp_seconds", "When a backup through this node last ended, or 0.", .gauge,

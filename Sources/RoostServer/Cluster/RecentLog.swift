@@ -1,31 +1,31 @@
 internal import Foundation
-package import Logging
+internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostProtocol
 
 /// The latest notices, warnings and errors of a node, so that the dashboard can show what happened before it was opened.
-package struct RecentLog: LogHandler {
+struct RecentLog: LogHandler {
     static let maxLines = 200
     private static let maxTextBytes = 512
 
-    package var metadata: Logger.Metadata = [:]
-    package var logLevel = Logger.Level.notice
+    var metadata: Logger.Metadata = [:]
+    var logLevel = Logger.Level.notice
     private let lines = NIOLockedValueBox(CircularBuffer<JSONText>())
 
-    package init() {}
+    init() {}
 
     /// A logger that writes here as well, whatever level the operator has chosen for `logger`.
-    package func attached(to logger: Logger) -> Logger {
+    func attached(to logger: Logger) -> Logger {
         Logger(label: logger.label) { _ in MultiplexLogHandler([logger.handler, self]) }
     }
 
-    package subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
         get { metadata[key] }
         set { metadata[key] = newValue }
     }
 
-    package func log(event: LogEvent) {
+    func log(event: LogEvent) {
         let fields = metadata.merging(event.metadata ?? [:]) { $1 }.sorted { $0.key < $1.key }
         let line = JSONText.object {
             $0.field("at", microseconds: Int64(Date().timeIntervalSince1970 * 1e6))
@@ -39,12 +39,7 @@ package struct RecentLog: LogHandler {
         }
     }
 
-    func add(to table: RouteTable) {
-        table.get("/admin/log") { _, _ in
-            let oldestFirst = lines.withLockedValue { Array($0) }
-            return .json { $0.array(oldestFirst) { $0.value($1) } }
-        }
-    }
+    var oldestFirst: [JSONText] { Array(lines.value) }
 
     private static func shortened(_ text: String) -> String {
         String(decoding: text.utf8.prefix(maxTextBytes), as: UTF8.self)

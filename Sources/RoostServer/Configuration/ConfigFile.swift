@@ -1,6 +1,8 @@
 internal import Foundation
+internal import RoostHTTP
 internal import RoostModel
 package import RoostNode
+internal import RoostProtocol
 
 /// Reads `cluster.json` strictly: an unknown, missing, duplicate or out-of-range key is an error that names it.
 package enum ConfigFile {
@@ -27,17 +29,11 @@ package enum ConfigFile {
 
     /// The text of a small file, in UTF-8.
     static func read(_ path: String, atMost limit: Int) throws(ConfigError) -> [UInt8] {
-        let bytes: [UInt8]
-        do {
-            let handle = try FileHandle(forReadingFrom: URL(fileURLWithPath: path))
-            defer { try? handle.close() }
-            bytes = Array(try handle.read(upToCount: limit + 1) ?? Data())
-        } catch {
-            // Foundation's own words name neither the file nor what to do.
-            let reason = access(path, R_OK) == 0 ? "it is not a file" : String(cString: strerror(errno))
-            throw ConfigError(path: path, reason: "can't be read: \(reason)")
+        let bytes: [UInt8]?
+        do { bytes = try BoundedFile.read(path, atMost: limit) } catch {
+            throw ConfigError(path: path, reason: error.reason)
         }
-        guard bytes.count <= limit else { throw ConfigError(path: path, reason: "is larger than \(limit >> 10) KiB") }
+        guard let bytes else { throw ConfigError(path: path, reason: "is larger than \(limit >> 10) KiB") }
         return TextEncoding.utf8(from: bytes)
     }
 
@@ -48,71 +44,50 @@ package enum ConfigFile {
         _ bytes: [UInt8], name: String, directory: String, environment: [String: String] = [:],
         for reader: Reader = .node
     ) throws(ConfigError) -> ClusterConfig {
-        var value: ConfigValue
-        do {
-            value = try ConfigJSONParser.parse(bytes)
-        } catch {
-            let advice = TextEncoding.advice(for: bytes, line: error.line, column: error.column)
-            throw ConfigError(
-                path: "\(name):\(error.line):\(error.column)", reason: error.reason + (advice.map { "; \($0)" } ?? ""))
+        let references = ConfigReferences(environment: environment, directory: directory, reader: reader)
+        let config = try bytes.withUnsafeBufferPointer { text throws(ConfigError) in
+            let json: JSONNode
+            do throws(JSONError) { json = try .unambiguousRoot(of: UnsafeRawBufferPointer(text)) } catch {
+                let lines = bytes.prefix(error.offset).split(separator: 0x0a, omittingEmptySubsequences: false)
+                let advice = TextEncoding.advice(for: bytes, at: error.offset).map { "; \($0)" } ?? ""
+                throw ConfigError(
+                    path: "\(name):\(lines.count):\((lines.last?.count ?? 0) + 1)", reason: error.reason + advice)
+            }
+            return try Self.config(ConfigValue(path: "", json: json, references: references).section())
         }
-        let references = ConfigReferences(environment: environment, directory: directory)
-        if reader == .caller { value = references.withoutMissingSecrets(value) }
-        let config = try config(references.resolve(value, at: ""), directory: directory)
         try checkTogether(config, for: reader)
         return config
     }
 
-    private static func config(_ value: ConfigValue, directory: String) throws(ConfigError) -> ClusterConfig {
-        var root = try ConfigSection(value, path: "")
-        let cluster = try root.string("cluster")
-        guard isName(cluster) else { throw root.failure("cluster", nameRule) }
-        let nodes = try NodeKeys.read(try root.require("nodes"), directory: directory)
-        let replication = try root.integer("replication", in: 1...Int.max)
+    private static func config(_ root: ConfigSection) throws(ConfigError) -> ClusterConfig {
+        let cluster = try root.require("cluster").name()
+        let nodes = try NodeKeys.read(root.require("nodes"))
+        let replication = try root.require("replication").integer(in: 1...Int.max)
         guard replication <= nodes.count else {
             throw root.failure("replication", "\(replication) is more than the \(nodes.count) nodes")
         }
         var config = ClusterConfig(cluster: cluster, replication: replication, nodes: nodes)
-        config.partitions = try root.optionalInteger("partitions", in: 1...1_024) ?? config.partitions
-        config.searches = try root.optionalSwitch("search") ?? config.searches
-        if let auth = root.take("auth") { config.auth = try AuthKeys.read(auth) }
-        try HookKeys.read(&root, into: &config)
-        var warnings: [String] = []
-        try knobs(&root, "limits", ConfigKnobs.limits, &config.limits) { section, _ throws(ConfigError) in
-            guard section.take("messages_per_second_device") != nil else { return }
-            warnings.append("limits.messages_per_second_device has no effect: use limits.messages_per_second_user")
+        config.partitions = try root.take("partitions")?.integer(in: 1...1_024) ?? config.partitions
+        for feature in ServerFeature.all { try feature.readKeys(root, &config) }
+        if let limits = try root.take("limits")?.section() {
+            if limits.take("messages_per_second_device") != nil {
+                config.warnings.append(
+                    "limits.messages_per_second_device has no effect: use limits.messages_per_second_user")
+            }
+            try limits.finish(reading: ConfigKnobs.limits, into: &config.limits)
         }
-        try knobs(&root, "timing", ConfigKnobs.timing, &config.timing)
-        try knobs(&root, "files", ConfigKnobs.files, &config.files) { section, files throws(ConfigError) in
-            files.s3 = try S3Keys.read(&section)
-        }
-        try knobs(&root, "push", [], &config.push, rest: PushKeys.read)
-        config.warnings += PushKeys.warnings(about: config.push)
-        try knobs(&root, "durability", ConfigKnobs.durability, &config.durability)
-        try knobs(&root, "security", ConfigKnobs.security, &config.security) { section, security throws(ConfigError) in
-            try SecurityKeys.read(&section, &security, directory: directory)
+        try root.take("timing")?.section().finish(reading: ConfigKnobs.timing, into: &config.timing)
+        try root.take("durability")?.section().finish(reading: ConfigKnobs.durability, into: &config.durability)
+        if let security = try root.take("security")?.section() {
+            try SecurityKeys.read(security, into: &config.security)
+            try security.finish(reading: ConfigKnobs.security, into: &config.security)
         }
         try root.finish()
-        config.warnings += warnings + NodeKeys.warnings(about: nodes)
+        config.warnings += NodeKeys.warnings(about: nodes)
         if config.security.certificates == nil, nodes.allSatisfy({ isLoopback($0.host) }) {
             config.security.localAuthority = LocalAuthority.directory(of: nodes)
         }
         return config
-    }
-
-    private static func knobs<Section>(
-        _ root: inout ConfigSection, _ key: String, _ knobs: [ConfigKnob<Section>], _ target: inout Section,
-        rest: (inout ConfigSection, inout Section) throws(ConfigError) -> Void = { (_, _) throws(ConfigError) in }
-    ) throws(ConfigError) {
-        guard let value = root.take(key) else { return }
-        var section = try ConfigSection(value, path: root.keyPath(key))
-        for knob in knobs {
-            if let number = try section.optionalInteger(knob.key, in: knob.range) {
-                target[keyPath: knob.property] = number
-            }
-        }
-        try rest(&section, &target)
-        try section.finish()
     }
 
     /// Checks constraints between settings.
@@ -143,11 +118,6 @@ package enum ConfigFile {
 
     package static func isName(_ text: String) -> Bool { DeviceID(text) != nil }
     package static func isZone(_ text: String) -> Bool { text.utf8.count <= 64 }
-
-    static func absolute(_ path: String, in directory: String) -> String {
-        let base = URL(fileURLWithPath: directory, isDirectory: true)
-        return URL(fileURLWithPath: path, relativeTo: base).standardizedFileURL.path
-    }
 
     /// A host as operators write it, where an IPv6 address may have brackets. Nil if it is none.
     package static func host(from text: String) -> String? {

@@ -84,17 +84,6 @@ package enum ConfigKnobs {
         ]
     }
 
-    package static var files: [ConfigKnob<ClusterConfig.Files>] {
-        [
-            .init("max_file_bytes", \.maxFileBytes, 0...4_294_967_296),
-            .init("bytes_per_day_user", \.bytesPerDayUser, 0...1_099_511_627_776),
-            .init("bytes_per_second", \.bytesPerSecond, 1_048_576...4_294_967_296),
-            .init("min_free_bytes", \.minFreeBytes, 0...1_125_899_906_842_624),
-            .init("unused_seconds", \.unusedSeconds, 1...31_536_000),
-            .init("sweep_seconds", \.sweepSeconds, 1...86_400),
-        ]
-    }
-
     package static var durability: [ConfigKnob<ClusterConfig.Durability>] {
         [
             .init("gather_us", \.gatherMicroseconds, 0...100_000),

@@ -5,6 +5,13 @@ struct ConfigReferences {
     let environment: [String: String]
     /// What relative paths are relative to.
     let directory: String
+    let reader: ConfigFile.Reader
+
+    private let reference = /(\$?)\$\{(\s*[\w.-]+\s*(?:[:?=](?:\$\{\w+\}|[^}])*)?)\}/
+    /// What other tools would fill in.
+    private let placeholder = /\$[A-Z_][A-Z0-9_]*|\$\(.+\)|\$?\{\{.+\}\}|\$\w+\{.+\}|\{[\w.$\/-]+\}|%\w+%|<[\w -]+>/
+    /// Where other tools would fetch a secret.
+    private let secretsPlace = /\$?(env|file|vault):.+|[a-z+]{2,}:\/\/.+|\/(run|etc|var|mnt|opt|srv|home|secrets?)\/.+/
 
     private static let maxFileBytes = 65_536
     private static let forms = "write ${NAME} for an environment variable, or ${file:PATH} for a file"
@@ -27,70 +34,41 @@ struct ConfigReferences {
     }
 
     /// - Parameter path: of the value, for messages.
-    func resolve(_ value: ConfigValue, at path: String) throws(ConfigError) -> ConfigValue {
-        switch value {
-        case .object(let members):
-            return .object(
-                try members.map { member throws(ConfigError) in
-                    let path = path.isEmpty ? member.key : "\(path).\(member.key)"
-                    return .init(key: member.key, value: try resolve(member.value, at: path))
-                })
-        case .array(let values):
-            return .array(
-                try values.indices.map { index throws(ConfigError) in
-                    try resolve(values[index], at: "\(path)[\(index)]")
-                })
-        case .string(let text): return .string(try resolve(text, at: path))
-        case .integer, .number, .bool, .null: return value
-        }
-    }
-
-    /// The file without those parts that hold secrets which cannot be had here.
-    func withoutMissingSecrets(_ value: ConfigValue) -> ConfigValue {
-        guard case .object(let members) = value else { return value }
-        let secret = ["auth", "hooks", "before_send", "files", "push", "admin_token", "admin_tokens"]
-        return .object(
-            members.compactMap { member in
-                if member.key == "security" {
-                    return .init(key: member.key, value: withoutMissingSecrets(member.value))
-                }
-                return secret.contains(member.key) && (try? resolve(member.value, at: member.key)) == nil ? nil : member
-            })
-    }
-
-    private func resolve(_ text: String, at path: String) throws(ConfigError) -> String {
-        guard !Self.isPlaceholder(text, at: path) else {
-            throw ConfigError(path: path, reason: "is a placeholder that nothing has filled in: \(Self.forms)")
+    func resolve(_ text: String, isSecret: Bool, at path: String) throws(ConfigError) -> String {
+        // Taken as it stands, it would be a secret that anybody can guess.
+        guard text.wholeMatch(of: placeholder) == nil, !isSecret || text.wholeMatch(of: secretsPlace) == nil else {
+            throw Self.failure("is a placeholder that nothing has filled in: \(Self.forms)", at: path)
         }
         return try expand(text[...], at: path)
     }
 
-    /// What other tools would fill in. Taken as it stands, it would be a secret that anybody can guess.
-    private static func isPlaceholder(_ text: String, at path: String) -> Bool {
-        let anywhere = /\$[A-Z_][A-Z0-9_]*|\$\(.+\)|\$?\{\{.+\}\}|\$\w+\{.+\}|\{[\w.$\/-]+\}|%\w+%|<[\w -]+>/
-        let source = /\$?(env|file|vault):.+|[a-z+]{2,}:\/\/.+|\/(run|etc|var|mnt|opt|srv|home|secrets?)\/.+/
-        let isSecret = path.contains(/(admin_token(s\..+)?|secret(\[\d+\])?|(access|secret)_key|session_token)$/)
-        return text.wholeMatch(of: anywhere) != nil || isSecret && text.wholeMatch(of: source) != nil
+    func absolute(_ path: String) -> String {
+        let base = URL(fileURLWithPath: directory, isDirectory: true)
+        return URL(fileURLWithPath: path, relativeTo: base).standardizedFileURL.path
+    }
+
+    private static func failure(_ reason: String, at path: String) -> ConfigError {
+        ConfigError(path: path, reason: reason, isUnresolved: true)
     }
 
     private func expand(_ text: Substring, at path: String) throws(ConfigError) -> String {
         var (result, rest) = ("", text)
-        while let match = rest.firstMatch(of: /(\$?)\$\{(\s*[\w.-]+\s*(?:[:?=](?:\$\{\w+\}|[^}])*)?)\}/) {
+        while let match = rest.firstMatch(of: reference) {
             result += rest[..<match.range.lowerBound]
             result += match.1.isEmpty ? try content(of: match.2, at: path) : "${\(match.2)}"
             rest = rest[match.range.upperBound...]
         }
-        guard !rest.hasPrefix("${") else { throw ConfigError(path: path, reason: "has an open ${: \(Self.forms)") }
+        guard !rest.hasPrefix("${") else { throw Self.failure("has an open ${: \(Self.forms)", at: path) }
         return result + rest
     }
 
     private func content(of reference: Substring, at path: String) throws(ConfigError) -> String {
-        func failure(_ reason: String) -> ConfigError { ConfigError(path: path, reason: reason) }
+        func failure(_ reason: String) -> ConfigError { Self.failure(reason, at: path) }
         let source: String
         let content: String
         if reference.hasPrefix("file:") {
             // systemd gives the place of its credentials in a variable.
-            source = ConfigFile.absolute(try expand(reference.dropFirst(5), at: path), in: directory)
+            source = absolute(try expand(reference.dropFirst(5), at: path))
             do {
                 content = String(decoding: try ConfigFile.read(source, atMost: Self.maxFileBytes), as: UTF8.self)
             } catch {

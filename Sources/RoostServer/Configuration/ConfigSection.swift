@@ -1,79 +1,49 @@
-/// An object of the file with the path that leads to it. Keys are taken one by one; what is left at `finish()` is
-/// unknown.
-struct ConfigSection {
-    let path: String
-    private var members: [ConfigValue.Member]
+internal import RoostProtocol
 
-    init(_ value: ConfigValue, path: String) throws(ConfigError) {
-        guard case .object(let members) = value else {
-            throw ConfigError(
-                path: path.isEmpty ? "cluster.json" : path, reason: "must be an object, not \(value.kind)")
-        }
+/// An object of the file. Keys are taken one by one; what is left at `finish()` is unknown.
+final class ConfigSection {
+    let path: String
+    private let references: ConfigReferences
+    private var members: [(key: String, json: JSONNode)]
+
+    init(path: String, _ references: ConfigReferences, _ members: [(String, JSONNode)]) {
         self.path = path
+        self.references = references
         self.members = members
     }
 
-    func keyPath(_ key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
+    /// Those that have not been taken.
+    var keys: [String] { members.map(\.key) }
 
-    func failure(_ key: String, _ reason: String) -> ConfigError { ConfigError(path: keyPath(key), reason: reason) }
+    private func path(of key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
+    func failure(_ key: String, _ reason: String) -> ConfigError { ConfigError(path: path(of: key), reason: reason) }
 
-    mutating func take(_ key: String) -> ConfigValue? {
+    func take(_ key: String) -> ConfigValue? {
         guard let index = members.firstIndex(where: { $0.key == key }) else { return nil }
-        return members.remove(at: index).value
+        return ConfigValue(path: path(of: key), json: members.remove(at: index).json, references: references)
     }
 
-    mutating func require(_ key: String) throws(ConfigError) -> ConfigValue {
+    func require(_ key: String) throws(ConfigError) -> ConfigValue {
         guard let value = take(key) else { throw failure(key, "is missing") }
         return value
     }
 
-    mutating func string(_ key: String) throws(ConfigError) -> String {
-        guard let text = try optionalString(key) else { throw failure(key, "is missing") }
-        return text
-    }
-
-    mutating func optionalString(_ key: String) throws(ConfigError) -> String? {
-        guard let value = take(key) else { return nil }
-        guard case .string(let text) = value else { throw failure(key, "must be a string, not \(value.kind)") }
-        return text
-    }
-
-    mutating func optionalHost(_ key: String) throws(ConfigError) -> String? {
-        guard let text = try optionalString(key) else { return nil }
-        guard let host = ConfigFile.host(from: text) else { throw failure(key, ConfigFile.hostRule) }
-        return host
-    }
-
-    mutating func optionalBool(_ key: String) throws(ConfigError) -> Bool? {
-        guard let value = take(key) else { return nil }
-        guard case .bool(let flag) = value else { throw failure(key, "must be true or false") }
-        return flag
-    }
-
-    mutating func optionalSwitch(_ key: String) throws(ConfigError) -> Bool? {
-        guard let mode = try optionalString(key) else { return nil }
-        guard mode == "on" || mode == "off" else { throw failure(key, "must be \"on\" or \"off\"") }
-        return mode == "on"
-    }
-
-    mutating func integer(_ key: String, in range: ClosedRange<Int>) throws(ConfigError) -> Int {
-        try check(try require(key), key, range)
-    }
-
-    mutating func optionalInteger(_ key: String, in range: ClosedRange<Int>) throws(ConfigError) -> Int? {
-        guard let value = take(key) else { return nil }
-        return try check(value, key, range)
-    }
-
-    private func check(_ value: ConfigValue, _ key: String, _ range: ClosedRange<Int>) throws(ConfigError) -> Int {
-        guard case .integer(let number) = value else {
-            if case .number = value { throw failure(key, "must be a whole number") }
-            throw failure(key, "must be a number, not \(value.kind)")
+    /// Reads a part that may hold secrets. A command that only calls nodes does without it if they cannot be had here.
+    func confidential<Part>(_ key: String, _ read: (ConfigValue) throws(ConfigError) -> Part) throws(ConfigError)
+        -> Part?
+    {
+        do { return try take(key).map(read) } catch {
+            guard error.isUnresolved, references.reader == .caller else { throw error }
+            return nil
         }
-        guard range.contains(number) else {
-            throw failure(key, "\(number) is not within \(range.lowerBound) to \(range.upperBound)")
+    }
+
+    /// For a section whose other keys are all numbers.
+    func finish<Settings>(reading knobs: [ConfigKnob<Settings>], into settings: inout Settings) throws(ConfigError) {
+        for knob in knobs {
+            if let number = try take(knob.key)?.integer(in: knob.range) { settings[keyPath: knob.property] = number }
         }
-        return number
+        try finish()
     }
 
     /// Every key must have been taken by now.

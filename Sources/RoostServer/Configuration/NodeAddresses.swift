@@ -25,14 +25,9 @@ extension ClusterConfig.Node {
         return Self.url(isOwn ? host : security.adminHost, adminPort, isSecure: security.adminCertificate != nil)
     }
 
-    /// `host:port`, with brackets around an IPv6 address.
-    static func authority(_ host: String, _ port: Int) -> String {
-        host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
-    }
-
     private static func url(_ host: String, _ port: Int, isSecure: Bool) -> String {
         let host = !isWildcard(host) ? host : host.contains(":") ? "::1" : "127.0.0.1"
-        return "\(isSecure ? "https" : "http")://\(authority(host, port))"
+        return "\(isSecure ? "https" : "http")://\(authority(host: host, port: port))"
     }
 
     /// The path of `client_url`, such as `/chat`; empty if it has none.

@@ -5,17 +5,15 @@ internal import RoostNode
 
 /// Reads `nodes`.
 enum NodeKeys {
-    static func read(_ value: ConfigValue, directory: String) throws(ConfigError) -> [ClusterConfig.Node] {
-        guard case .array(let values) = value else {
-            throw ConfigError(path: "nodes", reason: "must be an array, not \(value.kind)")
-        }
+    static func read(_ value: ConfigValue) throws(ConfigError) -> [ClusterConfig.Node] {
+        let values = try value.array()
         guard (1...Ring.maxMembers).contains(values.count) else {
-            throw ConfigError(path: "nodes", reason: "must be 1 to \(Ring.maxMembers) nodes")
+            throw value.failure("must be 1 to \(Ring.maxMembers) nodes")
         }
         var nodes: [ClusterConfig.Node] = []
-        for (index, value) in values.enumerated() {
-            var section = try ConfigSection(value, path: "nodes[\(index)]")
-            let node = try node(&section, directory: directory)
+        for value in values {
+            let section = try value.section()
+            let node = try node(section)
             try section.finish()
             try checkDistinct(node, from: nodes, section)
             nodes.append(node)
@@ -36,32 +34,25 @@ enum NodeKeys {
         }
     }
 
-    private static func node(_ section: inout ConfigSection, directory: String) throws(ConfigError)
-        -> ClusterConfig.Node
-    {
-        let id = try section.string("id")
-        guard ConfigFile.isName(id) else { throw section.failure("id", ConfigFile.nameRule) }
-        guard let host = try section.optionalHost("host") else { throw section.failure("host", "is missing") }
-        let ports = 1...65_535
-        let client = try section.integer("client_port", in: ports)
-        let peer = try section.integer("peer_port", in: ports)
-        let admin = try section.integer("admin_port", in: ports)
-        let data = try section.string("data_dir")
-        guard !data.isEmpty, !data.utf8.contains(0) else { throw section.failure("data_dir", "must be a path") }
+    private static func node(_ section: ConfigSection) throws(ConfigError) -> ClusterConfig.Node {
+        func port(_ key: String) throws(ConfigError) -> Int { try section.require(key).integer(in: 1...65_535) }
+        let (id, host) = try (section.require("id").name(), section.require("host").host())
+        let (client, peer, admin) = try (port("client_port"), port("peer_port"), port("admin_port"))
+        let data = try section.require("data_dir")
         var node = ClusterConfig.Node(
             id: NodeID(id), host: host, clientPort: client, peerPort: peer, adminPort: admin,
-            dataDirectory: ConfigFile.absolute(data, in: directory))
+            dataDirectory: try data.absolutePath())
         // A directory that is in use stays in use, however odd its name.
         if !FileManager.default.fileExists(atPath: node.dataDirectory) {
-            do { try LocalPath.check(data, for: "is") } catch { throw section.failure("data_dir", error.message) }
+            let written = try data.string()
+            do { try LocalPath.check(written, for: "is") } catch { throw data.failure(error.message) }
         }
-        node.listenHost = try section.optionalHost("listen_host")
-        if let url = try section.optionalString("client_url") {
-            node.clientURL = ClusterConfig.Node.clientURL(from: url)
-            guard node.clientURL != nil else { throw section.failure("client_url", ClusterConfig.Node.clientURLRule) }
+        node.listenHost = try section.take("listen_host")?.host()
+        if let url = section.take("client_url") {
+            node.clientURL = ClusterConfig.Node.clientURL(from: try url.string())
+            guard node.clientURL != nil else { throw url.failure(ClusterConfig.Node.clientURLRule) }
         }
-        node.zone = try section.optionalString("zone") ?? ""
-        guard ConfigFile.isZone(node.zone) else { throw section.failure("zone", ConfigFile.zoneRule) }
+        node.zone = try section.take("zone")?.string(ConfigFile.zoneRule, ConfigFile.isZone) ?? ""
         return node
     }
 
@@ -83,7 +74,7 @@ enum NodeKeys {
         let ports = [("client_port", node.clientPort), ("peer_port", node.peerPort), ("admin_port", node.adminPort)]
         for (key, port) in ports {
             if let other = taken[port] { throw section.failure(key, "\(port) is also \(other)") }
-            taken[port] = section.keyPath(key)
+            taken[port] = "\(section.path).\(key)"
         }
     }
 

@@ -6,27 +6,20 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Conversations as an operator sees them.
-struct AdminConversationRoutes {
-    let node: any NodeService
+struct AdminConversationRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/admin/conversations/:id") { request, context in
-            try await conversation(context.id("id"), after: request.id("after", UserID.self))
-        }
-        table.get("/admin/conversations/:id/messages") { request, context in
-            try await messages(request, context.id("id"))
-        }
-        table.post("/admin/conversations/:id/members") { request, context in
-            try await changeMembers(request, context.id("id"), context)
-        }
+        table.get("/admin/conversations/:id", .admin) { try await conversation($0, $0.id("id")) }
+        table.get("/admin/conversations/:id/messages", .admin) { try await messages($0, $0.id("id")) }
+        table.post("/admin/conversations/:id/members", .admin) { try await changeMembers($0, $0.id("id")) }
     }
 
     /// An operator may do what the owner may, and also demote the owner. Users' settings for who may add them do not
     /// apply.
-    private func changeMembers(_ request: Request, _ id: ConversationID, _ context: APIContext) async throws -> Response
-    {
+    private func changeMembers(_ request: Request, _ id: ConversationID) async throws -> Response {
         let (written, users, action) = try request.json().membersChange(atMost: node.configuration.limits.maxMembers)
-        context.audit.set("action=\(action.name) users=\(users.map(\.description).joined(separator: ","))")
+        request.audit.set("action=\(action.name) users=\(users.map(\.description).joined(separator: ","))")
         let people = try await node.people(users)
         let unknown = written.filter { name in
             let person = UsernameRules.userID(named: name).flatMap { people[$0] }
@@ -73,8 +66,8 @@ struct AdminConversationRoutes {
         }
     }
 
-    private func conversation(_ id: ConversationID, after: UserID?) async throws -> Response {
-        guard let found = try await node.ask(CursorsRead(in: id, after: after)) else {
+    private func conversation(_ request: Request, _ id: ConversationID) async throws -> Response {
+        guard let found = try await node.ask(CursorsRead(in: id, after: request.query("after", as: UserID.self))) else {
             throw Problem(.unknownConversation)
         }
         let snapshot = found.conversation

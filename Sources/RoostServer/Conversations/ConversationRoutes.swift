@@ -5,32 +5,29 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
+extension ServerFeature {
+    static let conversations = ServerFeature(
+        parts: [ConversationRoutes.self, ConversationSettingsRoutes.self, AdminConversationRoutes.self])
+}
+
 /// `/conversations`: making them, listing them, and who belongs to them.
-struct ConversationRoutes {
+struct ConversationRoutes: FeaturePart {
     private static let maxMembersPage: UInt32 = 1_000
 
-    let node: any NodeService
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/api/conversations") { request, context in try await create(request, context) }
-        table.get("/api/conversations") { request, context in
-            try await list(request, context)
-        }
-        table.get("/api/conversations/:id") { _, context in
-            try await node.conversationAnswer(context.id("id"), for: context.caller().user)
-        }
-        table.get("/api/conversations/:id/members") { request, context in
-            try await members(request, context.id("id"), context.caller())
-        }
-        table.post("/api/conversations/:id/members") { request, context in
-            try await change(request, context.id("id"), context)
-        }
+        table.post("/api/conversations", .user) { try await create($0) }
+        table.get("/api/conversations", .user) { try await list($0) }
+        table.get("/api/conversations/:id", .user) { try await node.answer($0.id("id"), for: $0.caller().user) }
+        table.get("/api/conversations/:id/members", .user) { try await members($0, $0.id("id"), $0.caller()) }
+        table.post("/api/conversations/:id/members", .user) { try await change($0, $0.id("id")) }
     }
 
     /// Each member is a row on every replica.
     private static func calls(changing members: Int) -> Int { 1 + members / 2 }
 
-    private func create(_ request: Request, _ context: APIContext) async throws -> Response {
+    private func create(_ request: Request) async throws -> Response {
         let body = try request.json()
         // A typo would silently create the wrong conversation.
         if let unknown = body.names.first(where: { !["id", "type", "name", "user_ids"].contains($0) }) {
@@ -39,7 +36,7 @@ struct ConversationRoutes {
         let type: ConversationType = try body.required("type")
         let name = try body.changedName() ?? nil
         let written: [String] = try body.optional("user_ids") ?? []
-        let caller = try context.caller(calls: Self.calls(changing: written.count))
+        let caller = try request.caller(calls: Self.calls(changing: written.count))
         let listed = try users(written, "user_ids", atMost: node.configuration.limits.maxMembers)
         let others = listed.filter { $0 != caller.user }
         let id = try await conversationID(body.optional("id"), type, caller.user, others)
@@ -56,7 +53,7 @@ struct ConversationRoutes {
         guard case .conversation(var made) = try await node.apply(command) else {
             throw Problem(Rejection.unavailable)
         }
-        guard made.lastSeq == 0 else { return try await node.conversationAnswer(id, for: caller.user) }
+        guard made.lastSeq == 0 else { return try await node.answer(id, for: caller.user) }
         made.reading = ReadingState(readSeq: 0, unread: 0, mentions: 0, lastMessage: nil)
         return try await node.answer(made)
     }
@@ -88,12 +85,12 @@ struct ConversationRoutes {
     private static let membersPerCall = 32
 
     /// One page, most recently active first. Partitions return only positions; details are read just for this page.
-    private func list(_ request: Request, _ context: APIContext) async throws -> Response {
-        let caller = try context.caller(calls: node.callsOfAll)
+    private func list(_ request: Request) async throws -> Response {
+        let caller = try request.caller(calls: node.callsOfAll)
         let page = try await node.conversationPage(request, of: caller.user)
         let conversations = try await node.conversations(page.places.map(\.conversation), for: caller.user)
         let members = conversations.reduce(0) { $0 + $1.members.count }
-        context.limits?.charge(caller.user, calls: members / Self.membersPerCall)
+        request.limits?.charge(caller.user, calls: members / Self.membersPerCall)
         let people = try await node.people(in: conversations)
         return .object {
             $0.array("conversations", conversations) { $0.conversation($1, people) }
@@ -103,7 +100,7 @@ struct ConversationRoutes {
 
     private func members(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxMembersPage) ?? Self.maxMembersPage
-        let after = try request.id("after", UserID.self)
+        let after = try request.query("after", as: UserID.self)
         guard let members = try await node.ask(MembersRead(of: id, for: caller.user, after: after, limit: limit)) else {
             throw Problem(.noConversation(id))
         }
@@ -114,9 +111,9 @@ struct ConversationRoutes {
         }
     }
 
-    private func change(_ request: Request, _ id: ConversationID, _ context: APIContext) async throws -> Response {
+    private func change(_ request: Request, _ id: ConversationID) async throws -> Response {
         let (written, users, action) = try request.json().membersChange(atMost: node.configuration.limits.maxMembers)
-        let caller = try context.caller(calls: Self.calls(changing: written.count))
+        let caller = try request.caller(calls: Self.calls(changing: written.count))
         if action == .add {
             try await node.requireWelcome(caller.user, by: users.filter { $0 != caller.user }, as: written)
         }
@@ -134,53 +131,5 @@ extension JSONBody {
         let users = try users(written, "user_ids", atMost: limit)
         guard !users.isEmpty else { throw Problem.invalid("user_ids must name at least one user") }
         return (written, users, action)
-    }
-}
-
-/// A page of a user's conversation list, and the cursor of the next one.
-struct ConversationPlaces: Sendable {
-    static let maxLimit: UInt32 = 100
-    var places: [ConversationPlace]
-    var next: String?
-}
-
-extension NodeService {
-    /// The page that the query's `limit` and `cursor` ask for.
-    func conversationPage(_ request: Request, of user: UserID) async throws -> ConversationPlaces {
-        let limit: UInt32 = try request.query("limit", in: 1...ConversationPlaces.maxLimit) ?? 50
-        var after: ConversationPlace?
-        if let text = request.query("cursor"), !text.isEmpty {
-            guard let place = ConversationPlace(cursor: text) else { throw Problem.invalid("cursor is not valid") }
-            after = place
-        }
-        let place = after
-        let places = try await askAll { _ in ConversationListRead(of: user, after: place, limit: limit) }
-        let page = Array(places.joined().sorted().prefix(Int(limit)))
-        return ConversationPlaces(places: page, next: page.count == Int(limit) ? page.last?.cursor : nil)
-    }
-
-    /// Renders a conversation for a session. Nil if it is unavailable right now.
-    func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationFrame? {
-        switch await read(ConversationRead(conversation, for: user)) {
-        case .success(let found?):
-            var json = JSONText()
-            json.conversation(found, (try? await people(in: [found])) ?? [:])
-            return ConversationFrame(conversation, json.bytes)
-        case .success(nil), .failure(.notMember):
-            let settings = try? await read(FormerMemberRead(user, of: conversation)).get()
-            return ConversationFrame(conversation, nil, settings: settings)
-        case .failure: return nil
-        }
-    }
-}
-
-extension ConversationPlace {
-    /// Opaque to clients.
-    fileprivate var cursor: String { Base64URL.encode(Array(encoded.readableBytesView)) }
-
-    fileprivate init?(cursor: String) {
-        guard cursor.utf8.count <= 64, let decoded = Base64URL.decode(cursor.utf8) else { return nil }
-        var bytes = ByteBuffer(bytes: decoded)
-        try? self.init(decoding: &bytes)
     }
 }

@@ -4,21 +4,17 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// A conversation's name, avatar and message lifetime, and each member's own settings.
-struct ConversationSettingsRoutes {
-    let node: any NodeService
+struct ConversationSettingsRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.put("/api/conversations/:id") { request, context in
-            try await change(request, context.id("id"), context.caller())
-        }
-        table.get("/api/conversations/:id/me") { _, context in
-            try await own(context.id("id"), of: context.caller().user) { conversation in
+        table.put("/api/conversations/:id", .user) { try await change($0, $0.id("id"), $0.caller()) }
+        table.get("/api/conversations/:id/me", .user) {
+            try await own($0.id("id"), of: $0.caller().user) { conversation in
                 .object { $0.settings(conversation.settings, in: conversation.id, hasLeft: false) }
             }
         }
-        table.put("/api/conversations/:id/me") { request, context in
-            try await arrange(request, context.id("id"), context.caller())
-        }
+        table.put("/api/conversations/:id/me", .user) { try await arrange($0, $0.id("id"), $0.caller()) }
     }
 
     private func change(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {
@@ -34,7 +30,7 @@ struct ConversationSettingsRoutes {
         try await node.apply(
             ChangeConversationCommand(
                 id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"), ttl: ttl))
-        return try await node.conversationAnswer(id, for: caller.user)
+        return try await node.answer(id, for: caller.user)
     }
 
     private func arrange(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {

@@ -3,21 +3,19 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
+extension ServerFeature {
+    static let devices = ServerFeature(parts: [DeviceRoutes.self])
+}
+
 /// `/devices` and `/logout`: list devices, remove them and revoke tokens.
-struct DeviceRoutes {
-    let node: any NodeService
-    let accounts: AccountGate
+struct DeviceRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/devices") { _, context in try await list(context.caller()) }
-        table.delete("/api/devices/:id") { _, context in
-            guard let text = context.parameters["id"].map(String.init), let device = DeviceID(text) else {
-                throw Problem.wrongDevice
-            }
-            // This drops its cursors in every partition.
-            return try await remove(device, context.caller(calls: node.callsOfAll))
-        }
-        table.post("/api/logout") { request, context in try await logout(request, context.caller()) }
+        table.get("/api/devices", .user) { try await list($0.caller()) }
+        // This drops its cursors in every partition.
+        table.delete("/api/devices/:id", .user) { try await remove($0.device("id"), $0.caller(calls: node.callsOfAll)) }
+        table.post("/api/logout", .user) { try await logout($0, $0.caller()) }
     }
 
     private func list(_ caller: Caller) async throws -> Response {
@@ -51,7 +49,7 @@ struct DeviceRoutes {
 
     private func revoke(_ revocation: TokenRevocation, _ user: UserID) async throws {
         try await node.apply(RevokeTokensCommand(user: user, revocation))
-        accounts.forget(user)
+        services.gate.forget(user)
     }
 }
 
@@ -69,4 +67,28 @@ extension NodeService {
         }
         return rows
     }
+}
+
+extension Request {
+    /// A device in the path.
+    func device(_ name: String) throws(Problem) -> DeviceID {
+        guard let device = parameters[name[...]].flatMap({ DeviceID(String($0)) }) else { throw .wrongDevice }
+        return device
+    }
+}
+
+extension DeviceID {
+    /// Marks messages of the server API. It is none of the sender's devices, so all of them get the message.
+    static let server = DeviceID(validated: "_server")
+
+    /// Nil unless a client may call itself so.
+    init?(ofClient text: String) {
+        guard text != Self.server.text else { return nil }
+        self.init(text)
+    }
+}
+
+extension Problem {
+    static let wrongDevice = Problem.invalid(
+        "device_id must be 1 to 64 letters, digits, '.', '_' or '-', and not _server")
 }

@@ -56,9 +56,7 @@ struct ConversationImport {
         if let target = place.replyTo, place.original != nil, send.details?.replyTo == nil {
             job.note(.replies, line: place.line, "reply_to \(target) is left out, as that message is")
         }
-        for attachment in send.details?.attachments ?? [] {
-            try await job.upload(attachment, of: send, line: place.line)
-        }
+        for archive in ServerFeature.archives { try await archive.import(of: send, line: place.line, in: job) }
         try await add(send, place, at: event.time)
     }
 

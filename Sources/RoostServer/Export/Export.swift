@@ -145,17 +145,9 @@ package struct Export {
         }
         // Content is stored as it was sent, which may be with line breaks between its values.
         try write(MessageLine.record, object.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 })
-        for attachment in item.message.attachments { try await save(attachment.file) }
-    }
-
-    private func save(_ file: FileID) async throws {
-        guard let path = filesDirectory.map({ "\($0)/\(file)" }), !FileManager.default.fileExists(atPath: path),
-            let record = try await client.ask(FilesRead(among: [file])).first
-        else { return }
-        var bytes = ByteBuffer()
-        guard try await client.download(record, write: { bytes.writeBytes($0) }) else { return }
-        do { try FileDirectory.replace(URL(fileURLWithPath: path), with: bytes) } catch {
-            throw NodeRunError(accessing: path, error)
+        guard let filesDirectory else { return }
+        for archive in ServerFeature.archives {
+            try await archive.export(of: item.message, from: client, to: filesDirectory)
         }
     }
 

@@ -75,22 +75,6 @@ package struct Import: Sendable {
         }
     }
 
-    func upload(_ attachment: Attachment, of send: SendCommand, line: Int) async throws {
-        let (id, subject) = (attachment.file, "attachment \(ImportReport.quoted(attachment.name))")
-        guard let bytes = file.bytes(of: attachment) else { return }
-        try await apply([Command(FileCommand(id, .announce(attachment, owner: send.sender, cost: 0)))], subject)
-        guard let stage = try await client.ask(FilesRead(among: [id])).first?.stage, stage != .removed else {
-            return note(.files, line: line, "\(subject) is left out: the cluster has removed it")
-        }
-        if stage != .stored { try await client.upload(id, bytes) }
-        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
-        if try await apply([Command(FileCommand(id, .use(use)))], allowing: .limitExceeded, subject).first
-            == .rejected(.limitExceeded)
-        {
-            note(.files, line: line, "\(subject) is left out: too many messages have the same file")
-        }
-    }
-
     func note(_ topic: ImportReport.Topic, line: Int, _ text: String) {
         notes.withLockedValue { $0.note(topic, line: line, text) }
     }

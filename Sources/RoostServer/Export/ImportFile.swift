@@ -186,7 +186,7 @@ package struct ImportFile: Sendable {
             noteChange(.names, "file name", from: file.name, to: attachment.name, line: line)
             guard self.bytes(of: attachment) == nil else { continue }
             report.note(
-                .files, line: line,
+                .attachments, line: line,
                 "attachment \(ImportReport.quoted(file.name)) is left out: --files must name a directory that has "
                     + "\(attachment.file), of \(attachment.size) bytes")
         }

@@ -18,7 +18,7 @@ package struct ImportReport: Sendable {
         case reactions = "messages with repeated reactions"
         case fallingTimes = "times that are moved because they fall"
         case equalTimes = "equal times that are moved apart"
-        case files = "attachments that are left out"
+        case attachments = "attachments that are left out"
         case limits = "conversations beyond the cluster's limits"
         case presentUsers = "users that the cluster has already"
         case present = "conversations, members and messages that the cluster has already"

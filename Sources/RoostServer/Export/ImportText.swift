@@ -92,14 +92,8 @@ extension ImportText {
         }
     }
 
-    /// Without a byte order mark, UTF-16 is known by the zero in its first character, which is ASCII.
     private static func inUTF8(_ data: Data) throws -> Data {
-        guard data.count >= 2 else { return data }
-        let isLittle = data.starts(with: [0xff, 0xfe]) || data[1] == 0
-        guard isLittle || data.starts(with: [0xfe, 0xff]) || data[0] == 0 else { return data }
-        var units = stride(from: 0, to: data.count - 1, by: 2).lazy.map {
-            UInt16(data[isLittle ? $0 + 1 : $0]) << 8 | UInt16(data[isLittle ? $0 : $0 + 1])
-        }.makeIterator()
+        guard var units = TextEncoding.utf16Units(of: data)?.makeIterator() else { return data }
         var codec = UTF16()
         return try spooled { chunk in
             while chunk.count < chunkBytes {

@@ -10,16 +10,12 @@ internal import RoostStorage
 ///
 /// One thread reads and one writes, so files never occupy the threads of the log or have more than one sync under way.
 final class FileDirectory: Sendable {
+    /// In the data directory.
+    static let name = "files"
     /// The unit of checksums, of transfers between nodes, and of taking turns.
     static let blockSize = 64 << 10
     /// A sync of the log may have to wait for all unsynced data on the file system, so there is never much of it.
     private static let blocksPerSync = 8
-
-    enum Failure: Error, Equatable {
-        case full
-        case damaged
-        case failed(String)
-    }
 
     struct Copy: Sendable, Equatable {
         /// Without the checksums.
@@ -57,10 +53,10 @@ final class FileDirectory: Sendable {
     func copy(of file: FileID) async throws -> Copy? {
         let path = path(of: file)
         return try await reader.run {
-            guard try Self.exists(path) else { return nil }
+            guard try Disk.exists(path) else { return nil }
             let modified = try FileManager.default.attributesOfItem(atPath: path)[.modificationDate] as? Date
             return Copy(
-                size: try Self.withFile(path, O_RDONLY, Self.size), checkedAt: Int(modified?.timeIntervalSince1970 ?? 0)
+                size: try Disk.withFile(path, O_RDONLY, Self.size), checkedAt: Int(modified?.timeIntervalSince1970 ?? 0)
             )
         }
     }
@@ -68,7 +64,7 @@ final class FileDirectory: Sendable {
     func files(in partition: PartitionID) async throws -> [FileID] {
         let folder = "\(root)/\(partition)"
         return try await reader.run {
-            try Self.exists(folder)
+            try Disk.exists(folder)
                 ? FileManager.default.contentsOfDirectory(atPath: folder).compactMap { FileID($0) } : []
         }
     }
@@ -77,13 +73,13 @@ final class FileDirectory: Sendable {
     func read(block: Int, of file: FileID) async throws -> ByteBuffer? {
         let path = path(of: file)
         return try await reader.run {
-            guard try Self.exists(path) else { return nil }
-            return try Self.withFile(path, O_RDONLY) { descriptor in
+            guard try Disk.exists(path) else { return nil }
+            return try Disk.withFile(path, O_RDONLY) { descriptor in
                 let (size, offset) = (Self.size(of: descriptor), block * Self.blockSize)
-                guard offset < size else { throw Failure.damaged }
+                guard offset < size else { throw Disk.Failure.damaged }
                 let bytes = try Self.read(min(Self.blockSize, size - offset), at: offset, descriptor)
                 let stored = try Self.read(4, at: size + 4 * block, descriptor).getInteger(at: 0, as: UInt32.self)
-                guard stored == Self.checksum(of: bytes, block) else { throw Failure.damaged }
+                guard stored == Self.checksum(of: bytes, block) else { throw Disk.Failure.damaged }
                 return bytes
             }
         }
@@ -93,7 +89,7 @@ final class FileDirectory: Sendable {
 
     func makeDraft(size: Int) async throws -> Draft {
         try await writer.run {
-            for folder in [self.root, self.drafts] { try Self.makeFolder(folder) }
+            for folder in [self.root, self.drafts] { try Disk.makeFolder(folder) }
             try self.requireRoom(for: size)
             return Draft(path: "\(self.drafts)/\(UUID())")
         }
@@ -104,7 +100,7 @@ final class FileDirectory: Sendable {
         let (path, number) = (draft.path, draft.checksums.readableBytes / 4)
         let checksum = try await writer.run {
             try self.requireRoom(for: block.readableBytes)
-            try Self.append(block, to: path, syncs: (number + 1).isMultiple(of: Self.blocksPerSync))
+            try Disk.append(block, to: path, syncs: (number + 1).isMultiple(of: Self.blocksPerSync))
             return Self.checksum(of: block, number)
         }
         draft.checksums.writeInteger(checksum)
@@ -113,10 +109,10 @@ final class FileDirectory: Sendable {
     /// Returns once bytes and name are synced.
     func keep(_ draft: Draft, as file: FileID) async throws {
         try await writer.run {
-            try Self.append(draft.checksums, to: draft.path, syncs: true)
-            try Self.makeFolder(self.folder(of: file))
-            try Self.check(rename(draft.path, self.path(of: file)), draft.path)
-            try Self.sync(folder: self.folder(of: file))
+            try Disk.append(draft.checksums, to: draft.path, syncs: true)
+            try Disk.makeFolder(self.folder(of: file))
+            try Disk.check(rename(draft.path, self.path(of: file)), draft.path)
+            try Disk.sync(folder: self.folder(of: file))
         }
     }
 
@@ -128,48 +124,30 @@ final class FileDirectory: Sendable {
 
     func delete(_ file: FileID) async throws {
         let path = path(of: file)
-        try await writer.run { if unlink(path) != 0, errno != ENOENT { try Self.check(-1, path) } }
+        try await writer.run { if unlink(path) != 0, errno != ENOENT { try Disk.check(-1, path) } }
     }
 
     func markChecked(_ file: FileID) async throws {
         let path = path(of: file)
-        try await writer.run { try Self.check(utimes(path, nil), path) }
+        try await writer.run { try Disk.check(utimes(path, nil), path) }
     }
 
     /// Files stop well before the disk is full: the rest is for the log.
     private func requireRoom(for bytes: Int) throws {
         var info = statvfs()
-        try Self.check(statvfs(root, &info), root)
+        try Disk.check(statvfs(root, &info), root)
         guard Double(info.f_bavail) * Double(info.f_frsize) >= Double(minFreeBytes) + Double(bytes) else {
-            throw Failure.full
+            throw Disk.Failure.full
         }
     }
 
-    // MARK: System calls
-
-    /// Writes any file durably, all or nothing, and readable by its owner only.
-    static func replace(_ file: URL, with bytes: ByteBuffer) throws {
-        let folders = sequence(first: file.absoluteURL) { $0.deletingLastPathComponent() }.dropFirst()
-        for folder in try folders.prefix(while: { try !exists($0.path) }).reversed() { try makeFolder(folder.path) }
-        let draft = "\(file.path).\(UUID()).tmp"
-        defer { unlink(draft) }
-        try append(bytes, to: draft, syncs: true)
-        try check(rename(draft, file.path), draft)
-        try sync(folder: file.deletingLastPathComponent().path)
-    }
+    // MARK: Blocks
 
     private static func checksum(of bytes: ByteBuffer, _ block: Int) -> UInt32 {
         var crc = CRC32C()
         crc.add(UInt64(block))
         bytes.withUnsafeReadableBytes { crc.add($0) }
         return crc.value
-    }
-
-    static func exists(_ path: String) throws -> Bool {
-        let result = access(path, F_OK)
-        if result != 0, errno == ENOENT { return false }
-        try check(result, path)
-        return true
     }
 
     /// Without the checksums.
@@ -183,42 +161,8 @@ final class FileDirectory: Sendable {
         bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: count) {
             max(0, pread(descriptor, $0.baseAddress, count, offset))
         }
-        guard bytes.readableBytes == count else { throw Failure.damaged }
+        guard bytes.readableBytes == count else { throw Disk.Failure.damaged }
         return bytes
-    }
-
-    private static func append(_ bytes: ByteBuffer, to path: String, syncs: Bool) throws {
-        try withFile(path, O_WRONLY | O_CREAT | O_APPEND) { descriptor in
-            var rest = bytes
-            while rest.readableBytes > 0 {
-                let count = rest.withUnsafeReadableBytes { write(descriptor, $0.baseAddress, $0.count) }
-                try check(count, path)
-                rest.moveReaderIndex(forwardBy: count)
-            }
-            if syncs { try check(fdatasync(descriptor), path) }
-        }
-    }
-
-    private static func makeFolder(_ path: String) throws {
-        let result = mkdir(path, 0o700)
-        if result != 0, errno == EEXIST { return }
-        try check(result, path)
-        try sync(folder: path + "/..")
-    }
-
-    private static func sync(folder: String) throws { try withFile(folder, O_RDONLY) { try check(fsync($0), folder) } }
-
-    private static func withFile<Value>(_ path: String, _ flags: CInt, _ body: (CInt) throws -> Value) throws -> Value {
-        let descriptor = open(path, flags | O_CLOEXEC, 0o600)
-        try check(descriptor, path)
-        defer { close(descriptor) }
-        return try body(descriptor)
-    }
-
-    private static func check(_ result: some SignedInteger, _ path: String) throws {
-        let code = errno
-        guard result < 0 else { return }
-        throw code == ENOSPC || code == EDQUOT ? Failure.full : .failed("\(path): \(String(cString: strerror(code)))")
     }
 }
 

@@ -7,17 +7,15 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// `/api/files`: hands out the signed addresses at which `TransferRoutes` take and give the bytes.
-struct FileRoutes {
-    let node: any NodeService
+struct FileRoutes: FeaturePart {
+    let services: Services
 
     /// However small they are.
     private static let filesPerDay = 10_000.0
 
     func add(to table: RouteTable) {
-        table.post("/api/files") { request, context in try await announce(request, context.caller().user) }
-        table.get("/api/files/:id") { request, context in
-            try await locate(context.id("id"), request, context.caller().user)
-        }
+        table.post("/api/files", .user) { try await announce($0, $0.caller().user) }
+        table.get("/api/files/:id", .user) { try await locate($0.id("id"), $0, $0.caller().user) }
     }
 
     private func announce(_ request: Request, _ user: UserID) async throws -> Response {

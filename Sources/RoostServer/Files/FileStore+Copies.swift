@@ -26,7 +26,7 @@ extension FileStore {
             let voters = try await node.ask(VotersRead(), of: partition)
             if Set(voters) != Set(holders) { outcome = try await awaitMajority(of: voters, with: record) }
         }
-        if outcome == .diskFull { throw FileDirectory.Failure.full }
+        if outcome == .diskFull { throw Disk.Failure.full }
         guard outcome == .held else {
             throw Problem.unavailable("the file did not reach a majority of its replicas; upload it again")
         }
@@ -105,14 +105,14 @@ extension FileStore {
             try await writeCopy(of: record, for: user) { number in
                 try await block(number, of: record.id, preferring: source)
             } accept: { digest in
-                guard digest == record.digest else { throw FileDirectory.Failure.damaged }
+                guard digest == record.digest else { throw Disk.Failure.damaged }
             }
             return .held
-        } catch FileDirectory.Failure.full {
+        } catch Disk.Failure.full {
             return .diskFull
         } catch {
             logger.log(
-                level: error is FileDirectory.Failure ? .warning : .debug, "file \(record.id): no copy: \(error)")
+                level: error is Disk.Failure ? .warning : .debug, "file \(record.id): no copy: \(error)")
             return .failed
         }
     }
@@ -148,7 +148,7 @@ extension FileStore {
     func ownBlock(_ number: Int, of file: FileID) async -> ByteBuffer? {
         do {
             return try await directory.read(block: number, of: file)
-        } catch FileDirectory.Failure.damaged {
+        } catch Disk.Failure.damaged {
             guard state.withLockedValue({ $0.damaged.insert(file).inserted }) else { return nil }
             state.withLockedValue { $0.counts.damaged += 1 }
             logger.warning("file \(file): block \(number) is damaged; fetching the file from another node")

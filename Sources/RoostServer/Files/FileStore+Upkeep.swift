@@ -126,7 +126,7 @@ extension FileStore {
         case (.fetch, let record?):
             if await holds(record) { return }
             let outcome = await fetch(record, from: nil, for: FilePace.upkeep)?.value
-            if outcome == .diskFull { throw FileDirectory.Failure.full }
+            if outcome == .diskFull { throw Disk.Failure.full }
             if outcome != .held { throw Self.noCopy }
         case (.handOver, let record?): try await handOver(record, placement)
         case (.scrub, let record?):

@@ -4,14 +4,14 @@ internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
-package import RoostChat
+internal import RoostChat
 internal import RoostCore
-package import RoostModel
-package import RoostNode
+internal import RoostModel
+internal import RoostNode
 
 /// The bytes of files, as one node sees them. An upload lands on this node's disk first. From there it goes to the bucket,
 /// or the replicas of its partition fetch it, in the same way as they would after losing a disk.
-package final class FileStore: Sendable {
+final class FileStore: Sendable {
     struct State {
         var fetches: [FileID: Task<FileCopyRead.Progress, Never>] = [:]
         /// The files being uploaded here, once for each attempt.
@@ -48,15 +48,15 @@ package final class FileStore: Sendable {
         self.core = core
         self.logger = logger
         directory = FileDirectory(
-            dataDirectory + "/files", partitions: node.configuration.partitions, minFreeBytes: settings.minFreeBytes)
+            "\(dataDirectory)/\(FileDirectory.name)", partitions: node.configuration.partitions,
+            minFreeBytes: settings.minFreeBytes)
         self.bucket = bucket
         pace = FilePace(bytesPerSecond: settings.bytesPerSecond)
     }
 
     /// With the bucket of `files.s3`, if there is one.
-    static func open(
-        for node: any NodeService, dataDirectory: String, core: any EventLoop, logger: Logger
-    ) throws(NodeRunError) -> FileStore {
+    convenience init(_ services: Services) throws(NodeRunError) {
+        let node = services.node
         var bucket: S3Bucket?
         if let settings = node.configuration.files.s3 {
             let environment = ProcessInfo.processInfo.environment
@@ -64,7 +64,9 @@ package final class FileStore: Sendable {
                 throw NodeRunError(.configuration, "files.s3: \(error)")
             }
         }
-        return FileStore(node: node, dataDirectory: dataDirectory, core: core, bucket: bucket, logger: logger)
+        self.init(
+            node: node, dataDirectory: services.dataDirectory, core: services.core, bucket: bucket,
+            logger: services.logger)
     }
 
     /// Before the first upload.
@@ -175,12 +177,12 @@ package final class FileStore: Sendable {
 }
 
 extension FileStore: FileHost {
-    package func changed(_ file: FileID) {
+    func changed(_ file: FileID) {
         let partition = PartitionID(of: file.uuid, count: node.configuration.partitions)
         state.withLockedValue { $0.agenda.note(file, in: partition) }
     }
 
-    package func answer(_ request: ReadRequest, _ reply: @escaping @Sendable (ReadAnswer) -> Void) {
+    func answer(_ request: ReadRequest, _ reply: @escaping @Sendable (ReadAnswer) -> Void) {
         let hasRoom = state.withLockedValue { state in
             guard state.questions < Self.maxQuestions, state.upkeep != nil else { return false }
             state.questions += 1
@@ -201,13 +203,13 @@ extension FileStore: FileHost {
         }
     }
 
-    package func hasHandedOver(ring version: UInt64) -> Bool {
+    func hasHandedOver(ring version: UInt64) -> Bool {
         state.withLockedValue { $0.agenda.hasHandedOver(ring: version) }
     }
 
-    package var unfilledPartitions: Int { state.withLockedValue { $0.agenda.missing.count { $0 > 0 } } }
+    var unfilledPartitions: Int { state.withLockedValue { $0.agenda.missing.count { $0 > 0 } } }
 
-    package var metrics: [MetricsView.Family] {
+    var metrics: [MetricsView.Family] {
         state.withLockedValue { $0.counts.families(missing: $0.agenda.missing.reduce(0, +)) }
     }
 }

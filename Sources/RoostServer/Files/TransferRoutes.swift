@@ -7,34 +7,49 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/files`: the bytes, streamed in both directions. A signed address takes the place of a token.
-struct TransferRoutes {
-    let node: any NodeService
+/// `/files`: the bytes, streamed in both directions. A signed address takes the place of a user's token.
+struct TransferRoutes: FeaturePart {
+    let services: Services
     let store: FileStore
-    let limits: CallLimits
     /// A transfer holds one part of its file at a time. Each direction has its own places, so that stalled uploads
     /// cannot keep anybody from downloading.
     let uploads = CallMemory(1_024 * FileDirectory.blockSize, maxShare: 16 * FileDirectory.blockSize)
     let downloads = CallMemory(1_024 * S3Bucket.readSize, maxShare: 16 * S3Bucket.readSize)
     let readAhead = CallMemory(64 * FileDownload.maxAhead, maxShare: 4 * FileDownload.maxAhead)
 
+    init(services: Services) throws(NodeRunError) {
+        self.services = services
+        store = try FileStore(services)
+    }
+
+    func start(at node: Node) async {
+        store.start()
+        await node.features.files.keep(in: store)
+    }
+
+    func stop() { store.stop() }
+
     func add(to table: RouteTable) {
-        table.put("/files/:id") { request, context in
-            try await store.explainingFailures { try await upload(admit(request, .upload, context), context.body) }
+        table.put("/files/:id", .anybody, .streaming) { request in
+            try await store.explainingFailures { try await upload(admit(request, .upload), request.stream) }
         }
-        table.get("/files/:id") { request, context in
-            try await store.explainingFailures { try await download(admit(request, .download, context), request) }
+        table.get("/files/:id", .anybody, .streaming) { request in
+            try await store.explainingFailures { try await download(admit(request, .download), request) }
+        }
+        table.get("/admin/data/files/:id", .admin, .revealing) {
+            try await read($0.id("id"), from: $0.query("offset", in: 0...Int.max) ?? 0)
+        }
+        table.put("/admin/data/uploads/:id", .admin, .streaming) { request in
+            try await store.explainingFailures { try await store.receive(request.id("id"), from: request.stream) }
         }
     }
 
-    private func admit(
-        _ request: Request, _ purpose: FileTicket.Purpose, _ context: APIContext
-    ) async throws -> FileTicket {
-        let ticket = try await FileTicket.verify(request, purpose, of: context.id("id"), at: node)
-        try await limits.admitCall(of: ticket.user)
-        context.credential.set()
+    private func admit(_ request: Request, _ purpose: FileTicket.Purpose) async throws -> FileTicket {
+        let ticket = try await FileTicket.verify(request, purpose, of: request.id("id"), at: node)
+        try await services.limits.admitCall(of: ticket.user)
+        request.credential.set(true)
         let (memory, part) = purpose == .upload ? (uploads, FileDirectory.blockSize) : (downloads, S3Bucket.readSize)
-        context.held.set(try memory.take(part, for: ticket.user))
+        request.held.set(try memory.take(part, for: ticket.user))
         return ticket
     }
 
@@ -65,6 +80,23 @@ struct TransferRoutes {
         let rest = FileDownload(ticket, from: store, memory: readAhead)
         response.rest = StreamedBody(range: range.dropFirst(response.body.readableBytes)) { try await rest.next($0) }
         return response
+    }
+
+    /// A part of a file, for a backup or an export.
+    private func read(_ file: FileID, from offset: Int) async throws -> Response {
+        guard let record = try await node.ask(FilesRead(among: [file])).first, record.stage == .stored else {
+            throw Problem(.unknownFile)
+        }
+        guard offset < record.size else { throw Problem.invalid("offset must be below \(record.size)") }
+        return try await store.explainingFailures {
+            let range = (offset..<Int(record.size)).prefix(S3Bucket.readSize)
+            var bytes = ByteBuffer()
+            while bytes.readableBytes < range.count {
+                let rest = range.dropFirst(bytes.readableBytes)
+                bytes.writeImmutableBuffer(try await store.read(rest, of: file, for: FilePace.upkeep))
+            }
+            return .bytes(bytes)
+        }
     }
 
     /// Files come from the same origin as the web client, so none of them may ever run as a page.
@@ -98,9 +130,8 @@ struct TransferRoutes {
         }
         let range = wanted.clamped(to: 0..<size)
         guard range.isEmpty else { return range }
-        var problem = Problem(.rangeNotSatisfiable, "invalid_range", "the file has \(size) bytes")
-        problem.headers = [("content-range", "bytes */\(size)")]
-        throw problem
+        throw Problem(.rangeNotSatisfiable, "invalid_range", "the file has \(size) bytes")
+            .adding(["content-range": "bytes */\(size)"])
     }
 }
 
@@ -108,10 +139,10 @@ extension FileStore {
     func explainingFailures(_ body: () async throws -> Response) async throws -> Response {
         do {
             return try await body()
-        } catch FileDirectory.Failure.full {
+        } catch Disk.Failure.full {
             state.withLockedValue { $0.counts.refusedAsFull += 1 }
             throw Problem(.insufficientStorage, "storage_full", "the server has no space left for files")
-        } catch let error where error is FileDirectory.Failure || error is S3Failure {
+        } catch let error where error is Disk.Failure || error is S3Failure {
             logger.warning("the storage for files failed: \(error)")
             throw Problem.unavailable("the storage for files failed; try again")
         }

@@ -89,9 +89,4 @@ final class AnonymousPace: Sendable {
 }
 
 /// Set once a call has shown a credential, and counts against the limits of its owner instead of `AnonymousPace`.
-struct CredentialMark: Sendable {
-    private let value = NIOLockedValueBox(false)
-
-    var isSet: Bool { value.withLockedValue { $0 } }
-    func set() { value.withLockedValue { $0 = true } }
-}
+typealias CredentialMark = NIOLockedValueBox<Bool>

@@ -2,33 +2,33 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostCore
-package import RoostNode
+internal import RoostNode
 
 /// A port's connection limits.
-package struct ConnectionLimits: Sendable {
-    package var total: Int
+struct ConnectionLimits: Sendable {
+    var total: Int
     /// Open connections per address. 0: no limit.
-    package var perAddress = 0
+    var perAddress = 0
     /// New connections per address and second. 0: no limit.
-    package var newPerSecond = 0
+    var newPerSecond = 0
     /// The rate of `AnonymousPace`. 0: no limit.
-    package var anonymousPerSecond = 0
+    var anonymousPerSecond = 0
     /// Whether these three hold on loopback, where a proxy makes all connections.
-    package var includesLoopback = false
+    var includesLoopback = false
     /// TLS handshakes allowed just to send a refusal, both at once and per second.
-    package var refusals = 64
+    var refusals = 64
+}
 
-    package init(total: Int) { self.total = total }
-
+extension ConnectionLimits {
     /// Those of the admin port.
-    package init(admin limits: ClusterConfig.Limits) {
-        total = 1_024
+    init(admin limits: ClusterConfig.Limits) {
+        self.init(total: 1_024)
         anonymousPerSecond = limits.anonymousRequestsPerSecond
         includesLoopback = limits.limitLoopback != 0
     }
 
     /// Those of the client port.
-    package init(_ limits: ClusterConfig.Limits) {
+    init(_ limits: ClusterConfig.Limits) {
         self.init(admin: limits)
         total = limits.maxConnections
         perAddress = limits.maxConnectionsPerAddress

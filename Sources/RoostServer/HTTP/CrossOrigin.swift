@@ -1,12 +1,12 @@
 internal import NIOHTTP1
 
 /// CORS: which origins may call a port. Cookies are never allowed, so a page can do only what its token permits.
-package struct CrossOrigin: Sendable {
+struct CrossOrigin: Sendable {
     /// Nil: all.
     private let origins: Set<String>?
 
     /// - Parameter origins: as browsers write them, such as `https://chat.example`; `*` stands for all.
-    package init(_ origins: [String]) { self.origins = origins.contains("*") ? nil : Set(origins) }
+    init(_ origins: [String]) { self.origins = origins.contains("*") ? nil : Set(origins) }
 
     static func isOrigin(_ text: String) -> Bool {
         if text == "*" { return true }

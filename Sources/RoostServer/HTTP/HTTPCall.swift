@@ -1,36 +1,29 @@
-package import NIOCore
-package import NIOHTTP1
+internal import NIOConcurrencyHelpers
+internal import NIOCore
+internal import NIOHTTP1
 internal import RoostProtocol
 
 /// One HTTP request. Its body is read when somebody asks for it.
-package struct HTTPCall: Sendable {
-    package var head: HTTPRequestHead
-    package var body: HTTPBody
+struct HTTPCall: Sendable {
+    var head: HTTPRequestHead
+    var body = HTTPBody.whole(ByteBuffer())
     /// The caller's address.
-    package var address: ClientAddress
-    let credential = CredentialMark()
-
-    package init(
-        head: HTTPRequestHead, body: HTTPBody = .whole(ByteBuffer()), address: ClientAddress = ClientAddress(nil)
-    ) {
-        self.head = head
-        self.body = body
-        self.address = address
-    }
+    var address = ClientAddress(nil)
+    let credential = CredentialMark(false)
 
     /// The request target up to the question mark.
-    package var path: Substring { head.uri.prefix { $0 != "?" } }
+    var path: Substring { head.uri.prefix { $0 != "?" } }
 }
 
 /// A request body. Most arrive with the head; others stay unread, and cost nothing, until they are needed.
-package enum HTTPBody: Sendable {
+enum HTTPBody: Sendable {
     case whole(ByteBuffer)
     /// - Parameters:
     ///   - length: as announced; nil if it comes in chunks.
     ///   - read: called once for the whole body, or once for each part.
     case awaited(length: Int?, read: @Sendable (Wanted) -> EventLoopFuture<ByteBuffer>)
 
-    package enum Wanted: Sendable {
+    enum Wanted: Sendable {
         case whole(limit: Int)
         /// The next so many bytes, or what is left.
         case part(Int)
@@ -64,32 +57,23 @@ package enum HTTPBody: Sendable {
             do {
                 return try await read(wanted).get()
             } catch {
-                throw error as? Problem ?? .unavailable("the connection was closed")
+                throw error as? Problem ?? .connectionClosed
             }
         }
     }
 }
 
 /// An answer, its body ready to be sent.
-package struct Response: Sendable {
-    package var status: HTTPResponseStatus
-    package var headers: HTTPHeaders
-    package var body: ByteBuffer
+struct Response: Sendable {
+    var status: HTTPResponseStatus
+    var headers: HTTPHeaders = [:]
+    var body = ByteBuffer()
     /// The connection ends after it.
-    package var closes: Bool
+    var closes = false
     /// Kept until it is written.
-    package var held: HeldMemory?
+    var held: HeldMemory?
     /// What follows `body`, if it is too much to hold in memory.
     var rest: StreamedBody?
-
-    package init(
-        status: HTTPResponseStatus, headers: HTTPHeaders = [:], body: ByteBuffer = ByteBuffer(), closes: Bool = false
-    ) {
-        self.status = status
-        self.headers = headers
-        self.body = body
-        self.closes = closes
-    }
 }
 
 /// Bytes of an answer that are read a part at a time, as the client takes them.
@@ -104,33 +88,37 @@ extension Response {
         Response(status: .ok, headers: ["content-type": "application/json"], body: text.bytes)
     }
 
+    static func bytes(_ bytes: ByteBuffer) -> Response {
+        Response(status: .ok, headers: ["content-type": "application/octet-stream"], body: bytes)
+    }
+
     static func json(_ write: (inout JSONText) -> Void) -> Response { json(JSONText(write)) }
     static func object(_ fields: (inout JSONText) -> Void) -> Response { json { $0.object(fields) } }
 }
 
 /// What a service answers to a call.
-package enum HTTPAnswer: Sendable {
+enum HTTPAnswer: Sendable {
     case reply(Response)
     /// 101, and the connection is the upgrade's from then on.
     case upgrade(HTTPUpgrade)
 }
 
 /// An upgrade that was admitted. Exactly one of the two is called, on the channel's event loop.
-package struct HTTPUpgrade: Sendable {
-    package var headers: HTTPHeaders
+struct HTTPUpgrade: Sendable {
+    var headers: HTTPHeaders
     /// The 101 is written and HTTP's handlers are on their way out: adds the handlers of the new protocol.
-    package var install: @Sendable (any Channel) throws -> Void
+    var install: @Sendable (any Channel) throws -> Void
     /// The connection went away first.
-    package var abandon: @Sendable () -> Void
+    var abandon: @Sendable () -> Void
 }
 
 /// Answers calls; called from any thread, many at once.
-package protocol HTTPService: Sendable {
+protocol HTTPService: Sendable {
     func answer(_ call: HTTPCall) async -> HTTPAnswer
     /// How long a long poll may wait, on top of the time that every call has.
     func waitMilliseconds(for head: HTTPRequestHead) -> Int
 }
 
 extension HTTPService {
-    package func waitMilliseconds(for head: HTTPRequestHead) -> Int { 0 }
+    func waitMilliseconds(for head: HTTPRequestHead) -> Int { 0 }
 }

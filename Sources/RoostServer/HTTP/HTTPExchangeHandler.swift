@@ -1,34 +1,11 @@
-internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostHTTP
 
-/// The bounds of one HTTP connection.
-package struct HTTPLimits: Sendable {
-    /// From accepting the connection to the end of the first request head.
-    package var headMilliseconds: Int
-    /// For receiving a body, from the moment it is needed.
-    package var bodyMilliseconds = 30_000
-    /// For producing a response, not counting the wait for the body. After that the client gets 503.
-    package var answerMilliseconds = 5_000
-    /// The same for an upload, from each part of its body.
-    package var uploadMilliseconds = 600_000
-    /// From a response to the end of the next request head.
-    package var idleMilliseconds = 60_000
-    /// For writing a response, however slowly the client reads.
-    package var writeMilliseconds = 60_000
-    /// How long a closing connection waits for the other end.
-    package var lingerMilliseconds = 1_000
-
-    package init(headMilliseconds: Int) { self.headMilliseconds = headMilliseconds }
-}
-
 /// One HTTP/1.1 connection. It handles one request at a time: passes the head to the service, reads the body on demand,
-/// and writes the response. The socket is read only while data is expected. Every wait for the client has a deadline,
-/// and ends sooner if the port is full.
+/// and has the response written. The socket is read only while data is expected, and every wait has a deadline.
 final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPServerRequestPart
-    typealias OutboundOut = HTTPServerResponsePart
 
     private enum State {
         case waitingForHead
@@ -47,76 +24,54 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
 
     /// Pipelined request parts. Input beyond this is ignored.
     private static let maxWaiting = 256
-
     /// Bytes read and discarded after the last response, so that a reset does not destroy it.
     private static let maxThrownAway = 65_536
-
-    /// Reads of the socket that an anonymous request may take before each further one waits for a turn.
-    private static let freeReads = 4
 
     /// Belongs in front of the decoder.
     let overhead = OverheadLimit()
     private let service: any HTTPService
-    private let limits: HTTPLimits
-    private let gate: ConnectionGate?
-    private let origins: CrossOrigin?
-    private let pace: AnonymousPace
+    private let port: HTTPPort
     private let peer: ClientAddress
-    private let proxies: TrustedProxies
+    private let writer: ResponseWriter
+    private var pace: ConnectionPace
+    private var deadline: ConnectionDeadline
     private var state = State.waitingForHead
     /// Of the call under way.
     private var body = IncomingBody()
     /// Parts of pipelined calls that came with the one being answered: less than one read of the socket.
     private var waiting = CircularBuffer<HTTPServerRequestPart>()
-    private var deadline: Scheduled<Void>?
     /// The answer that is being worked out.
     private var work: Task<Void, Never>?
-    /// In the gate's line, while we wait for the client.
-    private var place: ConnectionGate.Place?
     /// The client sends no more, or too much.
     private var inputEnded = false
-    /// Responses not yet fully handed to the kernel.
-    private var unwritten = 0
     private var thrownAway = 0
-    /// Of the call under way.
-    private var credential: CredentialMark?
-    private var reads = 0
-    private var turn: AnonymousPace.Ticket?
-    private var isRefunded = false
 
     /// - Parameters:
     ///   - gate: may close the connection while it is idle.
-    ///   - origins: allowed by CORS; nil allows only the same origin.
-    ///   - peer: the other end of the connection, which may be one of the `proxies`.
-    init(
-        service: any HTTPService, limits: HTTPLimits, gate: ConnectionGate?, pace: AnonymousPace,
-        origins: CrossOrigin?, peer: ClientAddress, proxies: TrustedProxies
-    ) {
+    ///   - peer: the other end of the connection, which may be one of the port's proxies.
+    init(service: any HTTPService, port: HTTPPort, gate: ConnectionGate?, pace: AnonymousPace, peer: ClientAddress) {
         self.service = service
-        self.limits = limits
-        self.gate = gate
-        self.origins = origins
-        self.pace = pace
+        self.port = port
         self.peer = peer
-        self.proxies = proxies
+        self.pace = ConnectionPace(pace, peer: peer)
+        writer = ResponseWriter(origins: port.origins)
+        deadline = ConnectionDeadline(gate: gate)
     }
 
-    func handlerAdded(context: ChannelHandlerContext) {
-        arm(limits.headMilliseconds, context)
-    }
+    func handlerAdded(context: ChannelHandlerContext) { arm(port.limits.headMilliseconds, context) }
 
     func channelInactive(context: ChannelHandlerContext) {
-        disarm()
-        cancelTurn()
+        deadline.clear()
+        pace.cancel()
         work?.cancel()
-        body.fail(.unavailable("the connection was closed"))
+        body.fail(.connectionClosed)
         if case .upgraded = state {} else { state = .closed }
         context.fireChannelInactive()
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
-        disarm()
-        body.fail(.unavailable("the connection was closed"))
+        deadline.clear()
+        body.fail(.connectionClosed)
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -132,7 +87,10 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
 
     func channelReadComplete(context: ChannelHandlerContext) {
         if case .gathering(let head) = state { answer(head, context) }
-        paceReading(context)
+        if isReadingAnonymously, let turn = pace.turnAfterRead() {
+            context.channel.setReading(false)
+            wait(for: turn, context) { if self.isReadingAnonymously { context.channel.setReading(true) } }
+        }
         context.fireChannelReadComplete()
     }
 
@@ -151,12 +109,17 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        let problem = Problem(
-            .badRequest, "invalid_http", "the request is not valid HTTP/1.1, or its head is too large")
+        let problem = Problem.invalidHTTP("the request is not valid HTTP/1.1, or its head is too large")
         switch state {
         case .waitingForHead, .gathering:
             guard error is HTTPParserError else { return context.close(promise: nil) }
-            finishInTurn(with: problem, context)
+            guard let turn = pace.turnOfRefusal else { return finish(with: problem, context) }
+            state = .ending
+            wait(for: turn, context) {
+                guard case .ending = self.state else { return }
+                self.state = .waitingForHead
+                self.finish(with: problem, context)
+            }
         case .answering where !body.isWhole && error is HTTPParserError: body.fail(problem)
         case .writing: end(context)
         // Ignore garbage after the last request.
@@ -167,9 +130,22 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
 
     // MARK: Reading
 
+    private var isReadingAnonymously: Bool {
+        switch state {
+        case .waitingForHead: true
+        case .answering: body.isAwaited && pace.isAnonymous
+        case .gathering, .writing, .ending, .lingering, .upgraded, .closed: false
+        }
+    }
+
     private func take(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
         switch (state, part) {
-        case (.waitingForHead, .head(let head)): begin(head, context)
+        case (.waitingForHead, .head(let head)):
+            guard head.namesOneHost else {
+                return finish(with: .invalidHTTP("exactly one Host header is needed"), context)
+            }
+            body = IncomingBody()
+            state = .gathering(head.inOriginForm)
         case (.gathering, .body(let bytes)), (.answering, .body(let bytes)):
             let wasAwaited = body.isAwaited
             body.receive(bytes)
@@ -185,54 +161,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             thrownAway += 256
             if case .body(let bytes) = part { thrownAway += bytes.readableBytes }
             // Stop reading. Leaving the rest in the kernel until the deadline is cheaper.
-            if thrownAway > Self.maxThrownAway { _ = context.channel.setOption(.autoRead, value: false) }
+            if thrownAway > Self.maxThrownAway { context.channel.setReading(false) }
         default: break
-        }
-    }
-
-    private func waitForService(_ context: ChannelHandlerContext) {
-        _ = context.channel.setOption(.autoRead, value: false)
-        arm(body.isStreamed ? limits.uploadMilliseconds : limits.answerMilliseconds, context)
-    }
-
-    private func begin(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        // RFC 9112, section 3.2.
-        let hosts = head.headers["host"].count
-        guard hosts == 1 || hosts == 0 && head.version != .http1_1 else {
-            return finish(with: Problem(.badRequest, "invalid_http", "exactly one Host header is needed"), context)
-        }
-        body = IncomingBody()
-        state = .gathering(head.inOriginForm)
-    }
-
-    /// The service sees the head at once, and says whether the rest is worth reading.
-    private func answer(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        state = .answering(head)
-        arm(limits.answerMilliseconds + self.service.waitMilliseconds(for: head), context)
-        _ = context.channel.setOption(.autoRead, value: false)
-        let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
-        let service = service
-        let eventLoop = context.eventLoop
-        var call = HTTPCall(head: head, address: proxies.caller(by: peer, head.headers))
-        credential = call.credential
-        if body.isWhole {
-            call.body = .whole(body.take())
-        } else {
-            let length = head.headers.first(name: "content-length").flatMap { Int($0) }
-            call.body = .awaited(length: length) { wanted in
-                eventLoop.flatSubmit {
-                    let (handler, context) = bound.value
-                    return handler.readBody(wanted, context)
-                }
-            }
-        }
-        let preflight = origins?.preflight(head)
-        work = Task { [call] in
-            let answer = if let preflight { HTTPAnswer.reply(preflight) } else { await service.answer(call) }
-            eventLoop.execute {
-                let (handler, context) = bound.value
-                handler.deliverInTurn(answer, to: call.address, context)
-            }
         }
     }
 
@@ -240,87 +170,48 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         let promise = context.eventLoop.makePromise(of: ByteBuffer.self)
         let isFirst = !body.isStreamed
         body.read(wanted, promise)
-        guard case .answering(let head) = state else {
-            body.fail(.unavailable("the connection was closed"))
-            return promise.futureResult
+        switch state {
+        case .answering(let head) where body.isAwaited:
+            if isFirst { writer.invite(bodyOf: head, context) }
+            arm(port.limits.bodyMilliseconds, context)
+            context.channel.setReading(true)
+        case .answering: waitForService(context)
+        default: body.fail(.connectionClosed)
         }
-        guard body.isAwaited else {
-            waitForService(context)
-            return promise.futureResult
-        }
-        if isFirst, head.version == .http1_1,
-            head.headers["expect"].contains(where: { $0.lowercased() == "100-continue" })
-        {
-            let proceed = HTTPResponseHead(version: head.version, status: .continue)
-            context.writeAndFlush(wrapOutboundOut(.head(proceed)), promise: nil)
-        }
-        arm(limits.bodyMilliseconds, context)
-        _ = context.channel.setOption(.autoRead, value: true)
         return promise.futureResult
     }
 
-    // MARK: Anonymous work
+    // MARK: Answering
 
-    private var isReadingAnonymously: Bool {
-        switch state {
-        case .waitingForHead: true
-        case .answering: body.isAwaited && credential?.isSet != true
-        case .gathering, .writing, .ending, .lingering, .upgraded, .closed: false
-        }
-    }
-
-    /// Slows down input that never amounts to a request, such as empty lines or a byte at a time.
-    private func paceReading(_ context: ChannelHandlerContext) {
-        guard isReadingAnonymously, pace.applies(to: peer) else { return }
-        reads += 1
-        guard reads > Self.freeReads else { return }
-        _ = context.channel.setOption(.autoRead, value: false)
-        inTurn(of: peer, cost: 1, context) { handler, context in
-            if handler.isReadingAnonymously { _ = context.channel.setOption(.autoRead, value: true) }
-        }
-    }
-
-    /// Only now is it known whether the call was anonymous. Holding its response back also holds back the next request.
-    private func deliverInTurn(_ answer: HTTPAnswer, to caller: ClientAddress, _ context: ChannelHandlerContext) {
-        if credential?.isSet == true {
-            if !isRefunded, pace.applies(to: peer) { pace.refundConnection() }
-            isRefunded = true
-        } else if case .answering = state, case .reply(let reply) = answer, pace.applies(to: caller) {
-            return inTurn(of: caller, cost: AnonymousPace.cost(of: reply), context) { $0.deliver(answer, $1) }
-        }
-        deliver(answer, context)
-    }
-
-    /// Thousands of connections that were opened slowly may all break off their requests at the same moment.
-    private func finishInTurn(with problem: Problem, _ context: ChannelHandlerContext) {
-        guard pace.applies(to: peer) else { return finish(with: problem, context) }
-        state = .ending
-        inTurn(of: peer, cost: 2, context) { handler, context in
-            guard case .ending = handler.state else { return }
-            handler.state = .waitingForHead
-            handler.finish(with: problem, context)
-        }
-    }
-
-    private func inTurn(
-        of address: ClientAddress, cost: Int, _ context: ChannelHandlerContext,
-        _ proceed: @escaping @Sendable (HTTPExchangeHandler, ChannelHandlerContext) -> Void
-    ) {
-        cancelTurn()
+    /// The service sees the head at once, and says whether the rest is worth reading.
+    private func answer(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
+        state = .answering(head)
+        arm(port.limits.answerMilliseconds + service.waitMilliseconds(for: head), context)
+        context.channel.setReading(false)
         let eventLoop = context.eventLoop
         let bound = NIOLoopBound((handler: self, context: context), eventLoop: eventLoop)
-        turn = pace.enqueue(for: address, cost: cost) {
-            eventLoop.execute { proceed(bound.value.handler, bound.value.context) }
+        var call = HTTPCall(head: head, address: port.proxies.caller(by: peer, head.headers))
+        pace.begin(call)
+        if body.isWhole {
+            call.body = .whole(body.take())
+        } else {
+            call.body = .awaited(length: head.headers.first(name: "content-length").flatMap { Int($0) }) { wanted in
+                eventLoop.flatSubmit { bound.value.handler.readBody(wanted, bound.value.context) }
+            }
         }
-        if turn == nil { context.close(promise: nil) }
+        let preflight = port.origins?.preflight(head)
+        work = Task { [call, service] in
+            let answer = if let preflight { HTTPAnswer.reply(preflight) } else { await service.answer(call) }
+            eventLoop.execute { bound.value.handler.deliverInTurn(answer, to: call.address, bound.value.context) }
+        }
     }
 
-    private func cancelTurn() {
-        if let turn { pace.cancel(turn) }
-        turn = nil
+    private func deliverInTurn(_ answer: HTTPAnswer, to caller: ClientAddress, _ context: ChannelHandlerContext) {
+        guard let turn = pace.turn(of: answer, to: caller), case .answering = state else {
+            return deliver(answer, context)
+        }
+        wait(for: turn, context) { self.deliver(answer, context) }
     }
-
-    // MARK: Answering
 
     private func deliver(_ answer: HTTPAnswer, _ context: ChannelHandlerContext) {
         work = nil
@@ -330,184 +221,101 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             return
         }
         switch answer {
+        case .upgrade(let upgrade) where inputEnded || !body.isWhole:
+            // Nothing would tell the new handlers that the other end is gone.
+            upgrade.abandon()
+            context.close(promise: nil)
         case .upgrade(let upgrade):
-            guard !inputEnded, body.isWhole else {
-                // Nothing would tell the new handlers that the other end is gone.
-                upgrade.abandon()
-                return context.close(promise: nil)
-            }
-            install(upgrade, head, context)
+            state = .upgraded
+            writer.switchProtocols(by: upgrade, version: head.version, removing: overhead, context)
         case .reply(let reply):
             // A request that offers an upgrade stops the decoder, so nothing can follow it. What is left of a body that
             // nobody wants is not worth reading.
             let closes = reply.closes || !body.isWhole || !head.isKeepAlive || head.headers.contains(name: "upgrade")
             write(reply, to: head, closes: closes, context)
-            if closes { end(context) } else { next(context) }
         }
     }
 
-    private func write(
-        _ reply: Response, to head: HTTPRequestHead?, closes: Bool, _ context: ChannelHandlerContext
-    ) {
-        var headers = reply.headers
-        origins?.add(to: &headers, for: head)
-        headers.add(name: "date", value: HTTPHeaders.date(time(nil)))
-        let length = reply.body.readableBytes + (reply.rest?.range.count ?? 0)
-        headers.replaceOrAdd(name: "content-length", value: String(length))
-        if closes, reply.status != .switchingProtocols { headers.replaceOrAdd(name: "connection", value: "close") }
-        if !closes, head?.version == .http1_0 { headers.replaceOrAdd(name: "connection", value: "keep-alive") }
-        let version = head?.version ?? .http1_1
-        context.write(
-            wrapOutboundOut(.head(HTTPResponseHead(version: version, status: reply.status, headers: headers))),
-            promise: nil)
-        unwritten += 1
-        let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
-        let written = context.eventLoop.makePromise(of: Void.self)
-        written.futureResult.whenComplete { _ in
-            let (handler, context) = bound.value
-            reply.held?.set(nil)
-            handler.unwritten -= 1
-            switch handler.state {
-            case .writing: handler.next(context)
-            case .ending: handler.end(context)
-            case .waitingForHead, .gathering, .answering, .lingering, .upgraded, .closed: break
-            }
-        }
-        guard head?.method != .HEAD, length > 0 else {
-            return context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: written)
-        }
-        write(reply.body, then: reply.rest, written, context)
+    private func finish(with problem: Problem, to head: HTTPRequestHead? = nil, _ context: ChannelHandlerContext) {
+        write(problem.reply, to: head, closes: true, context)
     }
 
-    /// The next part is read only once the kernel has taken this one, and each has its own deadline.
-    private func write(
-        _ part: ByteBuffer, then rest: StreamedBody?, _ written: EventLoopPromise<Void>,
-        _ context: ChannelHandlerContext
-    ) {
-        guard let rest, !rest.range.isEmpty else {
-            context.write(wrapOutboundOut(.body(.byteBuffer(part))), promise: nil)
-            return context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: written)
-        }
-        let eventLoop = context.eventLoop
-        let bound = NIOLoopBound((handler: self, context: context), eventLoop: eventLoop)
-        let next = context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(part))))
-            .flatMap { eventLoop.makeFutureWithTask { try await rest.read(rest.range) } }
-        next.whenComplete { result in
-            let (handler, context) = bound.value
-            guard case .success(let part) = result, context.channel.isActive else {
-                handler.state = .closed
+    private func write(_ reply: Response, to head: HTTPRequestHead?, closes: Bool, _ context: ChannelHandlerContext) {
+        writer.write(reply, to: head, closes: closes, context) { [self] progress in
+            switch (progress, state) {
+            case (.part, _): arm(port.limits.writeMilliseconds, context)
+            case (.brokenOff, _):
+                state = .closed
                 context.close(promise: nil)
-                return written.fail(ChannelError.ioOnClosedChannel)
+            case (.done, .writing): next(context)
+            case (.done, .ending): end(context)
+            case (.done, _): break
             }
-            handler.arm(handler.limits.writeMilliseconds, context)
-            let rest = StreamedBody(range: rest.range.dropFirst(part.readableBytes), read: rest.read)
-            handler.write(part, then: rest, written, context)
         }
+        if closes { end(context) } else { next(context) }
     }
 
     private func next(_ context: ChannelHandlerContext) {
-        guard unwritten == 0 else {
+        guard !writer.isWriting else {
             state = .writing
-            return arm(limits.writeMilliseconds, context)
+            return arm(port.limits.writeMilliseconds, context)
         }
         state = .waitingForHead
-        reads = 0
+        pace.expectRequest()
         overhead.beginMessage()
-        arm(limits.idleMilliseconds, context)
+        arm(port.limits.idleMilliseconds, context)
         while let part = waiting.popFirst() {
             take(part, context)
             if case .answering = state { return }
         }
         guard !inputEnded else { return end(context) }
         if case .gathering(let head) = state { return answer(head, context) }
-        _ = context.channel.setOption(.autoRead, value: true)
-    }
-
-    private func install(_ upgrade: HTTPUpgrade, _ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        state = .upgraded
-        let response = HTTPResponseHead(version: head.version, status: .switchingProtocols, headers: upgrade.headers)
-        context.write(wrapOutboundOut(.head(response)), promise: nil)
-        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
-        let channel = context.channel
-        let pipeline = context.pipeline.syncOperations
-        guard let decoder = try? pipeline.context(handlerType: ByteToMessageHandler<HTTPRequestDecoder>.self),
-            let encoder = try? pipeline.context(handlerType: HTTPResponseEncoder.self)
-        else {
-            upgrade.abandon()
-            return context.close(promise: nil)
-        }
-        // The encoder goes first, since the new handlers may write while they are added; the decoder last, since it
-        // hands on what was received behind the request.
-        pipeline.removeHandler(context: encoder, promise: nil)
-        pipeline.removeHandler(overhead, promise: nil)
-        do {
-            try upgrade.install(channel)
-        } catch {
-            return context.close(promise: nil)
-        }
-        pipeline.removeHandler(context: context, promise: nil)
-        let removed = channel.eventLoop.makePromise(of: Void.self)
-        removed.futureResult.whenComplete { _ in
-            // In this order, because the new handlers may stop the reading again.
-            _ = channel.setOption(.autoRead, value: true)
-            channel.pipeline.fireChannelReadComplete()
-        }
-        pipeline.removeHandler(context: decoder, promise: removed)
-    }
-
-    // MARK: Ending
-
-    private func finish(with problem: Problem, _ context: ChannelHandlerContext) {
-        write(problem.reply, to: nil, closes: true, context)
-        end(context)
+        context.channel.setReading(true)
     }
 
     /// Shuts down our side once everything is written, then closes when the client does or the time is up. Closing with
     /// unread bytes would reset the connection, and the client might lose the response.
     private func end(_ context: ChannelHandlerContext) {
-        if unwritten > 0 {
+        if writer.isWriting {
             if case .ending = state { return }
             state = .ending
-            arm(limits.writeMilliseconds, context)
+            arm(port.limits.writeMilliseconds, context)
         } else if inputEnded {
             return context.close(promise: nil)
         } else {
             state = .lingering
             context.close(mode: .output, promise: nil)
-            arm(limits.lingerMilliseconds, context)
+            arm(port.limits.lingerMilliseconds, context)
         }
         waiting.removeAll()
-        _ = context.channel.setOption(.autoRead, value: true)
+        context.channel.setReading(true)
+    }
+
+    // MARK: Waiting
+
+    private func wait(for turn: ConnectionPace.Turn, _ context: ChannelHandlerContext, then go: @escaping () -> Void) {
+        if !pace.wait(for: turn, on: context.eventLoop, then: go) { context.close(promise: nil) }
+    }
+
+    private func waitForService(_ context: ChannelHandlerContext) {
+        context.channel.setReading(false)
+        arm(body.isStreamed ? port.limits.streamMilliseconds : port.limits.answerMilliseconds, context)
     }
 
     /// Starts a deadline. While it waits for the client rather than the service, the connection counts as idle.
     private func arm(_ milliseconds: Int, _ context: ChannelHandlerContext) {
-        disarm()
-        let isWithService = if case .answering = state { !body.isAwaited } else { false }
-        if !isWithService { place = gate?.wait(context.channel) }
-        let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
-        deadline = context.eventLoop.scheduleTask(in: .milliseconds(Int64(milliseconds))) {
-            let (handler, context) = bound.value
-            handler.expired(context)
-        }
-    }
-
-    private func disarm() {
-        deadline?.cancel()
-        if let place { gate?.resume(place) }
-        place = nil
+        let isIdle = if case .answering = state { body.isAwaited } else { true }
+        deadline.set(milliseconds, isIdle: isIdle, context.channel) { self.expired(context) }
     }
 
     private func expired(_ context: ChannelHandlerContext) {
         switch state {
         case .answering where body.isAwaited:
             body.fail(Problem(.requestTimeout, "timeout", "the body did not arrive in time"))
-            arm(limits.answerMilliseconds, context)
+            arm(port.limits.answerMilliseconds, context)
         case .answering(let head):
             work?.cancel()
-            write(
-                Problem.unavailable("no answer in time; the outcome is unknown").reply, to: head, closes: true, context)
-            end(context)
+            finish(with: .unavailable("no answer in time; the outcome is unknown"), to: head, context)
         case .waitingForHead, .gathering, .writing, .ending, .lingering: context.close(promise: nil)
         case .upgraded, .closed: break
         }

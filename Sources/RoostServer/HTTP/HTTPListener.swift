@@ -1,36 +1,39 @@
 internal import Logging
 internal import NIOConcurrencyHelpers
-package import NIOCore
+internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCore
 internal import RoostHTTP
 
+/// An address to listen on, and the rules for its connections.
+struct HTTPPort: Sendable {
+    var host: String
+    var number: Int
+    var limits: HTTPLimits
+    var connections: ConnectionLimits
+    var proxies = TrustedProxies()
+    /// Allowed by CORS; nil allows only the same origin.
+    var origins: CrossOrigin?
+    var tls: ListenerTLS?
+}
+
 /// Listens on one address and passes requests to a service.
-package final class HTTPListener: Sendable {
+final class HTTPListener: Sendable {
     private let channel: any Channel
     private let setup: ConnectionSetup
 
     /// The port really listened on, for those who asked for port 0.
-    package var port: Int { channel.localAddress?.port ?? 0 }
+    var port: Int { channel.localAddress?.port ?? 0 }
     var isOnLoopback: Bool { ClientAddress(channel.localAddress).isLoopback }
-    package var openConnections: Int { setup.gate.open }
-
-    private init(channel: any Channel, setup: ConnectionSetup) {
-        self.channel = channel
-        self.setup = setup
-    }
+    var openConnections: Int { setup.gate.open }
 
     /// - Throws: what binding throws, such as `IOError` with `EADDRINUSE`.
-    package static func start(
-        group: any EventLoopGroup, host: String, port: Int, limits: HTTPLimits, connections: ConnectionLimits,
-        proxies: TrustedProxies = TrustedProxies(), origins: CrossOrigin? = nil, tls: ListenerTLS? = nil,
-        service: any HTTPService
-    ) async throws -> HTTPListener {
-        let gate = ConnectionGate(limits: connections, proxies: proxies)
-        let pace = AnonymousPace(limits: connections, proxies: proxies, usesTLS: tls != nil, loop: group.any())
-        let setup = ConnectionSetup(
-            gate: gate, pace: pace, limits: limits, proxies: proxies, origins: origins, tls: tls, service: service)
+    init(_ port: HTTPPort, on group: any EventLoopGroup, service: any HTTPService) async throws {
+        let (limits, proxies) = (port.connections, port.proxies)
+        let pace = AnonymousPace(limits: limits, proxies: proxies, usesTLS: port.tls != nil, loop: group.any())
+        setup = ConnectionSetup(
+            gate: ConnectionGate(limits: limits, proxies: proxies), pace: pace, port: port, service: service)
         let bootstrap = ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -45,13 +48,12 @@ package final class HTTPListener: Sendable {
             .childChannelOption(
                 .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 64, initial: 1_024, maximum: 16_384)
             )
-            .childChannelInitializer { setup.admit($0) }
-        let channel = try await bootstrap.bind(host: host, port: port).get()
-        return HTTPListener(channel: channel, setup: setup)
+            .childChannelInitializer { [setup] in setup.admit($0) }
+        channel = try await bootstrap.bind(host: port.host, port: port.number).get()
     }
 
     /// Stops accepting. Open connections stay, unless they are still waiting for their turn.
-    package func stop() async {
+    func stop() async {
         try? await channel.close().get()
         while let waiting = setup.unread.withLockedValue({ $0.popFirst() }) { try? await waiting.close().get() }
     }
@@ -61,10 +63,7 @@ package final class HTTPListener: Sendable {
 private struct ConnectionSetup: Sendable {
     let gate: ConnectionGate
     let pace: AnonymousPace
-    let limits: HTTPLimits
-    let proxies: TrustedProxies
-    let origins: CrossOrigin?
-    let tls: ListenerTLS?
+    let port: HTTPPort
     let service: any HTTPService
     /// Connections that wait for their turn. Their event loop does not know them yet, and would never close them.
     let unread = NIOLockedValueBox(WaitingLine<any Channel>())
@@ -79,9 +78,9 @@ private struct ConnectionSetup: Sendable {
         return turn.flatMapThrowing {
             switch decision {
             case .entered: try addHandlers(to: channel, from: address, service, gate)
-            case .refused(let retryAfter) where tls == nil:
+            case .refused(let retryAfter) where port.tls == nil:
                 try channel.pipeline.syncOperations.addHandler(
-                    OverloadedHandler(retryAfter: retryAfter, origins: origins))
+                    OverloadedHandler(retryAfter: retryAfter, origins: port.origins))
             case .refused(let retryAfter):
                 guard gate.beginRefusal(now: NIODeadline.now().uptimeNanoseconds) else {
                     throw ChannelError.operationUnsupported
@@ -96,7 +95,7 @@ private struct ConnectionSetup: Sendable {
     private func turn(of channel: any Channel, from address: ClientAddress) -> EventLoopFuture<Void> {
         let place = gate.wait(channel)
         let entry = unread.withLockedValue { $0.append(channel) }
-        let deadline = channel.eventLoop.scheduleTask(in: .milliseconds(Int64(limits.headMilliseconds))) {
+        let deadline = channel.eventLoop.scheduleTask(in: .milliseconds(Int64(port.limits.headMilliseconds))) {
             channel.close(promise: nil)
         }
         return pace.turn(of: channel, from: address).always { _ in
@@ -115,9 +114,8 @@ private struct ConnectionSetup: Sendable {
         decoding.maxHeaderFieldCount = 100
         let decoder = HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes, limitConfiguration: decoding)
         let pipeline = channel.pipeline.syncOperations
-        if let tls { try pipeline.addHandler(tls.handler()) }
-        let exchange = HTTPExchangeHandler(
-            service: service, limits: limits, gate: gate, pace: pace, origins: origins, peer: address, proxies: proxies)
+        if let tls = port.tls { try pipeline.addHandler(tls.handler()) }
+        let exchange = HTTPExchangeHandler(service: service, port: port, gate: gate, pace: pace, peer: address)
         try pipeline.addHandlers(exchange.overhead, HTTPResponseEncoder())
         // It only buffers data sent after a WebSocket handshake that is pending or refused.
         try pipeline.addHandler(ByteToMessageHandler(decoder, maximumBufferSize: 65_536))

@@ -1,20 +1,20 @@
 internal import NIOCore
-package import NIOHTTP1
-package import RoostChat
+internal import NIOHTTP1
+internal import RoostChat
 internal import RoostProtocol
 
 /// An error as RFC 9457 ("Problem Details for HTTP APIs") has it, with a `code` for programs.
-package struct Problem: Error, Sendable, Equatable {
-    package var status: HTTPResponseStatus
+struct Problem: Error, Sendable, Equatable {
+    var status: HTTPResponseStatus
     /// Lower-case words joined by `_`; stable.
-    package var code: String
+    var code: String
     /// For people; says what to change.
-    package var detail: String
-    package var retryAfterSeconds: Int?
+    var detail: String
+    var retryAfterSeconds: Int?
     /// Further headers.
-    package var headers: [(name: String, value: String)] = []
+    private var headers = HTTPHeaders()
 
-    package init(
+    init(
         _ status: HTTPResponseStatus, _ code: String, _ detail: String, retryAfterSeconds: Int? = nil
     ) {
         self.status = status
@@ -23,11 +23,13 @@ package struct Problem: Error, Sendable, Equatable {
         self.retryAfterSeconds = retryAfterSeconds
     }
 
-    package static func == (a: Problem, b: Problem) -> Bool {
-        a.status == b.status && a.code == b.code && a.detail == b.detail && a.retryAfterSeconds == b.retryAfterSeconds
+    func adding(_ headers: HTTPHeaders) -> Problem {
+        var problem = self
+        problem.headers.add(contentsOf: headers)
+        return problem
     }
 
-    package var reply: Response {
+    var reply: Response {
         let json = JSONText.object {
             $0.field("type", "about:blank")
             $0.field("title", status.reasonPhrase)
@@ -38,40 +40,43 @@ package struct Problem: Error, Sendable, Equatable {
         var reply = Response(status: status, body: json.bytes)
         reply.headers.add(name: "content-type", value: "application/problem+json")
         if let retryAfterSeconds { reply.headers.add(name: "retry-after", value: String(retryAfterSeconds)) }
-        for header in headers { reply.headers.add(name: header.name, value: header.value) }
+        reply.headers.add(contentsOf: headers)
         return reply
     }
 }
 
 extension Problem {
-    package static func invalid(_ detail: String) -> Problem { Problem(.badRequest, "invalid_field", detail) }
+    static func invalid(_ detail: String) -> Problem { Problem(.badRequest, "invalid_field", detail) }
 
-    package static func missing(_ field: String) -> Problem {
+    static func missing(_ field: String) -> Problem {
         Problem(.badRequest, "missing_field", "\(field) is missing")
     }
 
-    package static func unauthorized(_ detail: String) -> Problem {
-        var problem = Problem(.unauthorized, "unauthorized", detail)
-        problem.headers = [("www-authenticate", "Bearer")]
-        return problem
+    static func unauthorized(_ detail: String) -> Problem {
+        Problem(.unauthorized, "unauthorized", detail).adding(["www-authenticate": "Bearer"])
     }
 
-    package static func conflict(_ detail: String) -> Problem { Problem(.conflict, "conflict", detail) }
+    static func invalidHTTP(_ detail: String) -> Problem { Problem(.badRequest, "invalid_http", detail) }
 
-    package static func forbidden(_ detail: String) -> Problem { Problem(.forbidden, "forbidden", detail) }
+    static func conflict(_ detail: String) -> Problem { Problem(.conflict, "conflict", detail) }
 
-    package static func unavailable(_ detail: String) -> Problem {
+    static func forbidden(_ detail: String) -> Problem { Problem(.forbidden, "forbidden", detail) }
+
+    static func unavailable(_ detail: String) -> Problem {
         Problem(.serviceUnavailable, "unavailable", detail, retryAfterSeconds: 1)
     }
 
-    package static let tooLarge = Problem(.payloadTooLarge, "too_large", "the body is larger than this server allows")
+    static let tooLarge = Problem(.payloadTooLarge, "too_large", "the body is larger than this server allows")
+    static let connectionClosed = unavailable("the connection was closed")
+    static let notJSON = Problem(
+        .unsupportedMediaType, "not_json", "the body must be JSON, sent with Content-Type: application/json")
 
     init(_ error: FrameError) {
         self.init(error.code == .tooLarge ? .payloadTooLarge : .badRequest, error.code.rawValue, error.detail)
     }
 
     /// What a partition's refusal means over HTTP.
-    package init(_ rejection: Rejection) {
+    init(_ rejection: Rejection) {
         switch rejection {
         case .unknownConversation:
             self.init(.notFound, "unknown_conversation", "there is no such conversation")

@@ -2,7 +2,7 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// Proxies in front of the client port whose `X-Forwarded-For` is trusted.
-package struct TrustedProxies: Sendable {
+struct TrustedProxies: Sendable {
     private struct Network: Sendable {
         var high, low: UInt64
         /// The prefix length, out of 128.
@@ -17,10 +17,10 @@ package struct TrustedProxies: Sendable {
 
     private var networks: [Network] = []
 
-    package init() {}
+    init() {}
 
     /// Addresses, and networks such as 10.0.0.0/8; nil if one is neither.
-    package init?(_ texts: [String]) {
+    init?(_ texts: [String]) {
         for text in texts {
             let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
             guard let address = Self.address(String(parts[0])) else { return nil }

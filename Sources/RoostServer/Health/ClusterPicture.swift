@@ -1,4 +1,5 @@
 package import Foundation
+internal import RoostModel
 
 /// The reports of all nodes, put together from the point of view of the node that has gathered them.
 package struct ClusterPicture {
@@ -77,7 +78,7 @@ package struct ClusterPicture {
 
     /// What a new node passes to `--join`.
     var seed: String {
-        guard let own = own.ring.members.first(where: { $0.id == asked }) else { return "HOST:PEER_PORT" }
-        return own.host.contains(":") ? "[\(own.host)]:\(own.peerPort)" : "\(own.host):\(own.peerPort)"
+        own.ring.members.first { $0.id == asked }.map { authority(host: $0.host, port: $0.peerPort) }
+            ?? "HOST:PEER_PORT"
     }
 }

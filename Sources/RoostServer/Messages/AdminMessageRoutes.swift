@@ -5,14 +5,14 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Where a message is, since when on which replica, and what each device has done with it: why did Bob not get it?
-struct AdminMessageRoutes {
+struct AdminMessageRoutes: FeaturePart {
     /// The timeout for each replica. One that misses it is reported as not answering.
     private static let replicaMilliseconds = 1_000
 
-    let node: any NodeService
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/admin/messages/:id") { request, context in try await message(request, context.id("id")) }
+        table.get("/admin/messages/:id", .admin) { try await message($0, $0.id("id")) }
     }
 
     private struct Answer: Sendable {

@@ -5,26 +5,28 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
+extension ServerFeature {
+    static let messages = ServerFeature(
+        parts: [HistoryRoutes.self, SyncRoutes.self, ServerMessageRoutes.self, AdminMessageRoutes.self])
+}
+
 /// `/conversations/{id}/messages`: pages of a conversation's log, and what became of a message.
-struct HistoryRoutes {
+struct HistoryRoutes: FeaturePart {
     private static let maxSeqs = 50
     private static let maxMembers: UInt32 = 1_000
 
-    let node: any NodeService
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/conversations/:id/messages") { request, context in
-            if let seqs = request.query("seqs") { return try await some(seqs, context.id("id"), context) }
-            return try await page(request, context.id("id"), context.caller())
+        table.get("/api/conversations/:id/messages", .user) {
+            if let seqs = $0.query("seqs") { return try await some(seqs, $0.id("id"), $0) }
+            return try await page($0, $0.id("id"), $0.caller())
         }
-        table.delete("/api/conversations/:id/messages/:seq") { request, context in
-            try await hide(request, context.seq("seq"), context.id("id"), context.caller())
+        table.delete("/api/conversations/:id/messages/:seq", .user) {
+            try await hide($0, $0.seq("seq"), $0.id("id"), $0.caller())
         }
-        table.get("/api/conversations/:id/messages/:seq/reactions") { _, context in
-            try await reactions(context.seq("seq"), context.id("id"), context.caller())
-        }
-        table.get("/api/conversations/:id/messages/:seq/receipts") { request, context in
-            try await receipts(request, context.seq("seq"), context.id("id"), context.caller())
+        table.get("/api/conversations/:id/messages/:seq/receipts", .user) {
+            try await receipts($0, $0.seq("seq"), $0.id("id"), $0.caller())
         }
     }
 
@@ -46,12 +48,12 @@ struct HistoryRoutes {
     }
 
     /// The messages with these seqs. Missing ones are omitted.
-    private func some(_ text: String, _ id: ConversationID, _ context: APIContext) async throws -> Response {
+    private func some(_ text: String, _ id: ConversationID, _ request: Request) async throws -> Response {
         let seqs = text.split(separator: ",").map { UInt64($0) ?? 0 }
         guard (1...Self.maxSeqs).contains(seqs.count), seqs.allSatisfy({ (1..<UInt64(Int64.max)).contains($0) }) else {
             throw Problem.invalid("seqs must be 1 to \(Self.maxSeqs) numbers separated by commas")
         }
-        let caller = try context.caller(calls: 1 + seqs.count / 10)
+        let caller = try request.caller(calls: 1 + seqs.count / 10)
         var messages: [Message] = []
         for seq in Set(seqs).sorted(by: >) {
             try Task.checkCancellation()
@@ -60,22 +62,11 @@ struct HistoryRoutes {
         return .json { $0.value(messages) }
     }
 
-    private func reactions(_ seq: UInt64, _ id: ConversationID, _ caller: Caller) async throws -> Response {
-        let reactions = try await node.ask(ReactionsRead(to: seq, in: id, for: caller.user))
-        let people = try await node.people(reactions.lazy.map(\.user))
-        return .object {
-            $0.objects("reactions", reactions) { json, set in
-                people.known(set.user).writeFields(to: &json)
-                json.field("emoji", set.emoji)
-            }
-        }
-    }
-
     /// The members who have received the message, including its sender, and whether they have read it.
     private func receipts(
         _ request: Request, _ seq: UInt64, _ id: ConversationID, _ caller: Caller
     ) async throws -> Response {
-        let after = try request.id("after", UserID.self)
+        let after = try request.query("after", as: UserID.self)
         guard try await self.read(id, caller, before: seq + 1, after: nil, skip: 0, limit: 1).first?.seq == seq else {
             throw Problem(.unknownMessage)
         }

@@ -6,18 +6,17 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Sending without a session: a back end posts a message in a user's name, to one conversation or to many.
-struct ServerMessageRoutes {
+struct ServerMessageRoutes: FeaturePart {
     private static let maxTargets = 100
 
-    let node: any NodeService
-    let authenticator: Authenticator
+    let services: Services
     /// Calls of one key that run at once.
     let turns = CallGate(atOnce: 64, share: 1_024)
 
     func add(to table: RouteTable) {
-        table.post("/api/server/messages") { request, context in
-            let key = try context.apiKey(.write)
-            return try await turns.run(for: UserID(key.id)) { try await post(request, context, key) }
+        table.post("/api/server/messages", .apiKey) { request in
+            let key = try request.apiKey(.write)
+            return try await turns.run(for: UserID(key.id)) { try await post(request, key) }
         }
     }
 
@@ -33,7 +32,7 @@ struct ServerMessageRoutes {
         }
     }
 
-    private func post(_ request: Request, _ context: APIContext, _ key: APIKey) async throws -> Response {
+    private func post(_ request: Request, _ key: APIKey) async throws -> Response {
         let body = try request.json()
         let users: [String]? = try body.optional("to_users")
         let conversations: [String]? = try body.optional("conversation_ids")
@@ -41,8 +40,8 @@ struct ServerMessageRoutes {
         let message = try ClientSend(
             parsing: request.body, contentLimit: node.configuration.limits.maxContent, userID: UsernameRules.userID(of:)
         )
-        let sender = try await authenticator.caller(key, as: name, needing: .write).user
-        context.audit.set("sender=\(sender)")
+        let sender = try await services.authenticator.caller(key, as: name, needing: .write).user
+        request.audit.set("sender=\(sender)")
         var generator = SystemRandomNumberGenerator()
         let id =
             message.id ?? MessageID(.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator))

@@ -6,7 +6,7 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// `/sync`: what a user missed, over all conversations.
-struct SyncRoutes {
+struct SyncRoutes: FeaturePart {
     private static let defaultLimit: UInt32 = 500
     private static let maxLimit: UInt32 = 1_000
     private static let maxConversations = 1_000
@@ -14,12 +14,10 @@ struct SyncRoutes {
     private static let maxSteps = 64
     private static let maxBytes = 1 << 20
 
-    let node: any NodeService
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/sync") { request, context in
-            try await sync(request, context.caller(calls: node.callsOfAll))
-        }
+        table.get("/api/sync", .user) { try await sync($0, $0.caller(calls: node.callsOfAll)) }
     }
 
     private func sync(_ request: Request, _ caller: Caller) async throws -> Response {

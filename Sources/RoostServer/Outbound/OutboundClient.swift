@@ -6,7 +6,7 @@ internal import NIOPosix
 internal import RoostHTTP
 
 /// Makes outbound calls on threads of its own, which start with the first call.
-package struct OutboundClient: OutboundHTTP {
+struct OutboundClient: OutboundHTTP {
     /// Two pools, so that a connection that was allowed into a private network is never reused by a call that is not.
     private struct Pools {
         let anywhere, publicOnly: HTTPClient
@@ -24,7 +24,7 @@ package struct OutboundClient: OutboundHTTP {
     private let own: Pools?
 
     /// Uses the proxies and CAs of the process's environment. All such instances share their connections.
-    package init() { own = nil }
+    init() { own = nil }
 
     init(environment: [String: String]) throws { own = Pools(try HTTPClient.Options(environment: environment)) }
 
@@ -39,14 +39,14 @@ package struct OutboundClient: OutboundHTTP {
     }
 
     /// Refuses what can be refused from the URL alone. Where a host name leads is checked once it is resolved.
-    package static func check(_ url: String, allowPrivate: Bool) throws(OutboundError) {
+    static func check(_ url: String, allowPrivate: Bool) throws(OutboundError) {
         guard let host = HTTPURL(url)?.origin.host else { throw .invalidURL }
         if allowPrivate { return }
         let literal = (try? SocketAddress(ipAddress: host, port: 0)).map { ClientAddress($0) }
         if host == "localhost" || literal?.isPublic == false { throw .privateAddress(host) }
     }
 
-    package func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse {
+    func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse {
         try Self.check(request.url, allowPrivate: request.allowPrivate)
         var headers = request.headers
         if !headers.contains(name: "user-agent") { headers.add(name: "user-agent", value: "Roost") }
@@ -86,7 +86,7 @@ package struct OutboundClient: OutboundHTTP {
 
 extension ClientAddress {
     /// Whether the address is reachable from the internet, by IANA's registries of special-purpose addresses.
-    package var isPublic: Bool {
+    var isPublic: Bool {
         let isNAT64 = high == 0x0064_ff9b_0000_0000 && low >> 32 == 0
         if isIPv4 || isNAT64 {
             let address = UInt32(truncatingIfNeeded: low)

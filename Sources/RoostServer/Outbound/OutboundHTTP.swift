@@ -1,53 +1,34 @@
-package import NIOCore
-package import NIOHTTP1
+internal import NIOCore
+internal import NIOHTTP1
 
 /// Calls from a node to servers outside the cluster. `OutboundClient` makes them; tests supply their own answers.
-package protocol OutboundHTTP: Sendable {
+protocol OutboundHTTP: Sendable {
     /// Makes one attempt, and a second only if the server had given up the kept connection. Every status is a response,
     /// and redirects are not followed.
     func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse
 }
 
-package struct OutboundRequest: Sendable {
-    package var method: HTTPMethod
-    package var url: String
-    package var headers: HTTPHeaders
-    package var body: ByteBuffer?
+struct OutboundRequest: Sendable {
+    var method: HTTPMethod
+    var url: String
+    var headers: HTTPHeaders = [:]
+    var body: ByteBuffer?
     /// From the start of the call to the last byte of the response.
-    package var timeoutMilliseconds: Int
-    package var maxResponseBytes: Int
+    var timeoutMilliseconds = 10_000
+    var maxResponseBytes = 65_536
     /// Whether the server may have a loopback, private or link-local address. Never set it for a URL that a user chose.
-    package var allowPrivate: Bool
-
-    package init(
-        _ method: HTTPMethod, _ url: String, headers: HTTPHeaders = [:], body: ByteBuffer? = nil,
-        timeoutMilliseconds: Int = 10_000, maxResponseBytes: Int = 65_536, allowPrivate: Bool = false
-    ) {
-        self.method = method
-        self.url = url
-        self.headers = headers
-        self.body = body
-        self.timeoutMilliseconds = timeoutMilliseconds
-        self.maxResponseBytes = maxResponseBytes
-        self.allowPrivate = allowPrivate
-    }
+    var allowPrivate = false
 }
 
-package struct OutboundResponse: Sendable {
-    package var status: Int
-    package var headers: HTTPHeaders
-    package var body: ByteBuffer
+struct OutboundResponse: Sendable {
+    var status: Int
+    var headers: HTTPHeaders = [:]
+    var body = ByteBuffer()
 
-    package var isSuccess: Bool { (200..<300).contains(status) }
-
-    package init(status: Int, headers: HTTPHeaders = [:], body: ByteBuffer = ByteBuffer()) {
-        self.status = status
-        self.headers = headers
-        self.body = body
-    }
+    var isSuccess: Bool { (200..<300).contains(status) }
 }
 
-package enum OutboundError: Error, Equatable, CustomStringConvertible {
+enum OutboundError: Error, Equatable, CustomStringConvertible {
     case invalidURL
     case privateAddress(String)
     case timedOut
@@ -55,7 +36,7 @@ package enum OutboundError: Error, Equatable, CustomStringConvertible {
     case responseTooLarge(status: Int)
     case failed(String)
 
-    package var description: String {
+    var description: String {
         switch self {
         case .invalidURL: "the URL must start with http:// or https:// and name a host"
         case .privateAddress(let address): "\(address) is a private address; set allow_private to call it"

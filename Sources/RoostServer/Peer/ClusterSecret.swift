@@ -3,19 +3,19 @@ internal import Foundation
 internal import RoostCore
 
 /// A secret shared by all nodes. Both ends of a peer connection prove that they know it, without sending it.
-package struct ClusterSecret: SecretProver {
+struct ClusterSecret: SecretProver {
     /// Fewer bytes could be guessed.
-    package static let minimumBytes = 16
+    static let minimumBytes = 16
     private let key: SymmetricKey
 
     /// - Parameter text: of the file; white space around it does not count. Nil if it is too short.
-    package init?(_ text: String) {
+    init?(_ text: String) {
         let text = text.trimmingCharacters(in: .whitespacesAndNewlines)
         guard text.utf8.count >= Self.minimumBytes else { return nil }
         key = SymmetricKey(data: SHA256.hash(data: Data(text.utf8)))
     }
 
-    package func proof(by label: String, _ parts: [[UInt8]]) -> [UInt8] {
+    func proof(by label: String, _ parts: [[UInt8]]) -> [UInt8] {
         var mac = HMAC<SHA256>(key: key)
         mac.update(data: Data(label.utf8))
         for part in parts {
@@ -27,8 +27,6 @@ package struct ClusterSecret: SecretProver {
 
     /// Starts an exchange with a fresh random challenge.
     func exchange(dials: Bool) -> SecretExchange {
-        var generator = SystemRandomNumberGenerator()
-        let challenge = (0..<HandshakeCodec.secretBytes).map { _ in UInt8.random(in: .min ... .max, using: &generator) }
-        return SecretExchange(self, challenge: challenge, dials: dials)
+        SecretExchange(self, challenge: randomBytes(HandshakeCodec.secretBytes), dials: dials)
     }
 }

@@ -1,17 +1,17 @@
-package import NIOCore
+internal import NIOCore
 internal import NIOPosix
 internal import NIOTLS
-package import RoostCore
+internal import RoostCore
 internal import RoostModel
-package import RoostNode
+internal import RoostNode
 
 /// Asks a cluster to admit this blank node, over one connection to a member's peer port.
-package enum JoinClient {
+enum JoinClient {
     /// Long enough for an election.
     private static let patience = TimeAmount.seconds(20)
 
     /// - Returns: what the node is given, or why not.
-    package static func ask(
+    static func ask(
         _ address: String, hello: JoinHello, secret: ClusterSecret?, tls: PeerTLS?,
         group: any EventLoopGroup
     ) async -> Result<JoinGrant, RingRefusal> {

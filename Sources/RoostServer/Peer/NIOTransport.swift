@@ -1,19 +1,19 @@
-package import Logging
-package import NIOCore
+internal import Logging
+internal import NIOCore
 internal import NIOPosix
-package import RoostChat
-package import RoostCore
+internal import RoostChat
+internal import RoostCore
 internal import RoostModel
-package import RoostNode
+internal import RoostNode
 
 /// The links to the other nodes over TCP, two connections ("lanes") to each. Everything happens on the core event
 /// loop; calls from elsewhere are a programming error.
-package final class NIOTransport: Transport {
+final class NIOTransport: Transport {
     private let links: NIOLoopBound<PeerLinks>
     private let loop: any EventLoop
 
     /// Must be called on `loop`.
-    package init(
+    init(
         loop: any EventLoop, limits: PeerLimits, secret: ClusterSecret? = nil, tls: PeerTLS? = nil, seed: UInt64,
         logger: Logger
     ) {
@@ -26,7 +26,7 @@ package final class NIOTransport: Transport {
     /// Listens, and dials the nodes with a higher id.
     /// - Returns: the port listened on.
     /// - Throws: what binding throws.
-    package func start(host: String, port: Int, events: any LinkEvents) async throws -> Int {
+    func start(host: String, port: Int, events: any LinkEvents) async throws -> Int {
         let links = links
         let channel = try await ServerBootstrap(group: loop)
             .serverChannelOption(.backlog, value: 1_024)
@@ -42,43 +42,41 @@ package final class NIOTransport: Transport {
     }
 
     /// Ends all links permanently.
-    package func stop() async {
+    func stop() async {
         let links = links
         try? await loop.submit { links.value.stop() }.get()
     }
 
     @discardableResult
-    package func send(_ frames: [PeerFrame], to node: NodeID, lane: PeerLane) -> Bool {
+    func send(_ frames: [PeerFrame], to node: NodeID, lane: PeerLane) -> Bool {
         links.value.send(frames, to: node, lane: lane)
     }
-    package func queuedBytes(to node: NodeID) -> Int { links.value.queuedBytes(to: node) }
-    package func reset(_ node: NodeID, reason: String) { links.value.reset(node, reason: reason) }
-    package func linkInfo() -> [LinkInfo] { links.value.info() }
-    package func refusedPeers() -> [RefusedPeer] { links.value.refusals.recent(at: .now()) }
-    package func peersChanged() { links.value.peersChanged() }
+    func queuedBytes(to node: NodeID) -> Int { links.value.queuedBytes(to: node) }
+    func reset(_ node: NodeID, reason: String) { links.value.reset(node, reason: reason) }
+    func linkInfo() -> [LinkInfo] { links.value.info() }
+    func refusedPeers() -> [RefusedPeer] { links.value.refusals.recent(at: .now()) }
+    func peersChanged() { links.value.peersChanged() }
 }
 
 /// The bounds and times of links.
-package struct PeerLimits: Sendable {
+struct PeerLimits: Sendable {
     /// Bytes of one lane handed over and not yet taken by the kernel; beyond it nothing more is taken.
-    package var maxQueueBytes: Int
+    var maxQueueBytes: Int
     /// Accepted connections that have not yet named the cluster's CA or, without TLS, finished the handshake.
-    package var maxStrangers = 256
+    var maxStrangers = 256
     /// Connections that have named the CA but not finished the handshake.
-    package var maxHandshakes = 64
+    var maxHandshakes = 64
     /// From the connection to the end of its handshake, and again until the other lane is there.
-    package var handshake = TimeAmount.seconds(5)
+    var handshake = TimeAmount.seconds(5)
     /// Short, so that after a network cut we retry sooner than the kernel would.
-    package var connect = TimeAmount.seconds(1)
+    var connect = TimeAmount.seconds(1)
     /// Between two pings on a lane.
-    package var heartbeat = TimeAmount.seconds(1)
+    var heartbeat = TimeAmount.seconds(1)
     /// A lane that hears nothing for so long is closed.
-    package var silence = TimeAmount.seconds(5)
-    package var minBackoff = TimeAmount.milliseconds(100)
+    var silence = TimeAmount.seconds(5)
+    var minBackoff = TimeAmount.milliseconds(100)
     /// Together with `connect`, a link returns at most 1.5 s after the network does.
-    package var maxBackoff = TimeAmount.milliseconds(500)
+    var maxBackoff = TimeAmount.milliseconds(500)
     /// A node that has not been dialled for this long asks whether it is still a member.
-    package var lookAfter = TimeAmount.seconds(10)
-
-    package init(maxQueueBytes: Int) { self.maxQueueBytes = maxQueueBytes }
+    var lookAfter = TimeAmount.seconds(10)
 }

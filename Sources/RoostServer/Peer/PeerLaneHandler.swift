@@ -256,7 +256,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
             leaveHandshake()
             phase = .ready
             // Leave further data in the kernel until both lanes are up.
-            setReading(false)
+            context?.channel.setReading(false)
             links.adopt(self, hello)
         case .takeIn(let hello): takeIn(hello)
         case .found(let hello): links.found(hello)
@@ -294,7 +294,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
         guard case .ready = phase else { return }
         phase = .open(link)
         lastHeard = .now()
-        setReading(true)
+        context?.channel.setReading(true)
         do throws(PeerCodecError) {
             try parse()
             deliver()
@@ -323,10 +323,6 @@ final class PeerLaneHandler: ChannelInboundHandler {
         var buffer = ByteBuffer()
         for frame in frames { HandshakeCodec.encode(frame, into: &buffer) }
         send(buffer)
-    }
-
-    private func setReading(_ reading: Bool) {
-        _ = context?.channel.setOption(.autoRead, value: reading)
     }
 
     /// For the log: the other end's address without its port, which changes with every connection.

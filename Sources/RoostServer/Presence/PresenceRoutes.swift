@@ -4,17 +4,21 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/presence`: who is connected where.
-struct PresenceRoutes {
-    private static let maxUsers = 1_000
+extension ServerFeature {
+    static let presence = ServerFeature(parts: [PresenceRoutes.self])
+}
 
-    let node: any NodeService
+/// `/presence`: who is connected where.
+struct PresenceRoutes: FeaturePart {
+    private static let maxUsers = 1_000
+    private static let maxPage: UInt32 = 10_000
+
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/presence/nodes") { request, context in try await byNode(request, context.caller()) }
-        table.get("/api/presence/:user") { _, context in
-            try await ofUser(context.user("user"), context.caller(calls: node.callsOfAll))
-        }
+        table.get("/api/presence/nodes", .user) { try await byNode($0, $0.caller()) }
+        table.get("/api/presence/:user", .user) { try await ofUser($0.user("user"), $0.caller(calls: node.callsOfAll)) }
+        table.get("/admin/presence", .admin) { try await everybody($0) }
     }
 
     private func ofUser(_ user: UserID, _ caller: Caller) async throws -> Response {
@@ -65,6 +69,36 @@ struct PresenceRoutes {
                     json.field("device_id", view.device.text)
                 }
             }
+        }
+    }
+
+    private func everybody(_ request: Request) async throws -> Response {
+        let view = await node.view()
+        var users = try request.ids("user_id", UserID.self, atMost: Self.maxUsers)
+        var next: UserID?
+        if users.isEmpty {
+            let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? 1_000
+            let after = try request.query("after", as: UserID.self)
+            users = await node.onlineUsers(after: after, limit: Int(limit))
+            if users.count == Int(limit) { next = users.last }
+        }
+        let devices = await node.presence(of: users).sorted { ($0.user, $0.device) < ($1.user, $1.device) }
+        return .object {
+            $0.object("version") { json in
+                for part in view.presenceVersions { json.field(part.node.name, part.version) }
+            }
+            $0.field("online_devices", view.onlineDevices)
+            $0.objects("users", devices.chunked { $0.user == $1.user }) { json, group in
+                json.field("user_id", group[0].user.description)
+                json.objects("devices", group) { json, view in
+                    json.field("device_id", view.device.text)
+                    json.field("node_id", view.node.name)
+                    json.field("session", view.session.description)
+                    json.field("online", view.online)
+                    json.field("since", Timestamps.rfc3339(view.since))
+                }
+            }
+            $0.field("next_after", next)
         }
     }
 }

@@ -1,4 +1,5 @@
 internal import Logging
+internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostChat
 internal import RoostModel
@@ -7,47 +8,51 @@ internal import RoostProtocol
 internal import Synchronization
 
 /// Adds names and badges to the pushes that a node has decided on, and hands them to Web Push or the webhook.
-struct PushDispatcher: Sendable {
+struct PushDispatcher: FeaturePart {
     typealias Done = @Sendable (Push, Push.Outcome) -> Void
 
     /// A push goes out without its name or badge rather than wait longer for them.
     private static let lookupMilliseconds = 2_000
     private static let badgesARead = 128
 
-    private let node: any NodeService
-    private let core: any EventLoop
+    let services: Services
     private let webhooks: SignedWebhookSender
     private let webPush: WebPushClient
     private let warnings: Warnings
+    private let task = NIOLockedValueBox<Task<Void, Never>?>(nil)
 
-    init(node: any NodeService, core: any EventLoop, outbound: any OutboundHTTP = OutboundClient(), logger: Logger) {
-        let warnings = Warnings(logger)
-        self.node = node
-        self.core = core
+    init(services: Services) {
+        let warnings = Warnings(services.logger)
+        self.services = services
         // An answer may list every token of its call.
-        webhooks = SignedWebhookSender(outbound: outbound, core: core, maxContent: 1 << 20)
+        webhooks = SignedWebhookSender(outbound: services.outbound, core: services.core, maxContent: 1 << 20)
         self.warnings = warnings
-        webPush = WebPushClient(node.configuration.push, outbound: outbound) { warnings.add($0) }
+        webPush = WebPushClient(services.node.configuration.push, outbound: services.outbound) { warnings.add($0) }
     }
 
-    /// The task must be cancelled before `core` is shut down.
-    func start() -> (sender: PushSender, task: Task<Void, Never>) {
+    func start(at node: Node) async {
         // The node's window has no room for more, so nothing is ever dropped here.
         typealias Batches = AsyncStream<([Push], ByteBuffer, Done)>
         let (batches, queue) = Batches.makeStream(bufferingPolicy: .bufferingOldest(PushWindow.capacity))
-        let task = Task {
+        let sending = Task {
             await withDiscardingTaskGroup { group in
                 for await (pushes, key, done) in batches {
                     group.addTask {
                         await send(pushes, key: key) { push, outcome in
-                            if !Task.isCancelled { core.execute { done(push, outcome) } }
+                            if !Task.isCancelled { services.core.execute { done(push, outcome) } }
                         }
                     }
                 }
             }
         }
-        let sender: PushSender = { pushes, key, done in queue.yield((pushes, key, done)) }
-        return (sender, task)
+        task.set(sending)
+        await node.features.push.send { pushes, key, done in queue.yield((pushes, key, done)) }
+    }
+
+    func finish(at node: Node) async {
+        await node.features.push.finish()
+        task.value?.cancel()
+        await task.value?.value
     }
 
     private func send(_ pushes: [Push], key: ByteBuffer, _ done: @escaping Done) async {

@@ -1,4 +1,3 @@
-internal import Foundation
 internal import NIOCore
 internal import RoostChat
 internal import RoostModel
@@ -79,7 +78,7 @@ struct PushPayloads: Sendable {
             $0.field("name", sender.map { cut($0.name ?? $0.username) })
         }
         if length != nil {
-            let text = try? JSONDecoder().decode(String.self, from: Data(message.content.readableBytesView))
+            let text = message.content.withUnsafeReadableBytes { try? JSONNode.root(of: $0).string }
             let start = text.map { cut($0, share: 1) }
             message.content = JSONText { $0.value(start) }.bytes
             (message.type, message.details, message.state) = (cut(message.type), nil, nil)

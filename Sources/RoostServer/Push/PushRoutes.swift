@@ -8,34 +8,28 @@ internal import RoostProtocol
 internal import Synchronization
 
 /// `/push` and `/devices/{id}/push`: subscribing to push notifications.
-final class PushRoutes: Sendable {
+final class PushRoutes: FeaturePart {
     static let noHook = "no hook takes push.message: add \"push.*\" to the events of one in cluster.json"
     private static let maxTokenBytes = 2_048
 
-    private let node: any NodeService
+    let services: Services
     /// All partitions are known to push. That never changes back.
     private let isOn = Atomic(false)
 
-    init(node: any NodeService) { self.node = node }
+    init(services: Services) { self.services = services }
 
     func add(to table: RouteTable) {
-        table.get("/api/push") { [self] _, context in
-            _ = try context.caller()
+        table.get("/api/push", .user) { [self] _ in
             let key = try await VAPIDKey(stored: key())
             return .object { $0.field("vapid_public_key", key.publicKey) }
         }
-        table.put("/api/devices/:id/push") { [self] request, context in
-            try await subscribe(device(context), subscription(request.json()), context.caller())
+        table.put("/api/devices/:id/push", .user) { [self] in
+            try await subscribe($0.device("id"), subscription($0.json()), $0.caller())
         }
-        table.delete("/api/devices/:id/push") { [self] _, context in
-            try await node.apply(UnsubscribePushCommand(user: context.caller().user, device: device(context)))
+        table.delete("/api/devices/:id/push", .user) { [self] request in
+            try await node.apply(UnsubscribePushCommand(user: request.caller().user, device: request.device("id")))
             return .object { $0.field("status", "unsubscribed") }
         }
-    }
-
-    private func device(_ context: APIContext) throws -> DeviceID {
-        guard let device = context.parameters["id"].flatMap({ DeviceID(String($0)) }) else { throw Problem.wrongDevice }
-        return device
     }
 
     private func subscribe(_ device: DeviceID, _ subscription: PushSubscription, _ caller: Caller) async throws

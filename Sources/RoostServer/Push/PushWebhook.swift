@@ -1,8 +1,8 @@
-internal import Foundation
 internal import NIOCore
 internal import RoostChat
 internal import RoostModel
 internal import RoostNode
+internal import RoostProtocol
 
 /// One call of the `push.message` or `push.read` webhook: one subject, for up to 100 users.
 struct PushWebhook: Sendable {
@@ -38,8 +38,8 @@ struct PushWebhook: Sendable {
             let seconds = response?.retryAfterSeconds.map { Int($0) }
             return users.joined().map { ($0, .failed(retryAfterSeconds: seconds)) }
         }
-        let answer = try? JSONDecoder().decode(Answer.self, from: Data(response.body.readableBytesView))
-        let rejected = Set(answer?.rejected ?? [])
+        let answer = try? JSONBody(ByteBuffer(bytes: TextEncoding.utf8(from: Array(response.body.readableBytesView))))
+        let rejected = Set(answer?["rejected"] as [Rejected]? ?? [])
         return users.joined().map { push in
             let device = Rejected.device(push.target.user, push.target.device.text)
             return (
@@ -49,22 +49,19 @@ struct PushWebhook: Sendable {
         }
     }
 
-    private struct Answer: Decodable {
-        var rejected: [Rejected]
-    }
-
-    private enum Rejected: Hashable, Decodable {
+    private enum Rejected: Hashable, JSONReadable {
         case token(String)
         case device(UserID?, String?)
 
-        init(from decoder: any Decoder) throws {
-            if let token = try? String(from: decoder) {
+        static let expected = "a token or a device"
+
+        init?(json: JSONNode) {
+            if let token = json.string {
                 self = .token(token)
             } else {
-                let fields = try [String: String](from: decoder)
-                self =
-                    fields["token"].map { .token($0) }
-                    ?? .device(fields["user_id"].flatMap { UserID($0) }, fields["device_id"])
+                guard let fields = JSONBody(json: json), json.members?.allSatisfy({ $0.value.kind == .string }) == true
+                else { return nil }
+                self = fields["token"].map { .token($0) } ?? .device(fields["user_id"], fields["device_id"])
             }
         }
     }

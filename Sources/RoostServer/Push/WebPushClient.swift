@@ -45,7 +45,8 @@ final class WebPushClient: Sendable {
             if !endpoint.isBrowserService { headers.add(name: "connection", value: "close") }
             let response = try await outbound.send(
                 OutboundRequest(
-                    .POST, url, headers: headers, body: try keys.encrypt(payload), maxResponseBytes: 16_384,
+                    method: .POST, url: url, headers: headers, body: try keys.encrypt(payload),
+                    maxResponseBytes: 16_384,
                     allowPrivate: config.allowsPrivate))
             return outcome(of: response, from: endpoint, now: seconds)
         } catch OutboundError.responseTooLarge(let status) {

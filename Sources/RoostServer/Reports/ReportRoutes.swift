@@ -3,12 +3,24 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// `/reports`: users report messages to operators.
-struct ReportRoutes {
-    let node: any NodeService
+extension ServerFeature {
+    static let reports = ServerFeature(parts: [ReportRoutes.self])
+}
+
+/// Users report messages, and operators read and close the reports.
+struct ReportRoutes: FeaturePart {
+    private static let maxListed = 100
+
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.post("/api/reports") { request, context in try await report(request, context.caller()) }
+        table.post("/api/reports", .user) { try await report($0, $0.caller()) }
+        table.get("/admin/reports", .admin) { _ in try await list() }
+        table.delete("/admin/reports/:conversation/:seq", .admin) { request in
+            let seq = try request.seq("seq")
+            try await node.apply(CloseReportsCommand(of: seq, in: request.id("conversation")))
+            return .object { $0.field("status", "closed") }
+        }
     }
 
     private func report(_ request: Request, _ caller: Caller) async throws -> Response {
@@ -18,5 +30,28 @@ struct ReportRoutes {
             reason: body.optional("reason") ?? "")
         try await node.apply(report)
         return .object { $0.field("status", "reported") }
+    }
+
+    /// The oldest first, each with its message as the reporter reads it.
+    private func list() async throws -> Response {
+        let reports = try await node.askAll { _ in ReportsRead() }.joined().sorted { $0.reportedAt < $1.reportedAt }
+        let shown = Array(reports.prefix(Self.maxListed))
+        let messages = try await concurrently(shown) { report in
+            let read = HistoryRead(
+                of: report.conversation, for: report.reporter, before: report.seq + 1, after: nil, limit: 1)
+            return try? await node.ask(read).first { $0.seq == report.seq }
+        }
+        return .object {
+            $0.field("count", reports.count)
+            $0.objects("reports", zip(shown, messages)) { json, row in
+                json.field("conversation_id", row.0.conversation.description)
+                json.field("seq", row.0.seq)
+                json.field("reporter_id", row.0.reporter.description)
+                json.field("reason", row.0.reason)
+                json.field("reported_at", Timestamps.rfc3339(row.0.reportedAt))
+                // Null where it was removed meanwhile.
+                json.field("message", row.1)
+            }
+        }
     }
 }

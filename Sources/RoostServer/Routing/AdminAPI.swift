@@ -1,48 +1,86 @@
-package import Logging
+internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
-package import RoostNode
+internal import RoostModel
+internal import RoostNode
 
 /// The admin port: health, metrics, what an operator asks when something is wrong, and the dashboard that shows it.
-package struct AdminAPI: HTTPService {
-    private let routes: RoutedService
+struct AdminAPI: HTTPService {
+    let router: Router
     private let dashboard: WebPages
 
     /// - Parameters:
     ///   - tokens: required for everything but the health checks.
     ///   - pages: keeps other sites' web pages out.
-    package init(
-        node: any NodeService, passwords: PasswordHasher, tokens: AdminTokens, pages: PageGuard, loop: LoopMonitor,
-        files: FileStore? = nil, certificates: NodeCertificates? = nil, web: WebSource = .program, log: RecentLog,
-        logger: Logger
-    ) {
-        let table = RouteTable()
-        HealthRoutes(node: node).add(to: table)
-        table.seal()
-        MetricsRoutes(node: node, loop: loop, certificates: certificates).add(to: table)
-        ClusterRoutes(node: node, certificates: certificates).add(to: table)
-        let status = NodeStatus(node: node, loop: loop, certificates: certificates)
-        OverviewRoutes(node: node, own: status).add(to: table)
-        log.add(to: table)
-        AdminUserRoutes(node: node, passwords: passwords).add(to: table)
-        AdminKeyRoutes(node: node).add(to: table)
-        AdminAPIKeyRoutes(node: node).add(to: table)
-        AdminConversationRoutes(node: node).add(to: table)
-        AdminMessageRoutes(node: node).add(to: table)
-        AdminReportRoutes(node: node).add(to: table)
-        AdminHookRoutes(node: node).add(to: table)
-        let data = files.map { DataRoutes(node: node, files: $0) }
-        data?.add(to: table)
+    init(_ routes: [Route], _ services: Services, tokens: AdminTokens, pages: PageGuard, web: WebSource) {
+        let node = services.node
         let admission = AdminMiddleware(tokens: tokens, pages: pages, audit: AuditLog(node: node))
-        table.seal(behind: [admission, MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody)])
-        data?.addUpload(to: table)
-        table.seal(behind: [admission])
-        routes = table.service(logger)
+        let memory = MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody)
+        router = Router(routes, behind: [.probe: [], .admin: [admission, memory]], logger: services.logger)
         dashboard = .dashboard(web)
     }
 
-    package func answer(_ call: HTTPCall) async -> HTTPAnswer {
+    func answer(_ call: HTTPCall) async -> HTTPAnswer {
         if let page = dashboard.answer(call) { return .reply(page) }
-        return await routes.answer(call)
+        return await router.answer(call)
+    }
+}
+
+/// Who may use the admin port.
+struct AdminMiddleware: Middleware {
+    let tokens: AdminTokens
+    let pages: PageGuard
+    let audit: AuditLog
+
+    func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
+        let name = try await audit.admitting(request) {
+            try pages.check(request.head)
+            guard let name = tokens.name(of: request.bearerToken, isForwarded: request.head.isForwarded) else {
+                throw Problem.unauthorized(
+                    request.bearerToken == nil ? "the admin token is needed" : "the admin token is wrong")
+            }
+            return name
+        }
+        request.credential.set(true)
+        return try await audit.run(request, by: name, next)
+    }
+}
+
+/// The bearer tokens of the admin port, each with the name of who has it.
+struct AdminTokens: Sendable {
+    private let digests: [(name: String, digest: [UInt8])]
+    /// The port is on loopback, where programs of this machine need none.
+    private let isOpen: Bool
+
+    init(_ security: ClusterConfig.Security, isOpen: Bool) {
+        var tokens = security.adminTokens.map { ($0.name, $0.token) }
+        if let token = security.adminToken { tokens.append(("admin", token)) }
+        self.init(tokens, isOpen: isOpen)
+    }
+
+    init(_ tokens: [(name: String, token: String)], isOpen: Bool) {
+        digests = tokens.map { ($0.name, ConstantTime.digest($0.token)) }
+        self.isOpen = isOpen
+    }
+
+    /// The token owner's name, or nil if access is denied. Runs in constant time.
+    func name(of given: String?, isForwarded: Bool = false) -> String? {
+        let digest = ConstantTime.digest(given ?? "")
+        var found: String?
+        for (name, expected) in digests where ConstantTime.equal(digest, expected) { found = name }
+        let needsNone = isOpen && (digests.isEmpty || given == nil && !isForwarded)
+        return found ?? (needsNone ? "loopback" : nil)
+    }
+}
+
+extension HTTPRequestHead {
+    /// Whether there is any sign that a proxy has passed the request on. Left to itself, nginx gives none but HTTP/1.0.
+    fileprivate var isForwarded: Bool {
+        let isLocal = headers.first(name: "host").flatMap { HostName(header: $0) }?.isLoopback ?? false
+        return !isLocal || version == .http1_0
+            || headers.contains { name, _ in
+                let name = name.lowercased()
+                return name.hasPrefix("x-forwarded-") || ["forwarded", "via", "x-real-ip"].contains(name)
+            }
     }
 }

@@ -4,16 +4,6 @@ internal import NIOHTTP1
 internal import RoostCore
 internal import RoostNode
 
-/// Details that a route adds to its audit log line.
-package final class AuditNote: Sendable {
-    private let text = NIOLockedValueBox<String?>(nil)
-
-    package init() {}
-
-    package var value: String? { text.withLockedValue { $0 } }
-    package func set(_ note: String) { text.withLockedValue { $0 = note } }
-}
-
 /// What operators and API keys did: a line for each call that changes something, and for each that was not let in.
 struct AuditLog: Sendable {
     private let node: any NodeService
@@ -28,13 +18,12 @@ struct AuditLog: Sendable {
     init(node: any NodeService) { self.node = node }
 
     /// Runs the check of a call's credentials, and records a refusal.
-    func admitting<Who>(_ request: Request, _ context: APIContext, _ check: () async throws -> Who) async throws -> Who
-    {
+    func admitting<Who>(_ request: Request, _ check: () async throws -> Who) async throws -> Who {
         do {
             return try await check()
         } catch let problem as Problem {
             if let limit = RateLimit(10), refusals.withLockedValue({ $0.take(limit, now: node.now()) }) == nil {
-                Self.record(request, context, by: "unknown", problem.status, level: .warning)
+                Self.record(request, by: "unknown", problem.status, level: .warning)
             }
             throw problem
         }
@@ -43,37 +32,34 @@ struct AuditLog: Sendable {
     /// Reads are left out, except those of messages and password hashes. A backup makes thousands of these, so each
     /// caller gets one line a minute.
     private func isRecorded(_ request: Request, by name: String) -> Bool {
-        let path = request.path.split(separator: "/", maxSplits: 3)
-        guard path.starts(with: ["admin", "data"]), request.isRead || path.last == "read",
-            let limit = RateLimit(1, perSeconds: 60)
-        else { return !request.isRead }
+        guard request.kind == .revealing, let limit = RateLimit(1, perSeconds: 60) else { return !request.isRead }
         return dataReads.withLockedValue { $0[name, default: TokenBucket()].take(limit, now: node.now()) } == nil
     }
 
     /// Runs a call, and records it.
-    func run(_ request: Request, _ context: APIContext, by name: String, _ next: Handler) async throws -> Response {
-        guard isRecorded(request, by: name) else { return try await next(request, context) }
-        let level = context.key == nil ? .notice : Self.apiKeyLevel
+    func run(_ request: Request, by name: String, _ next: Handler) async throws -> Response {
+        guard isRecorded(request, by: name) else { return try await next(request) }
+        let level = request.key == nil ? .notice : Self.apiKeyLevel
         do {
-            let response = try await next(request, context)
-            Self.record(request, context, by: name, response.status, level: level)
+            let response = try await next(request)
+            Self.record(request, by: name, response.status, level: level)
             return response
         } catch {
-            Self.record(request, context, by: name, (error as? Problem)?.status ?? .internalServerError, level: level)
+            Self.record(request, by: name, (error as? Problem)?.status ?? .internalServerError, level: level)
             throw error
         }
     }
 
     static func record(
-        _ request: Request, _ context: APIContext, by name: String, _ status: HTTPResponseStatus,
+        _ request: Request, by name: String, _ status: HTTPResponseStatus,
         level: Logger.Level
     ) {
         var metadata: Logger.Metadata = [
-            "by": "\(name)", "from": "\(context.address.text)", "method": "\(request.method.rawValue)",
+            "by": "\(name)", "from": "\(request.address.text)", "method": "\(request.method.rawValue)",
             "path": "\(request.path)", "status": "\(status.code)",
         ]
         if let user = request.head.actingAs { metadata["as"] = "\(user.prefix(UsernameRules.maxBytes))" }
-        if let note = context.audit.value { metadata["what"] = "\(note)" }
-        context.logger.log(level: level, "audit", metadata: metadata)
+        if let note = request.audit.value { metadata["what"] = "\(note)" }
+        request.logger.log(level: level, "audit", metadata: metadata)
     }
 }

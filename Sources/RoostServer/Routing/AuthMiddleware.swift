@@ -10,25 +10,25 @@ struct AuthMiddleware: Middleware {
     let apiKeys: APIKeyMiddleware
     let limits: CallLimits
 
-    func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
+    func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
         guard let token = request.bearerToken else { throw Problem.unauthorized("a bearer token is needed") }
-        guard token.hasPrefix(APIKey.prefix) else { return try await admit(token, request, context, next) }
+        guard token.hasPrefix(APIKey.prefix) else { return try await admit(token, request, next) }
         // That puts the call into the audit log, whatever becomes of it.
-        return try await apiKeys.handle(request, context: context) { try await admit(token, $0, $1, next) }
+        return try await apiKeys.handle(request) { try await admit(token, $0, next) }
     }
 
-    private func admit(_ token: String, _ request: Request, _ context: APIContext, _ next: Handler) async throws
+    private func admit(_ token: String, _ request: Request, _ next: Handler) async throws
         -> Response
     {
         let caller = try await node.withinHTTPTimeout {
             try await authenticator.caller(token, as: request.head.actingAs, needing: request.isRead ? .read : .write)
         }
         try await limits.admitCall(of: caller.user)
-        context.credential.set()
-        var context = context
-        context.authenticated = caller
-        context.limits = limits
-        return try await next(request, context)
+        request.credential.set(true)
+        var request = request
+        request.authenticated = caller
+        request.limits = limits
+        return try await next(request)
     }
 }
 
@@ -40,12 +40,12 @@ struct TurnMiddleware: Middleware {
     /// This many bytes of response count as one more call.
     private static let bytesOfACall = 16_384
 
-    func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
-        let caller = try context.caller()
+    func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
+        let caller = try request.caller()
         return try await gate.run(for: caller.user) {
             try await accounts.check(caller)
             try await limits.spaceCall(of: caller.user)
-            let response = try await next(request, context)
+            let response = try await next(request)
             limits.charge(caller.user, calls: response.body.readableBytes / Self.bytesOfACall)
             return response
         }

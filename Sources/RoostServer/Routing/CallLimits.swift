@@ -3,7 +3,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import RoostCore
 internal import RoostModel
-package import RoostNode
+internal import RoostNode
 
 /// The key for counting wrong passwords: an account, plus an address or a device that has logged in before.
 struct Guesser: Hashable {
@@ -24,7 +24,7 @@ struct Guesser: Hashable {
 }
 
 /// Rate limits for logins, registrations, wrong passwords and calls. Each node counts separately.
-package final class CallLimits: Sendable {
+final class CallLimits: Sendable {
     private struct Tables {
         var logins: BucketTable<ClientAddress>
         var registrations: BucketTable<ClientAddress>
@@ -41,7 +41,7 @@ package final class CallLimits: Sendable {
     private let tables: NIOLockedValueBox<Tables>
     private let pace: CallPace
 
-    package init(node: any NodeService) {
+    init(node: any NodeService) {
         self.node = node
         let limits = node.configuration.limits
         includesLoopback = limits.limitLoopback != 0

@@ -1,12 +1,12 @@
-package import Logging
-package import NIOCore
-package import NIOHTTP1
-package import RoostNode
+internal import Logging
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostNode
 
 /// The client port: the HTTP API, the WebSocket and the web client.
-package struct ClientAPI: HTTPService {
+struct ClientAPI: HTTPService {
+    let router: Router
     private let node: any NodeService
-    private let routes: RoutedService
     private let admission: WebSocketAdmission
     private let chat: WebPages
     /// The path of `client_url`. A proxy may pass it on or take it off.
@@ -15,60 +15,36 @@ package struct ClientAPI: HTTPService {
     /// The memory budget for all bodies and responses, as a multiple of the largest body.
     private static let largestAtOnce = 256
 
-    package init(
-        node: any NodeService, tokens: TokenAuthority, passwords: PasswordHasher, core: any EventLoop,
-        files: FileStore, web: WebSource = .program, outbound: any OutboundHTTP = OutboundClient(), logger: Logger
-    ) {
-        self.node = node
-        let table = RouteTable()
+    init(_ routes: [Route], _ services: Services, web: WebSource) {
+        let (node, limits, authenticator) = (services.node, services.limits, services.authenticator)
         let maxBody = node.configuration.limits.maxHTTPBody
-        let limits = CallLimits(node: node)
-        let accounts = AccountGate(node: node)
-        let authenticator = Authenticator(
-            node: node, tokens: tokens, accounts: accounts, outbound: outbound, logger: logger)
         let apiKeys = APIKeyMiddleware(node: node, keys: authenticator.apiKeys, audit: AuditLog(node: node))
         let tracing = TraceMiddleware(node: node)
-        TransferRoutes(node: node, store: files, limits: limits).add(to: table)
-        table.seal()
-        AccountRoutes(node: node, tokens: tokens, passwords: passwords, limits: limits, accounts: accounts)
-            .add(to: table)
-        UserRoutes(node: node).add(to: table)
-        ProfileRoutes(node: node).add(to: table)
-        PasswordRoutes(node: node, tokens: tokens, passwords: passwords, limits: limits, accounts: accounts)
-            .add(to: table)
-        ConversationRoutes(node: node).add(to: table)
-        ConversationSettingsRoutes(node: node).add(to: table)
-        BlockRoutes(node: node).add(to: table)
-        ReportRoutes(node: node).add(to: table)
-        HistoryRoutes(node: node).add(to: table)
-        SearchRoutes(node: node).add(to: table)
-        FileRoutes(node: node).add(to: table)
-        SyncRoutes(node: node).add(to: table)
-        PresenceRoutes(node: node).add(to: table)
-        PushRoutes(node: node).add(to: table)
-        SettingsRoutes(node: node).add(to: table)
-        DeviceRoutes(node: node, accounts: accounts).add(to: table)
-        table.seal(behind: [
-            AuthMiddleware(node: node, authenticator: authenticator, apiKeys: apiKeys, limits: limits),
-            tracing,
-            MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
-            TurnMiddleware(accounts: accounts, limits: limits),
-        ])
-        ServerUserRoutes(node: node, tokens: tokens, passwords: passwords, gate: accounts).add(to: table)
-        ServerMessageRoutes(node: node, authenticator: authenticator).add(to: table)
-        EventRoutes(node: node).add(to: table)
-        table.seal(behind: [apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody)])
-        routes = table.service(logger)
-        admission = WebSocketAdmission(node: node, authenticator: authenticator, core: core, logger: logger)
+        let middleware: [Route.Access: [any Middleware]] = [
+            // Anybody can call these, so the body is limited to what a long name and password need.
+            .anybody: [MemoryMiddleware(node: node, maxBytes: min(8_192, maxBody))],
+            .user: [
+                AuthMiddleware(node: node, authenticator: authenticator, apiKeys: apiKeys, limits: limits),
+                tracing,
+                MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
+                TurnMiddleware(accounts: services.gate, limits: limits),
+            ],
+            .apiKey: [apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody)],
+        ]
+        self.node = node
+        router = Router(routes, behind: middleware, logger: services.logger)
+        admission = WebSocketAdmission(services)
         chat = .chat(web)
         base = node.configuration.node(node.nodeID)?.clientPath ?? ""
     }
 
-    package func waitMilliseconds(for head: HTTPRequestHead) -> Int {
-        target(head.uri).hasPrefix("/api/events?") ? Int(EventRoutes.maxWaitSeconds) * 1_000 : 0
+    func waitMilliseconds(for head: HTTPRequestHead) -> Int {
+        var head = head
+        head.uri = target(head.uri)
+        return router.waitMilliseconds(for: head)
     }
 
-    package func answer(_ call: HTTPCall) async -> HTTPAnswer {
+    func answer(_ call: HTTPCall) async -> HTTPAnswer {
         if !base.isEmpty, call.path == base {
             let location = "\(base)/\(call.head.uri.dropFirst(base.count))"
             return .reply(Response(status: .temporaryRedirect, headers: ["location": location]))
@@ -88,7 +64,7 @@ package struct ClientAPI: HTTPService {
 
     private func route(_ call: HTTPCall) async -> HTTPAnswer {
         if !call.path.hasPrefix("/api/"), let page = chat.answer(call) { return .reply(page) }
-        guard call.path.hasPrefix(WebSocketAdmission.path) else { return await routes.answer(call) }
+        guard call.path.hasPrefix(WebSocketAdmission.path) else { return await router.answer(call) }
         return await node.withinHTTPTimeout { await admission.answer(call) }
     }
 }

@@ -14,24 +14,25 @@ struct MemoryMiddleware: Middleware {
     /// Nil if the other limits already bound the memory.
     var memory: CallMemory?
 
-    func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
+    func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
+        guard request.kind != .streaming else { return try await next(request) }
         var request = request
         let isRead = request.isRead
         if !isRead {
-            try hold(min(context.body.length ?? maxBytes, maxBytes), context)
-            request.body = try await context.body.read(atMost: maxBytes)
+            try hold(min(request.stream.length ?? maxBytes, maxBytes), request)
+            request.body = try await request.stream.read(atMost: maxBytes)
         }
-        let response = try await node.withinHTTPTimeout { [request] in try await next(request, context) }
+        let response = try await node.withinHTTPTimeout { [request] in try await next(request) }
         // Never refuse the response to a change that has already been made.
-        if isRead { try hold(response.body.readableBytes, context) }
+        if isRead { try hold(response.body.readableBytes, request) }
         return response
     }
 
     /// Replaces the call's previous reservation.
-    private func hold(_ bytes: Int, _ context: APIContext) throws(Problem) {
-        guard let memory, let user = context.authenticated?.user else { return }
-        context.held.set(nil)
-        context.held.set(try memory.take(bytes, for: user))
+    private func hold(_ bytes: Int, _ request: Request) throws(Problem) {
+        guard let memory, let user = request.authenticated?.user else { return }
+        request.held.set(nil)
+        request.held.set(try memory.take(bytes, for: user))
     }
 }
 
@@ -70,7 +71,4 @@ final class CallMemory: Sendable {
 }
 
 /// What a call holds until its answer is written.
-package final class HeldMemory: Sendable {
-    private let share = NIOLockedValueBox<CallMemory.Share?>(nil)
-    func set(_ share: CallMemory.Share?) { self.share.withLockedValue { $0 = share } }
-}
+typealias HeldMemory = NIOLockedValueBox<CallMemory.Share?>

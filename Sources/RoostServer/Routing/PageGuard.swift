@@ -1,17 +1,17 @@
 internal import NIOHTTP1
-package import RoostNode
+internal import RoostNode
 
 /// Keeps web pages out of the admin port. Any page that an operator looks at can have their browser call this port: such a
 /// call must change nothing, and tell the page nothing.
-package struct PageGuard: Sendable {
+struct PageGuard: Sendable {
     /// Accepted host names besides loopback. Nil if every call needs a token, which a hostile page lacks.
     private let hosts: Set<HostName>?
 
-    package init(_ config: ClusterConfig, isOpen: Bool) {
+    init(_ config: ClusterConfig, isOpen: Bool) {
         self.init(hosts: isOpen ? config.security.adminHosts + config.nodes.map(\.host) : nil)
     }
 
-    package init(hosts: [String]?) { self.hosts = hosts.map { Set($0.map { HostName($0) }) } }
+    init(hosts: [String]?) { self.hosts = hosts.map { Set($0.map { HostName($0) }) } }
 
     /// - Throws: 421, 403 or 415 for a request that another site's page could have caused.
     func check(_ head: HTTPRequestHead) throws(Problem) {
@@ -42,25 +42,4 @@ package struct PageGuard: Sendable {
     private static let unknownHost = Problem(
         .misdirectedRequest, "unknown_host",
         "the admin port does not answer to the name in Host: use localhost, or add the name to security.admin_hosts")
-}
-
-extension HTTPHeaders {
-    /// All values of a header, joined (RFC 9110, section 5.2).
-    func whole(_ name: String) -> String? {
-        let values = self[name]
-        return values.isEmpty ? nil : values.joined(separator: ", ")
-    }
-
-    /// Whether the body is empty or declared as JSON. Forms cannot declare that, and other sites need a preflight.
-    var isJSON: Bool {
-        guard let type = whole("content-type") else {
-            return self["transfer-encoding"].isEmpty && whole("content-length") ?? "0" == "0"
-        }
-        return type.prefix { $0 != ";" && $0 != " " }.lowercased() == "application/json"
-    }
-}
-
-extension Problem {
-    static let notJSON = Problem(
-        .unsupportedMediaType, "not_json", "the body must be JSON, sent with Content-Type: application/json")
 }

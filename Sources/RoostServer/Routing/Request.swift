@@ -1,24 +1,74 @@
 internal import Foundation
-package import NIOCore
-package import NIOHTTP1
+internal import Logging
+internal import NIOConcurrencyHelpers
+internal import NIOCore
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostModel
 
-/// A call as its route sees it.
-package struct Request: Sendable {
-    package let head: HTTPRequestHead
+/// A call as its middleware and its route see it.
+struct Request: Sendable {
+    let head: HTTPRequestHead
     /// Up to the question mark.
-    package let path: Substring
+    let path: Substring
     let items: QueryItems
+    let address: ClientAddress
+    let logger: Logger
+    /// The body as it arrives.
+    let stream: HTTPBody
     /// Empty until `MemoryMiddleware` has read it.
-    package var body = ByteBuffer()
+    var body = ByteBuffer()
+    /// Of its route.
+    var kind = Route.Kind.plain
+    /// Path parameters, such as `:id`.
+    var parameters: [Substring: Substring] = [:]
+    /// Set by `AuthMiddleware`.
+    var authenticated: Caller?
+    /// Set by `AuthMiddleware`.
+    var limits: CallLimits?
+    /// Set by `APIKeyMiddleware`.
+    var key: APIKey?
+    let credential: CredentialMark
+    /// Details that the route adds to its line in the audit log.
+    let audit = NIOLockedValueBox<String?>(nil)
+    let held = HeldMemory(nil)
 
-    package var method: HTTPMethod { head.method }
+    init(_ call: HTTPCall, _ logger: Logger) {
+        (head, path, items, stream) = (call.head, call.path, QueryItems(call.head.uri), call.body)
+        (address, credential, self.logger) = (call.address, call.credential, logger)
+    }
+
+    var method: HTTPMethod { head.method }
     var isRead: Bool { method == .GET || method == .HEAD }
 
-    init(_ call: HTTPCall) {
-        head = call.head
-        path = call.path
-        items = QueryItems(call.head.uri)
+    /// Returns the caller, and charges this call as `calls` against their rate limit.
+    /// - Throws: 401 on routes that are not for users.
+    func caller(calls: Int = 1) throws(Problem) -> Caller {
+        guard let authenticated else { throw .unauthorized("a token is needed") }
+        if calls > 1 { limits?.charge(authenticated.user, calls: calls - 1) }
+        return authenticated
     }
+}
+
+/// The identity that a token proves.
+struct Caller: Sendable, Equatable {
+    enum Credential: Sendable, Equatable {
+        /// A token that the cluster issued.
+        case own
+        case provider
+        case apiKey(APIKey)
+    }
+
+    var user: UserID
+    var role: AccountRole
+    /// Set if the token is restricted to one device.
+    var device: DeviceID?
+    var token: TokenStamp
+    /// UNIX seconds.
+    var issued: Double
+    var credential: Credential = .own
+    /// UNIX seconds.
+    var expires: Double { Double(token.expires) }
 }
 
 /// The query of a request target; of a name given twice the first counts.

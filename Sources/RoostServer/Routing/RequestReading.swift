@@ -30,7 +30,7 @@ extension Request {
     }
 
     /// A query parameter that is an id.
-    func id<Kind>(_ name: String, _ type: Identifier<Kind>.Type) throws(Problem) -> Identifier<Kind>? {
+    func query<Kind>(_ name: String, as type: Identifier<Kind>.Type) throws(Problem) -> Identifier<Kind>? {
         guard let text = query(name), !text.isEmpty else { return nil }
         guard let id = Identifier<Kind>(text) else { throw .invalid("\(name) must be a UUID") }
         return id
@@ -48,6 +48,29 @@ extension Request {
     func users(_ name: String, atMost limit: Int) throws(Problem) -> [UserID] {
         guard let text = query(name), !text.isEmpty else { return [] }
         return try RoostServer.users(text.split(separator: ",").map(String.init), name, atMost: limit)
+    }
+
+    /// An id in the path.
+    func id<Kind>(_ name: String) throws(Problem) -> Identifier<Kind> {
+        guard let text = parameters[name[...]], let id = Identifier<Kind>(String(text)) else {
+            throw .invalid("\(name) must be a UUID")
+        }
+        return id
+    }
+
+    /// A message in the path.
+    func seq(_ name: String) throws(Problem) -> UInt64 {
+        guard let seq = parameters[name[...]].flatMap({ UInt64($0) }), Message.seqs.contains(seq) else {
+            throw .invalid("\(name) must be a positive whole number")
+        }
+        return seq
+    }
+
+    /// A user in the path, by id or username.
+    func user(_ name: String) throws(Problem) -> UserID {
+        guard let text = parameters[name[...]]?.removingPercentEncoding, let user = UsernameRules.userID(named: text)
+        else { throw .invalid("\(name) must be a user's id or username") }
+        return user
     }
 }
 
@@ -73,31 +96,4 @@ func ids<Kind>(_ texts: [String], _ name: String, atMost limit: Int) throws(Prob
         found.insert(id)
     }
     return found.sorted()
-}
-
-extension APIContext {
-    /// An id in the path.
-    func id<Kind>(_ name: String, _ type: Identifier<Kind>.Type = Identifier<Kind>.self) throws(Problem)
-        -> Identifier<Kind>
-    {
-        guard let text = parameters[name[...]], let id = Identifier<Kind>(String(text)) else {
-            throw .invalid("\(name) must be a UUID")
-        }
-        return id
-    }
-
-    /// A message in the path.
-    func seq(_ name: String) throws(Problem) -> UInt64 {
-        guard let seq = parameters[name[...]].flatMap({ UInt64($0) }), Message.seqs.contains(seq) else {
-            throw .invalid("\(name) must be a positive whole number")
-        }
-        return seq
-    }
-
-    /// A user in the path, by id or username.
-    func user(_ name: String) throws(Problem) -> UserID {
-        guard let text = parameters[name[...]]?.removingPercentEncoding, let user = UsernameRules.userID(named: text)
-        else { throw .invalid("\(name) must be a user's id or username") }
-        return user
-    }
 }

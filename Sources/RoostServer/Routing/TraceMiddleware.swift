@@ -11,11 +11,11 @@ struct TraceMiddleware: Middleware {
     let node: any NodeService
     let budget = NIOLockedValueBox(TraceBudget())
 
-    func handle(_ request: Request, context: APIContext, next: @escaping Handler) async throws -> Response {
+    func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
         guard let parent = request.head.headers.first(name: "traceparent").flatMap({ TraceParent($0) }),
-            let caller = context.authenticated?.user ?? context.key.map({ UserID($0.id) }),
+            let caller = request.authenticated?.user ?? request.key.map({ UserID($0.id) }),
             budget.withLockedValue({ $0.admits(caller, now: node.now()) })
-        else { return try await next(request, context) }
+        else { return try await next(request) }
         let began = node.now()
         func log(_ status: HTTPResponseStatus) {
             let details: Logger.Metadata = [
@@ -23,10 +23,10 @@ struct TraceMiddleware: Middleware {
                 "path": "\(String(decoding: request.path.utf8.prefix(200), as: UTF8.self))",
                 "ms": "\((node.now() - began) / 1_000_000)",
             ]
-            parent.log("answered", details, to: context.logger)
+            parent.log("answered", details, to: request.logger)
         }
         do {
-            let response = try await TraceParent.$current.withValue(parent) { try await next(request, context) }
+            let response = try await TraceParent.$current.withValue(parent) { try await next(request) }
             log(response.status)
             return response
         } catch {

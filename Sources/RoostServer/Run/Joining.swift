@@ -8,12 +8,6 @@ internal import RoostNode
 internal import RoostStorage
 
 /// How a blank node is taken into a cluster that runs.
-package struct JoinOptions: Sendable {
-    /// `host:peer_port` of any node.
-    package var seed: String
-    package init(seed: String) { self.seed = seed }
-}
-
 enum Joining {
     /// Asks to join until admitted, and saves the result. Does nothing if the node already belongs to a cluster.
     /// - Returns: nil if the node was stopped first.

@@ -1,24 +1,25 @@
+internal import CoreFoundation
 internal import Foundation
 internal import NIOConcurrencyHelpers
-package import NIOCore
-package import RoostNode
+internal import NIOCore
+internal import RoostNode
 
 /// The machine's clocks and an event loop's timers.
-package final class NIOClock: NodeClock {
+final class NIOClock: NodeClock {
     private let loop: any EventLoop
     private let origin = nanoseconds(CLOCK_BOOTTIME)
 
-    package init(loop: any EventLoop) { self.loop = loop }
+    init(loop: any EventLoop) { self.loop = loop }
 
     /// Nanoseconds since this clock was created, including suspended time (`CLOCK_BOOTTIME`).
-    package func now() -> UInt64 { UInt64(max(0, nanoseconds(CLOCK_BOOTTIME) - origin)) + 1 }
+    func now() -> UInt64 { UInt64(max(0, nanoseconds(CLOCK_BOOTTIME) - origin)) + 1 }
 
-    package func wall() -> Int64 { nanoseconds(CLOCK_REALTIME) / 1_000 }
+    func wall() -> Int64 { nanoseconds(CLOCK_REALTIME) / 1_000 }
 
-    package func soon(_ body: @escaping @Sendable () -> Void) { loop.execute(body) }
+    func soon(_ body: @escaping @Sendable () -> Void) { loop.execute(body) }
 
     @discardableResult
-    package func schedule(after: UInt64, _ body: @escaping @Sendable () -> Void) -> any ScheduledTimer {
+    func schedule(after: UInt64, _ body: @escaping @Sendable () -> Void) -> any ScheduledTimer {
         guard after > 0 else {
             let timer = ImmediateTimer()
             loop.execute { if !timer.isCancelled { body() } }

@@ -14,13 +14,10 @@ struct NodeProcess: Sendable {
     private let config: ClusterConfig
     private let storage: ThreadedStorage
     private let transport: NIOTransport
-    private let passwords: PasswordHasher
-    private let monitor: LoopMonitor
-    private let files: FileStore
-    private let certificates: NodeCertificates
+    private let services: Services
+    private let parts: [any FeaturePart]
     private let admin: HTTPListener
     private let client: HTTPListener
-    private let pushes: Task<Void, Never>
 
     /// Waits while the disk has no space to begin with.
     /// - Parameters:
@@ -29,7 +26,7 @@ struct NodeProcess: Sendable {
     ///   - isStopping: asked while it waits.
     /// - Returns: nil if it was stopped first.
     static func start(
-        config: ClusterConfig, own: ClusterConfig.Node, join: JoinOptions?, web: WebSource, logger: Logger,
+        config: ClusterConfig, own: ClusterConfig.Node, join seed: String?, web: WebSource, logger: Logger,
         left: @escaping @Sendable () -> Void, failed: @escaping @Sendable (String) -> Void,
         isStopping: @Sendable () -> Bool
     ) async throws(NodeRunError) -> NodeProcess? {
@@ -46,12 +43,11 @@ struct NodeProcess: Sendable {
             throw NodeRunError(.configuration, error.description)
         }
         var config = config
-        if let join {
+        if let seed {
             guard
                 let facts = try await Joining.run(
-                    opened, config: config, own: own, seed: join.seed, secret: secret,
-                    tls: certificates.peer, logger: logger,
-                    isStopping: isStopping)
+                    opened, config: config, own: own, seed: seed, secret: secret, tls: certificates.peer,
+                    logger: logger, isStopping: isStopping)
             else { return nil }
             opened.facts = facts
         }
@@ -123,7 +119,7 @@ struct NodeProcess: Sendable {
         }
         let context = NodeContext(
             configuration: config, id: own.id, clock: NIOClock(loop: loop), transport: transport, storage: storage,
-            logger: logger, userID: UsernameRules.userID(of:), secretBytes: Self.secretBytes, executor: loop.executor)
+            logger: logger, userID: UsernameRules.userID(of:), secretBytes: randomBytes, executor: loop.executor)
         let node = Node(
             context: context, facts: opened.facts, seed: seeds.next(), onLeft: left, onFailure: failed)
 
@@ -135,21 +131,48 @@ struct NodeProcess: Sendable {
         let security = config.security
         let passwords = PasswordHasher(
             logN: security.scryptLogN, threads: security.scryptThreads, maxQueued: security.maxQueuedPasswordChecks)
-        let monitor = LoopMonitor()
-        monitor.start(on: loop)
+        let services = Services(
+            node: node, dataDirectory: own.dataDirectory, core: loop, passwords: passwords, outbound: OutboundClient(),
+            certificates: certificates, log: recentLog, logger: logger)
+        services.monitor.start(on: loop)
         certificates.start(on: loop)
+        let parts = try ServerFeature.parts(with: services)
+        let routes = RouteTable(parts).routes
         let isOpen = ConfigFile.isLoopback(security.adminHost)
-        let files = try FileStore.open(for: node, dataDirectory: own.dataDirectory, core: loop, logger: logger)
         let admin = try await listen(
-            security.adminHost, own.adminPort, key: "admin_port", loop, config, tls: certificates.admin,
-            connections: ConnectionLimits(admin: config.limits),
-            // A drain is answered when it is over.
-            extraMilliseconds: config.timing.drainMilliseconds,
+            on: adminPort(own, config, certificates), key: "admin_port", loop,
             AdminAPI(
-                node: node, passwords: passwords, tokens: AdminTokens(security, isOpen: isOpen),
-                pages: PageGuard(config, isOpen: isOpen), loop: monitor, files: files, certificates: certificates,
-                web: web,
-                log: recentLog, logger: logger))
+                routes, services, tokens: AdminTokens(security, isOpen: isOpen),
+                pages: PageGuard(config, isOpen: isOpen), web: web))
+        for part in parts { await part.start(at: node) }
+        let client = try await listen(
+            on: clientPort(own, config, certificates, logger), key: "client_port", loop,
+            ClientAPI(routes, services, web: web))
+        if client.isOnLoopback, !ConfigFile.isLoopback(own.boundHost) {
+            logger.warning(
+                "\(own.boundHost) is a loopback address here, which no other machine reaches: set listen_host to 0.0.0.0"
+            )
+        }
+        await node.start()
+        return NodeProcess(
+            node: node, own: own, config: config, storage: storage, transport: transport, services: services,
+            parts: parts, admin: admin, client: client)
+    }
+
+    private static func adminPort(_ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates)
+        -> HTTPPort
+    {
+        var port = HTTPPort(
+            host: config.security.adminHost, number: own.adminPort, limits: HTTPLimits(config),
+            connections: ConnectionLimits(admin: config.limits), tls: tls.admin)
+        // A drain is answered when it is over.
+        port.limits.answerMilliseconds += config.timing.drainMilliseconds
+        return port
+    }
+
+    private static func clientPort(
+        _ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates, _ logger: Logger
+    ) -> HTTPPort {
         var connections = ConnectionLimits(config.limits)
         if connections.total > ProcessSetup.descriptorsForClients {
             connections.total = ProcessSetup.descriptorsForClients
@@ -159,47 +182,17 @@ struct NodeProcess: Sendable {
                 \(config.limits.maxConnections), needs a higher limit of open files (ulimit -Hn)
                 """)
         }
-        files.start()
-        await node.features.files.keep(in: files)
-        let client = try await listen(
-            own.boundHost, own.clientPort, key: "client_port", loop, config, tls: certificates.client,
-            connections: connections, proxies: TrustedProxies(security.trustedProxies) ?? TrustedProxies(),
-            origins: CrossOrigin(security.allowedOrigins),
-            ClientAPI(
-                node: node, tokens: TokenAuthority(node: node), passwords: passwords, core: loop, files: files,
-                web: web,
-                logger: logger))
-        if client.isOnLoopback, !ConfigFile.isLoopback(own.boundHost) {
-            logger.warning(
-                "\(own.boundHost) is a loopback address here, which no other machine reaches: set listen_host to 0.0.0.0"
-            )
-        }
-        let status = NodeStatus(node: node, loop: monitor, certificates: certificates)
-        await node.tellStatus(by: status.writer(on: loop))
-        let pushes = PushDispatcher(node: node, core: loop, logger: logger).start()
-        await node.features.push.send(by: pushes.sender)
-        await node.features.webhooks.post(by: SignedWebhookSender(core: loop, maxContent: config.limits.maxContent))
-        await node.start()
-        return NodeProcess(
-            node: node, own: own, config: config, storage: storage, transport: transport,
-            passwords: passwords, monitor: monitor, files: files, certificates: certificates, admin: admin,
-            client: client, pushes: pushes.task)
+        return HTTPPort(
+            host: own.boundHost, number: own.clientPort, limits: HTTPLimits(config), connections: connections,
+            proxies: TrustedProxies(config.security.trustedProxies) ?? TrustedProxies(),
+            origins: CrossOrigin(config.security.allowedOrigins), tls: tls.client)
     }
 
     private static func listen(
-        _ host: String, _ port: Int, key: String, _ loop: any EventLoop, _ config: ClusterConfig,
-        tls: ListenerTLS?, connections: ConnectionLimits, proxies: TrustedProxies = TrustedProxies(),
-        origins: CrossOrigin? = nil, extraMilliseconds: Int = 0, _ service: any HTTPService
+        on port: HTTPPort, key: String, _ loop: any EventLoop, _ service: any HTTPService
     ) async throws(NodeRunError) -> HTTPListener {
-        var limits = HTTPLimits(headMilliseconds: config.limits.handshakeMilliseconds)
-        limits.idleMilliseconds = config.timing.httpIdleSeconds * 1_000
-        limits.answerMilliseconds = config.timing.httpTimeoutMilliseconds + extraMilliseconds
-        do {
-            return try await HTTPListener.start(
-                group: loop, host: host, port: port, limits: limits, connections: connections,
-                proxies: proxies, origins: origins, tls: tls, service: service)
-        } catch {
-            throw .binding(host, port, key: key, error)
+        do { return try await HTTPListener(port, on: loop, service: service) } catch {
+            throw .binding(port.host, port.number, key: key, error)
         }
     }
 
@@ -226,12 +219,10 @@ struct NodeProcess: Sendable {
 
     /// Drains, then shuts down in dependency order. Returns whether the node was removed in the meantime.
     func stop() async -> Bool {
-        await node.features.push.finish()
-        pushes.cancel()
-        await pushes.value
+        for part in parts { await part.finish(at: node) }
         await node.drain()
         await client.stop()
-        files.stop()
+        for part in parts { part.stop() }
         await node.stop()
         let isRemoved = await node.isRemoved
         await transport.stop()
@@ -239,14 +230,17 @@ struct NodeProcess: Sendable {
             storage.shutdown { continuation.resume() }
         }
         await admin.stop()
-        monitor.stop()
-        certificates.stop()
-        await passwords.stop()
+        services.monitor.stop()
+        services.certificates?.stop()
+        await services.accounts.passwords.stop()
         return isRemoved
     }
+}
 
-    private static func secretBytes(_ count: Int) -> [UInt8] {
-        var generator = SystemRandomNumberGenerator()
-        return (0..<count).map { _ in UInt8.random(in: .min ... .max, using: &generator) }
+extension HTTPLimits {
+    fileprivate init(_ config: ClusterConfig) {
+        self.init(headMilliseconds: config.limits.handshakeMilliseconds)
+        idleMilliseconds = config.timing.httpIdleSeconds * 1_000
+        answerMilliseconds = config.timing.httpTimeoutMilliseconds
     }
 }

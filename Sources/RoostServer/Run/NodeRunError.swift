@@ -1,5 +1,6 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostModel
 internal import RoostNode
 internal import RoostStorage
 
@@ -43,7 +44,7 @@ package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible
         } else {
             reason = "\(error)"
         }
-        let address = ClusterConfig.Node.authority(host, port)
+        let address = authority(host: host, port: port)
         return NodeRunError(.unavailable, "cannot listen on \(address) (\(key)): \(reason)")
     }
 

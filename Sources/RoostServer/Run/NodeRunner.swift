@@ -10,10 +10,12 @@ internal import Synchronization
 /// One node as a process: opens its data, listens, serves until SIGTERM or SIGINT, drains.
 package enum NodeRunner {
     /// Returns after a drained stop.
+    /// - Parameter join: `host:peer_port` of any node of the cluster that a blank node is to join.
     /// - Throws: one line and an exit code: 69 for a port in use, 73 for a data directory that cannot be used, 74 for
-    ///   storage that failed while running, 65 for a database that the next start sets aside, 78 for a node that the configuration does not know.
+    ///   storage that failed while running, 65 for a database that the next start sets aside,
+    ///   78 for a node that the configuration does not know.
     package static func run(
-        config: ClusterConfig, node id: NodeID, join: JoinOptions? = nil, web: WebSource, logger: Logger
+        config: ClusterConfig, node id: NodeID, join: String? = nil, web: WebSource, logger: Logger
     ) async throws(NodeRunError) {
         guard let own = config.node(id) else {
             throw NodeRunError(.configuration, "nodes: there is no node \(id) in this cluster.json")

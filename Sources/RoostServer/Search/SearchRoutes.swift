@@ -5,8 +5,14 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostStorage
 
+extension ServerFeature {
+    static let search = ServerFeature(parts: [SearchRoutes.self]) { root, config throws(ConfigError) in
+        config.searches = try root.take("search")?.equals("on", or: "off") ?? config.searches
+    }
+}
+
 /// `/search`: one's own messages by their words.
-struct SearchRoutes {
+struct SearchRoutes: FeaturePart {
     /// Unicode scalars of a query.
     private static let maxLength = 256
     /// Contents in one answer, which always fits one message. Each is folded for its excerpt.
@@ -14,12 +20,10 @@ struct SearchRoutes {
     private static let maxWords = 64
     private static let maxFound: UInt32 = 50
 
-    let node: any NodeService
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/search") { request, context in
-            try await search(request, context.caller(calls: node.callsOfAll))
-        }
+        table.get("/api/search", .user) { try await search($0, $0.caller(calls: node.callsOfAll)) }
     }
 
     private func search(_ request: Request, _ caller: Caller) async throws -> Response {
@@ -33,7 +37,7 @@ struct SearchRoutes {
         }
         let limit = try request.query("limit", in: 1...Self.maxFound) ?? 20
         let read = SearchRead(
-            for: text, by: caller.user, in: try request.id("conversation_id", ConversationID.self),
+            for: text, by: caller.user, in: try request.query("conversation_id", as: ConversationID.self),
             before: try request.query("cursor", in: 1...Int64.max) ?? .max, limit: limit)
         let pages = read.conversation == nil ? try await node.askAll { _ in read } : [try await node.ask(read)]
         let page = Self.merge(pages, limit: Int(limit))

@@ -5,40 +5,36 @@ enum AuthKeys {
     /// RFC 7518, section 3.2. A short secret can be guessed offline from any token.
     private static let minSecretBytes = 32
 
-    static func read(_ value: ConfigValue) throws(ConfigError) -> AuthConfig {
-        var section = try ConfigSection(value, path: "auth")
+    static func read(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
+        config.auth = try root.confidential("auth", auth) ?? config.auth
+    }
+
+    private static func auth(_ value: ConfigValue) throws(ConfigError) -> AuthConfig {
+        let section = try value.section()
         var auth = AuthConfig()
-        let passwords = try section.optionalBool("passwords") ?? true
-        auth.allowsPasswords = passwords
-        switch try section.optionalString("registration") {
-        case nil, "open": auth.isRegistrationOpen = passwords
-        case "closed": auth.isRegistrationOpen = false
-        default: throw section.failure("registration", "must be \"open\" or \"closed\"")
-        }
-        guard case .array(let issuers) = section.take("issuers") ?? .array([]) else {
-            throw section.failure("issuers", "must be an array")
-        }
-        for (index, value) in issuers.enumerated() {
-            var section = try ConfigSection(value, path: "auth.issuers[\(index)]")
-            auth.issuers.append(try issuer(&section, besides: auth.issuers))
+        auth.allowsPasswords = try section.take("passwords")?.bool() ?? true
+        let isOpen = try section.take("registration")?.equals("open", or: "closed") ?? true
+        auth.isRegistrationOpen = isOpen && auth.allowsPasswords
+        if let issuers = section.take("issuers") {
+            guard let values = issuers.elements else { throw issuers.failure("must be an array") }
+            for value in values { auth.issuers.append(try issuer(value.section(), besides: auth.issuers)) }
         }
         try section.finish()
         return auth
     }
 
     private static func issuer(
-        _ section: inout ConfigSection, besides others: [AuthConfig.Issuer]
+        _ section: ConfigSection, besides others: [AuthConfig.Issuer]
     ) throws(ConfigError) -> AuthConfig.Issuer {
-        let name = try section.string("name")
-        guard ConfigFile.isName(name) else { throw section.failure("name", ConfigFile.nameRule) }
+        let name = try section.require("name").name()
         if others.contains(where: { $0.name == name }) { throw section.failure("name", "another issuer has this name") }
-        let iss = try section.string("issuer")
+        let iss = try section.require("issuer").string()
         guard !iss.isEmpty, iss != TokenAuthority.issuer, !others.contains(where: { $0.issuer == iss }) else {
             throw section.failure("issuer", "must be the iss of its tokens: not \"roost\", nor that of another issuer")
         }
-        guard let audiences = try list("audience", &section) else { throw section.failure("audience", "is missing") }
-        let keys = try keys(&section)
-        var algorithms = try list("algorithms", &section) ?? ["RS256", "ES256", "EdDSA"]
+        let audiences = try section.require("audience").list()
+        let keys = try keys(section)
+        var algorithms = try section.take("algorithms")?.list() ?? ["RS256", "ES256", "EdDSA"]
         let hasSecret = if case .secrets = keys { true } else { false }
         let possible = hasSecret ? [ProviderKey.secretAlgorithm] : ProviderKey.publicAlgorithms
         guard algorithms.allSatisfy((possible + ProviderKey.publicAlgorithms).contains) else {
@@ -47,19 +43,15 @@ enum AuthKeys {
         if hasSecret { algorithms = possible }
         var issuer = AuthConfig.Issuer(
             name: name, issuer: iss, audiences: audiences, keys: keys, algorithms: algorithms)
-        issuer.userClaim = try section.optionalString("user_claim") ?? issuer.userClaim
-        issuer.nameClaim = try section.optionalString("name_claim") ?? issuer.nameClaim
+        issuer.userClaim = try section.take("user_claim")?.string() ?? issuer.userClaim
+        issuer.nameClaim = try section.take("name_claim")?.string() ?? issuer.nameClaim
         try section.finish()
         return issuer
     }
 
-    private static func keys(_ section: inout ConfigSection) throws(ConfigError) -> AuthConfig.Issuer.Keys {
-        switch (try section.optionalString("jwks_url"), try list("secret", &section)) {
-        case (let url?, nil):
-            do { try OutboundClient.check(url, allowPrivate: true) } catch {
-                throw section.failure("jwks_url", error.description)
-            }
-            return .jwks(url: url)
+    private static func keys(_ section: ConfigSection) throws(ConfigError) -> AuthConfig.Issuer.Keys {
+        switch (section.take("jwks_url"), try section.take("secret")?.list(isSecret: true)) {
+        case (let url?, nil): return .jwks(url: try url.url())
         case (nil, let secrets?):
             guard secrets.allSatisfy({ $0.utf8.count >= minSecretBytes }) else {
                 throw section.failure(
@@ -73,11 +65,12 @@ enum AuthKeys {
         default: throw ConfigError(path: section.path, reason: "needs either jwks_url or secret")
         }
     }
+}
 
-    private static func list(_ key: String, _ section: inout ConfigSection) throws(ConfigError) -> [String]? {
-        guard let value = section.take(key) else { return nil }
-        guard let texts = value.texts, !texts.isEmpty, !texts.contains("") else {
-            throw section.failure(key, "must be a string or an array of strings, and not empty")
+extension ConfigValue {
+    fileprivate func list(isSecret: Bool = false) throws(ConfigError) -> [String] {
+        guard let texts = try texts(isSecret: isSecret), !texts.isEmpty, !texts.contains("") else {
+            throw failure("must be a string or an array of strings, and not empty")
         }
         return texts
     }

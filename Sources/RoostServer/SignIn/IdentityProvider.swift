@@ -68,7 +68,7 @@ actor IdentityProvider {
             // The operator chose the address, and providers often live in the same private network.
             let response = try await outbound.send(
                 OutboundRequest(
-                    .GET, url, timeoutMilliseconds: node.configuration.timing.httpTimeoutMilliseconds / 2,
+                    method: .GET, url: url, timeoutMilliseconds: node.configuration.timing.httpTimeoutMilliseconds / 2,
                     maxResponseBytes: 262_144, allowPrivate: true))
             guard response.isSuccess else { throw OutboundError.failed("jwks_url answers \(response.status)") }
             guard response.headers[canonicalForm: "content-encoding"].allSatisfy({ $0.lowercased() == "identity" })

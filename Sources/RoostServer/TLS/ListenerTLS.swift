@@ -4,7 +4,7 @@ internal import NIOCore
 internal import NIOSSL
 
 /// TLS for the client and admin ports: versions 1.2 and 1.3, forward-secret AEAD ciphers, no client certificates.
-package final class ListenerTLS: Sendable {
+final class ListenerTLS: Sendable {
     private struct Loaded {
         var context: NIOSSLContext
         var leaf: LeafCertificate
@@ -16,7 +16,7 @@ package final class ListenerTLS: Sendable {
     /// - Parameters:
     ///   - certificate: path of the chain in PEM, the server's own first.
     ///   - key: path of its key in PEM.
-    package init(certificate: String, key: String) throws(CertificateError) {
+    init(certificate: String, key: String) throws(CertificateError) {
         self.certificate = certificate
         files = try ReloadedFiles([certificate, key]) { () throws(CertificateError) in
             let leaf = try LeafCertificate.read(certificate)
@@ -35,7 +35,7 @@ package final class ListenerTLS: Sendable {
         }
     }
 
-    package var leaf: LeafCertificate { files.value.leaf }
+    var leaf: LeafCertificate { files.value.leaf }
     func look(_ logger: Logger) -> Bool { files.look(logger) }
     func handler() -> NIOSSLServerHandler { NIOSSLServerHandler(context: files.value.context) }
 }

@@ -1,7 +1,7 @@
-package import Foundation
+internal import Foundation
 package import Logging
 internal import NIOConcurrencyHelpers
-package import NIOCore
+internal import NIOCore
 internal import NIOPosix
 internal import RoostModel
 package import RoostNode
@@ -11,10 +11,10 @@ package final class NodeCertificates: Sendable {
     private static let warningInterval: TimeInterval = 86_400
 
     /// Nil if links are in plain text.
-    package let peer: PeerTLS?
+    let peer: PeerTLS?
     /// Nil if the port speaks plain HTTP; the same for the admin port.
-    package let client: ListenerTLS?
-    package let admin: ListenerTLS?
+    let client: ListenerTLS?
+    let admin: ListenerTLS?
     private let authority: LocalAuthority?
     private let files: CertificateFiles
     private let others: [CertificateFiles]
@@ -99,7 +99,7 @@ package final class NodeCertificates: Sendable {
     // MARK: Looking
 
     /// Checks the files periodically until `stop`.
-    package func start(on loop: any EventLoop) {
+    func start(on loop: any EventLoop) {
         guard !inUse.isEmpty else { return }
         look()
         let task = loop.scheduleRepeatedAsyncTask(initialDelay: interval, delay: interval) { _ in
@@ -109,10 +109,10 @@ package final class NodeCertificates: Sendable {
         state.withLockedValue { $0.task = task }
     }
 
-    package func stop() { state.withLockedValue { $0.task }?.cancel() }
+    func stop() { state.withLockedValue { $0.task }?.cancel() }
 
     /// Renews, reloads and checks the certificates. Blocks on file I/O.
-    package func look(now: Date = Date()) {
+    func look(now: Date = Date()) {
         if peer != nil, let authority {
             do {
                 _ = try authority.provide(files, cluster: cluster, others: others, now: now)

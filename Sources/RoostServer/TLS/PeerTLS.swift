@@ -6,7 +6,7 @@ internal import NIOSSL
 internal import X509
 
 /// TLS between nodes: 1.3, with a certificate of the cluster's CA at both ends, whose name is the node's id.
-package final class PeerTLS: Sendable {
+final class PeerTLS: Sendable {
     private struct Contexts {
         var server: NIOSSLContext
         var client: NIOSSLContext
@@ -20,7 +20,7 @@ package final class PeerTLS: Sendable {
     private let node: String
     private let files: ReloadedFiles<Contexts>
 
-    package init(_ paths: CertificateFiles) throws(CertificateError) {
+    init(_ paths: CertificateFiles) throws(CertificateError) {
         node = paths.name
         files = try ReloadedFiles([paths.authority, paths.certificate, paths.key]) { () throws(CertificateError) in
             try Self.load(paths)
@@ -28,8 +28,8 @@ package final class PeerTLS: Sendable {
     }
 
     /// This node's, and the CA's.
-    package var leaf: LeafCertificate { files.value.leaf }
-    package var authority: LeafCertificate { files.value.authority }
+    var leaf: LeafCertificate { files.value.leaf }
+    var authority: LeafCertificate { files.value.authority }
     func look(_ logger: Logger) -> Bool { files.look(logger) }
 
     private static func load(_ paths: CertificateFiles) throws(CertificateError) -> Contexts {
@@ -89,8 +89,7 @@ package final class PeerTLS: Sendable {
     /// The server name that a dialling node sends: a hash of the CA's public key, which strangers never see. An
     /// eavesdropper learns it, but could disrupt the connection anyway.
     static func watchword(of authority: Certificate) -> String {
-        SHA256.hash(data: authority.publicKey.subjectPublicKeyInfoBytes).prefix(16)
-            .map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        hex(SHA256.hash(data: authority.publicKey.subjectPublicKeyInfoBytes).prefix(16))
     }
 
     func admits(_ word: String) -> Bool { files.value.watchwords.contains(word) }

@@ -1,14 +1,14 @@
 internal import NIOHTTP1
 
 /// The static pages of a port. They contain no data, so they need no authentication.
-package struct WebPages: Sendable {
+struct WebPages: Sendable {
     private let source: WebSource
     /// Maps path prefixes to folders of the repository. The first match wins.
     private let folders: [(path: String, folder: String)]
     private let headers: HTTPHeaders
 
     /// The web client and its SDK. The policy allows other hosts, because the client also uses other nodes.
-    package static func chat(_ source: WebSource) -> WebPages {
+    static func chat(_ source: WebSource) -> WebPages {
         WebPages(
             source,
             [
@@ -18,7 +18,7 @@ package struct WebPages: Sendable {
             policy: "connect-src http: https: ws: wss:; img-src http: https: blob: data:; media-src http: https: blob:")
     }
 
-    package static func dashboard(_ source: WebSource) -> WebPages {
+    static func dashboard(_ source: WebSource) -> WebPages {
         WebPages(
             source, [("/openapi.json", "Web/reference/admin"), ("/", "Web/dashboard")], policy: "img-src 'self' data:")
     }

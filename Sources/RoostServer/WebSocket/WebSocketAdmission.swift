@@ -20,11 +20,8 @@ struct WebSocketAdmission: HTTPService {
     private let upgrades = UserBuckets(RateLimit(perSecond: 2, atOnce: 32))
     private let logger: Logger
 
-    init(node: any NodeService, authenticator: Authenticator, core: any EventLoop, logger: Logger) {
-        self.node = node
-        self.authenticator = authenticator
-        self.logger = logger
-        self.core = core
+    init(_ services: Services) {
+        (node, authenticator, core, logger) = (services.node, services.authenticator, services.core, services.logger)
         pace = FramePace(
             messages: node.configuration.limits.messagesPerSecondUser,
             bytes: node.configuration.limits.bytesPerSecondUser)
@@ -52,7 +49,7 @@ struct WebSocketAdmission: HTTPService {
         let authorization = call.head.headers.first(name: "authorization").flatMap { bearerToken(in: $0) }
         guard let token = offer.token ?? authorization else { throw .unauthorized("a token is needed") }
         let caller = try await authenticator.caller(token, as: call.head.actingAs, needing: .write)
-        if upgrades.take(caller.user) == nil { call.credential.set() }
+        if upgrades.take(caller.user) == nil { call.credential.set(true) }
         let name = call.path.dropFirst(Self.path.count)
         guard let user = name == "me" ? caller.user : UserID(name) else {
             throw .invalid("the path must end with a user id or with \"me\"")
@@ -69,9 +66,7 @@ struct WebSocketAdmission: HTTPService {
         case .failure(let refusal): throw Problem(refusal)
         }
         if case .apiKey(let key) = caller.credential {
-            AuditLog.record(
-                Request(call), APIContext(call, logger), by: key.auditName, .switchingProtocols,
-                level: AuditLog.apiKeyLevel)
+            AuditLog.record(Request(call, logger), by: key.auditName, .switchingProtocols, level: AuditLog.apiKeyLevel)
         }
         let (core, pace) = (core, pace)
         let maxFrame = node.configuration.limits.maxFrame
@@ -90,9 +85,7 @@ struct WebSocketAdmission: HTTPService {
     ) throws(Problem) -> SessionRequest {
         let query = QueryItems(call.head.uri)
         guard let name = query["device_id"] else { throw .missing("device_id") }
-        guard let device = DeviceID(ofClient: name) else {
-            throw .wrongDevice
-        }
+        guard let device = DeviceID(ofClient: name) else { throw .wrongDevice }
         let start: SessionRequest.Start
         switch query["start"] {
         case nil, "all": start = .all
@@ -158,21 +151,7 @@ extension Authenticator {
     }
 }
 
-extension DeviceID {
-    /// Marks messages of the server API. It is none of the sender's devices, so all of them get the message.
-    static let server = DeviceID(validated: "_server")
-
-    /// Nil unless a client may call itself so.
-    init?(ofClient text: String) {
-        guard text != Self.server.text else { return nil }
-        self.init(text)
-    }
-}
-
 extension Problem {
-    static let wrongDevice = Problem.invalid(
-        "device_id must be 1 to 64 letters, digits, '.', '_' or '-', and not _server")
-
     init(_ refusal: SessionRefusal) {
         switch refusal {
         case .disabled: self = .unauthorized("the account is disabled")

@@ -1,21 +1,21 @@
 internal import Crypto
 internal import Foundation
-package import NIOHTTP1
+internal import NIOHTTP1
 
 /// The opening handshake (RFC 6455, section 4.2).
-package enum WebSocketHandshake {
+enum WebSocketHandshake {
     /// The protocol that Roost's own clients offer.
-    package static let roostV1 = "roost.v1"
+    static let roostV1 = "roost.v1"
     private static let guid = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 
     /// The value of `Sec-WebSocket-Accept`.
-    package static func accept(key: String) -> String {
+    static func accept(key: String) -> String {
         Data(Insecure.SHA1.hash(data: Array((key + guid).utf8))).base64EncodedString()
     }
 
     /// The headers of the answer that upgrades the connection.
     /// - Throws: 400 or 426 where the request is no such handshake.
-    package static func accept(_ head: HTTPRequestHead, _ offer: Offer) throws(Problem) -> HTTPHeaders {
+    static func accept(_ head: HTTPRequestHead, _ offer: Offer) throws(Problem) -> HTTPHeaders {
         var headers: HTTPHeaders = [
             "upgrade": "websocket", "connection": "upgrade", "sec-websocket-accept": accept(key: try key(of: head)),
         ]
@@ -26,21 +26,19 @@ package enum WebSocketHandshake {
     /// The client's key.
     private static func key(of head: HTTPRequestHead) throws(Problem) -> String {
         guard tokens(head, "upgrade").contains("websocket"), tokens(head, "connection").contains("upgrade") else {
-            var problem = Problem(.upgradeRequired, "upgrade_required", "this path speaks WebSocket")
-            problem.headers = [("upgrade", "websocket"), ("connection", "upgrade")]
-            throw problem
+            throw Problem(.upgradeRequired, "upgrade_required", "this path speaks WebSocket")
+                .adding(["upgrade": "websocket", "connection": "upgrade"])
         }
         guard head.method == .GET, head.version == .http1_1 else {
-            throw Problem(.badRequest, "invalid_http", "a WebSocket is opened by GET and HTTP/1.1")
+            throw .invalidHTTP("a WebSocket is opened by GET and HTTP/1.1")
         }
         guard tokens(head, "sec-websocket-version") == ["13"] else {
-            var problem = Problem(.upgradeRequired, "upgrade_required", "this server speaks WebSocket version 13")
-            problem.headers = [("sec-websocket-version", "13")]
-            throw problem
+            throw Problem(.upgradeRequired, "upgrade_required", "this server speaks WebSocket version 13")
+                .adding(["sec-websocket-version": "13"])
         }
         let keys = head.headers["sec-websocket-key"]
         guard keys.count == 1, Data(base64Encoded: keys[0])?.count == 16 else {
-            throw Problem(.badRequest, "invalid_http", "Sec-WebSocket-Key must be 16 bytes in base64")
+            throw .invalidHTTP("Sec-WebSocket-Key must be 16 bytes in base64")
         }
         return keys[0]
     }
@@ -51,12 +49,12 @@ package enum WebSocketHandshake {
     }
 
     /// What `Sec-WebSocket-Protocol` offers.
-    package struct Offer: Sendable, Equatable {
-        package var speaksRoostV1 = false
+    struct Offer: Sendable, Equatable {
+        var speaksRoostV1 = false
         /// The first offered protocol that looks like a JWT.
-        package var token: String?
+        var token: String?
 
-        package init(_ head: HTTPRequestHead) {
+        init(_ head: HTTPRequestHead) {
             for item in head.headers[canonicalForm: "sec-websocket-protocol"] {
                 if item == roostV1 {
                     speaksRoostV1 = true
@@ -67,6 +65,6 @@ package enum WebSocketHandshake {
         }
 
         /// What the server answers; nil for nothing.
-        package var answer: String? { speaksRoostV1 ? roostV1 : token }
+        var answer: String? { speaksRoostV1 ? roostV1 : token }
     }
 }

@@ -126,8 +126,8 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
 
     private func updateReading() {
         switch state {
-        case .open: _ = context?.channel.setOption(.autoRead, value: isWanted && resting == nil)
-        case .closing: _ = context?.channel.setOption(.autoRead, value: resting == nil)
+        case .open: context?.channel.setReading(isWanted && resting == nil)
+        case .closing: context?.channel.setReading(resting == nil)
         case .attaching, .closed: break
         }
     }

@@ -8,17 +8,15 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// `GET /api/events`: what webhooks get, for servers that would rather ask. The cursor is an index for each partition.
-struct EventRoutes {
-    static let maxWaitSeconds: UInt64 = 60
+struct EventRoutes: FeaturePart {
+    private static let maxWaitSeconds = 60
     private static let pollInterval = Duration.milliseconds(200)
     private static let maxAnswerBytes = 1 << 20
     private static let badCursor = Problem.invalid("after must be \"now\", or a next_cursor from this cluster")
 
-    private let node: any NodeService
+    let services: Services
     /// Calls under way, by API key.
     private let calls = NIOLockedValueBox(SharedBudget<String>(32))
-
-    init(node: any NodeService) { self.node = node }
 
     private struct Page {
         var cursor: [UInt64]
@@ -28,8 +26,8 @@ struct EventRoutes {
     }
 
     func add(to table: RouteTable) {
-        table.get("/api/events") { request, context in
-            let key = "\(try context.apiKey(.read).id)"
+        table.get("/api/events", .apiKey, .waiting(seconds: Self.maxWaitSeconds)) { request in
+            let key = "\(try request.apiKey(.read).id)"
             guard calls.withLockedValue({ $0.take(1, for: key) }) else {
                 throw Problem.rateLimited("too many calls of /api/events at once", 1_000_000_000)
             }
@@ -45,7 +43,7 @@ struct EventRoutes {
             throw Problem.invalid("events must list types or groups, such as message.created,member.*")
         }
         let filter = EventFilter(patterns)
-        let end = node.now() + wait * 1_000_000_000
+        let end = node.now() + UInt64(wait) * 1_000_000_000
         var page = try await read(after: cursor(request.query("after")), filter, isPolling: false)
         while page.events.isEmpty, node.now() < end {
             try await Task.sleep(for: page.hasMore ? .zero : Self.pollInterval)

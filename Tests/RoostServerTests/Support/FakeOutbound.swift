@@ -1,5 +1,6 @@
 import NIOConcurrencyHelpers
-import RoostServer
+
+@testable import RoostServer
 
 /// The world outside the cluster, as a test scripts it.
 final class FakeOutbound: OutboundHTTP {

@@ -87,3 +87,12 @@ extension TestServer {
         try await once("GET", "/api/me", token, as: user)
     }
 }
+
+extension AuthConfig {
+    /// From the value of `auth` in a `cluster.json`.
+    init(json: String) throws(ConfigError) {
+        let node = #"{"id":"a","host":"localhost","client_port":1,"peer_port":2,"admin_port":3,"data_dir":"a"}"#
+        let file = #"{"cluster":"a","replication":1,"nodes":[\#(node)],"auth":\#(json)}"#
+        self = try ConfigFile.parse(Array(file.utf8), name: "cluster.json", directory: "/nonexistent").auth
+    }
+}

@@ -14,10 +14,12 @@ struct TestServer {
     let group: MultiThreadedEventLoopGroup
     /// Where sessions live.
     let core: any EventLoop
-    let tokens: TokenAuthority
-    let passwords: PasswordHasher
+    let services: Services
     let client: HTTPListener
     let admin: HTTPListener
+
+    var tokens: TokenAuthority { services.tokens }
+    var passwords: PasswordHasher { services.accounts.passwords }
 
     /// - Parameter separateCore: the sessions' event loop is another than the sockets'.
     static func run(
@@ -37,28 +39,28 @@ struct TestServer {
         connections.refusals = refusals
         let passwords = PasswordHasher(
             logN: 4, threads: 1, maxQueued: node.configuration.security.maxQueuedPasswordChecks)
-        let tokens = TokenAuthority(node: node)
-        let client = try await HTTPListener.start(
-            group: loop, host: "127.0.0.1", port: 0, limits: limits, connections: connections,
-            proxies: TrustedProxies(node.configuration.security.trustedProxies) ?? TrustedProxies(),
-            origins: CrossOrigin(node.configuration.security.allowedOrigins), tls: tls,
-            service: ClientAPI(
-                node: node, tokens: tokens, passwords: passwords, core: core,
-                files: FileStore(node: node, dataDirectory: "/nonexistent", core: core, logger: logger), web: web,
-                outbound: outbound,
-                logger: logger))
         let log = RecentLog()
+        let services = Services(
+            node: node, dataDirectory: "/nonexistent", core: core, passwords: passwords, outbound: outbound,
+            certificates: nil, log: log, logger: log.attached(to: logger))
+        let routes = RouteTable(try ServerFeature.parts(with: services)).routes
+        let security = node.configuration.security
+        let client = try await HTTPListener(
+            HTTPPort(
+                host: "127.0.0.1", number: 0, limits: limits, connections: connections,
+                proxies: TrustedProxies(security.trustedProxies) ?? TrustedProxies(),
+                origins: CrossOrigin(security.allowedOrigins), tls: tls),
+            on: loop, service: ClientAPI(routes, services, web: web))
         let isOpen = adminOnLoopback || adminTokens.isEmpty
         var adminConnections = ConnectionLimits(admin: node.configuration.limits)
         adminConnections.total = 16
-        let admin = try await HTTPListener.start(
-            group: loop, host: "127.0.0.1", port: 0, limits: limits, connections: adminConnections,
+        let admin = try await HTTPListener(
+            HTTPPort(host: "127.0.0.1", number: 0, limits: limits, connections: adminConnections), on: loop,
             service: AdminAPI(
-                node: node, passwords: passwords, tokens: AdminTokens(adminTokens, isOpen: isOpen),
-                pages: PageGuard(node.configuration, isOpen: isOpen), loop: LoopMonitor(),
-                web: web, log: log, logger: log.attached(to: logger)))
+                routes, services, tokens: AdminTokens(adminTokens, isOpen: isOpen),
+                pages: PageGuard(node.configuration, isOpen: isOpen), web: web))
         let server = TestServer(
-            node: node, group: group, core: core, tokens: tokens, passwords: passwords, client: client, admin: admin)
+            node: node, group: group, core: core, services: services, client: client, admin: admin)
         do {
             try await body(server)
         } catch {

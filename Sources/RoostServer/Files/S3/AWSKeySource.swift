@@ -3,16 +3,10 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
+internal import RoostProtocol
 
 /// What signs a request.
-struct AWSKeys: Sendable, Equatable, Decodable {
-    private enum CodingKeys: String, CodingKey {
-        case id = "AccessKeyId"
-        case secret = "SecretAccessKey"
-        case token = "Token"
-        case expiration = "Expiration"
-    }
-
+struct AWSKeys: Sendable, Equatable {
     var id: String
     var secret: String
     /// Comes with temporary keys.
@@ -87,33 +81,36 @@ enum AWSKeySource: Sendable, Equatable {
             ]
             let form = fields.map { "\($0.0)=\(PercentEncoding.encode($0.1))" }.joined(separator: "&")
             let request = OutboundRequest(
-                .POST, url, headers: ["content-type": "application/x-www-form-urlencoded"],
+                method: .POST, url: url, headers: ["content-type": "application/x-www-form-urlencoded"],
                 body: ByteBuffer(string: form), allowPrivate: true)
             return try await Self.fetch(request, from: "STS", through: outbound) { body in
                 let answer = XMLText(body)
-                guard let id = answer["AccessKeyId"], let secret = answer["SecretAccessKey"] else { return nil }
-                return AWSKeys(id: id, secret: secret, token: answer["SessionToken"], expiration: answer["Expiration"])
+                return { answer[$0 == "Token" ? "SessionToken" : $0] }
             }
         case .container(let url, var token, let tokenFile):
             if let tokenFile { token = try Self.read(tokenFile) }
-            var request = OutboundRequest(.GET, url, allowPrivate: true)
+            var request = OutboundRequest(method: .GET, url: url, allowPrivate: true)
             if let token { request.headers.add(name: "authorization", value: token) }
             return try await Self.fetch(request, from: "the container's agent", through: outbound) { body in
-                try? JSONDecoder().decode(AWSKeys.self, from: Data(body.readableBytesView))
+                let answer = try? JSONBody(body)
+                return { answer?[$0] }
             }
         }
     }
 
     private static func fetch(
         _ request: OutboundRequest, from name: String, through outbound: any OutboundHTTP,
-        parse: (ByteBuffer) -> AWSKeys?
+        fields: (ByteBuffer) -> (String) -> String?
     ) async throws(S3Failure) -> AWSKeys {
         let call = "asking \(name) for keys"
         let answer: OutboundResponse
         do { answer = try await outbound.send(request) } catch { throw S3Failure(call, error: error) }
         guard answer.isSuccess else { throw S3Failure(call, answer: answer) }
-        guard let keys = parse(answer.body) else { throw S3Failure(.refused, "\(call): the answer has none") }
-        return keys
+        let field = fields(answer.body)
+        guard let id = field("AccessKeyId"), let secret = field("SecretAccessKey") else {
+            throw S3Failure(.refused, "\(call): the answer has none")
+        }
+        return AWSKeys(id: id, secret: secret, token: field("Token"), expiration: field("Expiration"))
     }
 
     // MARK: Files

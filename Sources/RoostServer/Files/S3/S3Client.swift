@@ -78,7 +78,7 @@ struct S3Client: Sendable {
         let (method, query) = (request.method, request.query.isEmpty ? "" : "?" + request.query)
         let call = "S3 \(method.rawValue) at \(address.host)"
         let outgoing = OutboundRequest(
-            method, "\(address.scheme)://\(address.host)\(path(of: request))\(query)",
+            method: method, url: "\(address.scheme)://\(address.host)\(path(of: request))\(query)",
             headers: signed(request, with: keys), body: request.body,
             timeoutMilliseconds: request.timeoutSeconds * 1_000, maxResponseBytes: request.maxResponseBytes,
             allowPrivate: true)
@@ -136,8 +136,4 @@ struct S3Client: Sendable {
                 + "Signature=\(hex(signature))")
         return headers
     }
-}
-
-func hex(_ bytes: some Sequence<UInt8>) -> String {
-    bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
 }

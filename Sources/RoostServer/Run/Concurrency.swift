@@ -1,3 +1,6 @@
+internal import NIOConcurrencyHelpers
+internal import NIOCore
+
 /// Runs `body` for every item, at most `width` at a time, and returns what it gave in the order of the items.
 package func concurrently<Item: Sendable, Result: Sendable>(
     _ items: some Sequence<Item>, width: Int = 16, _ body: @escaping @Sendable (Item) async throws -> Result
@@ -11,4 +14,13 @@ package func concurrently<Item: Sendable, Result: Sendable>(
         for try await done in group { found.append(done) }
         return found.sorted { $0.0 < $1.0 }.map(\.1)
     }
+}
+
+extension NIOLockedValueBox {
+    var value: Value { withLockedValue { $0 } }
+    func set(_ new: Value) { withLockedValue { $0 = new } }
+}
+
+extension Channel {
+    func setReading(_ isReading: Bool) { _ = setOption(.autoRead, value: isReading) }
 }

@@ -23,3 +23,10 @@ enum Base64URL {
         return bytes.base64EncodedData().prefix(length) == Data(standard[..<length]) ? bytes : nil
     }
 }
+
+func hex(_ bytes: some Sequence<UInt8>) -> String {
+    bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+}
+
+/// From the system's secure generator.
+func randomBytes(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8.random(in: .min ... .max) } }

@@ -2,16 +2,18 @@ internal import RoostChat
 internal import RoostNode
 internal import RoostProtocol
 
+extension ServerFeature {
+    static let keys = ServerFeature(parts: [SigningKeyRoutes.self, APIKeyRoutes.self])
+}
+
 /// The keys that sign tokens.
-struct AdminKeyRoutes {
-    let node: any NodeService
+struct SigningKeyRoutes: FeaturePart {
+    let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/admin/keys") { _, _ in try await list() }
-        table.post("/admin/keys/rotate") { _, _ in try await rotate() }
-        table.delete("/admin/keys/:id") { _, context in
-            try await remove(context.parameters["id"].map(String.init) ?? "")
-        }
+        table.get("/admin/keys", .admin) { _ in try await list() }
+        table.post("/admin/keys/rotate", .admin) { _ in try await rotate() }
+        table.delete("/admin/keys/:id", .admin) { try await remove(String($0.parameters["id"] ?? "")) }
     }
 
     private func list() async throws -> Response {

@@ -1,14 +1,27 @@
 internal import RoostHTTP
 internal import RoostNode
 
+extension ServerFeature {
+    static let push = ServerFeature(parts: [PushRoutes.self, PushDispatcher.self], readKeys: PushKeys.read)
+}
+
 /// The section `push`.
 enum PushKeys {
-    static func read(_ section: inout ConfigSection, _ push: inout PushConfig) throws(ConfigError) {
-        push.allowsPrivate = try section.optionalBool("allow_private") ?? push.allowsPrivate
-        push.contact = try section.optionalString("contact") ?? push.contact
-        guard push.contact.hasPrefix("mailto:") || push.contact.hasPrefix("https://") else {
-            throw section.failure("contact", "must start with mailto: or https://")
+    static func read(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
+        config.push = try root.confidential("push", push) ?? config.push
+        config.warnings += warnings(about: config.push)
+    }
+
+    private static func push(_ value: ConfigValue) throws(ConfigError) -> PushConfig {
+        let section = try value.section()
+        var push = PushConfig()
+        push.allowsPrivate = try section.take("allow_private")?.bool() ?? push.allowsPrivate
+        let contact = try section.take("contact")?.string("must start with mailto: or https://") {
+            $0.hasPrefix("mailto:") || $0.hasPrefix("https://")
         }
+        push.contact = contact ?? push.contact
+        try section.finish()
+        return push
     }
 
     /// Apple answers 403 to such contacts. The other services take them, so they are not errors.

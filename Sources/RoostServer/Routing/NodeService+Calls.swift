@@ -4,6 +4,14 @@ internal import RoostModel
 internal import RoostNode
 
 extension NodeService {
+    /// Gives `body` nine tenths of the HTTP timeout, which leaves time to report a failure.
+    func withinHTTPTimeout<Answer>(_ body: () async throws -> Answer) async rethrows -> Answer {
+        try await within(milliseconds: configuration.timing.httpTimeoutMilliseconds * 9 / 10, body)
+    }
+
+    /// The rate limit cost of a call that asks every partition. Those reads are small and batched.
+    var callsOfAll: Int { max(1, configuration.partitions / 4) }
+
     /// - Throws: the partition's refusal, or 503 if it has no leader.
     func ask<Read: PartitionRead>(
         _ question: Read, of partition: PartitionID? = nil
@@ -20,6 +28,16 @@ extension NodeService {
             answers.append(try Problem.unwrap(question(PartitionID(UInt16(number))).result(answer)))
         }
         return answers
+    }
+
+    /// Groups `items` by partition, asks each one once, and joins the answers.
+    func byPartition<Item: Sendable, Answer: Sendable>(
+        _ items: [Item], of uuid: (Item) -> UUID128,
+        _ ask: @escaping @Sendable ([Item], PartitionID) async throws -> [Answer]
+    ) async throws -> [Answer] {
+        let groups = Dictionary(grouping: items) { PartitionID(of: uuid($0), count: configuration.partitions) }
+        let sorted = groups.sorted { $0.key < $1.key }.map { (partition: $0.key, items: $0.value) }
+        return try await concurrently(sorted) { try await ask($0.items, $0.partition) }.flatMap { $0 }
     }
 
     /// Proposes a command and waits for its result. Throws as `ask` does.

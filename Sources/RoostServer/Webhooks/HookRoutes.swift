@@ -6,26 +6,22 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Shows how webhooks are doing in the whole cluster, and pauses and resumes them.
-struct AdminHookRoutes {
-    let node: any NodeService
+struct HookRoutes: FeaturePart {
+    let services: Services
 
     private var hooks: [HookConfig] { node.configuration.hooks.filter(\.followsLog) }
 
     func add(to table: RouteTable) {
-        table.get("/admin/hooks") { _, _ in
+        table.get("/admin/hooks", .admin) { _ in
             let answers = await node.readAll(FeedsRead())
-            return .object {
-                $0.array("hooks", hooks) { Self.describe($1, answers, into: &$0) }
-            }
+            return .object { $0.array("hooks", hooks) { Self.describe($1, answers, into: &$0) } }
         }
-        table.post("/admin/hooks/:name/pause") { _, context in
-            try await pause(context, because: "paused by an operator")
-        }
-        table.post("/admin/hooks/:name/resume") { _, context in try await pause(context, because: nil) }
+        table.post("/admin/hooks/:name/pause", .admin) { try await pause($0, because: "paused by an operator") }
+        table.post("/admin/hooks/:name/resume", .admin) { try await pause($0, because: nil) }
     }
 
-    private func pause(_ context: APIContext, because reason: String?) async throws -> Response {
-        guard let hook = hooks.first(where: { $0.name[...] == context.parameters["name"] }) else {
+    private func pause(_ request: Request, because reason: String?) async throws -> Response {
+        guard let hook = hooks.first(where: { $0.name[...] == request.parameters["name"] }) else {
             throw Problem(.notFound, "unknown_hook", "there is no such hook; GET /admin/hooks lists their names")
         }
         _ = try await concurrently(Array(0..<node.configuration.partitions), width: 64) {

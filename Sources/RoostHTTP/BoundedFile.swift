@@ -1,0 +1,27 @@
+internal import Foundation
+
+/// Reads files that should be small, whatever is at their path.
+package enum BoundedFile {
+    package struct Unreadable: Error {
+        /// Follows the path in a message.
+        package let reason: String
+
+        /// Foundation's own words name neither the file nor what to do.
+        init(_ path: String, expecting kind: String) {
+            let cause = access(path, R_OK) == 0 ? "it is not \(kind)" : String(cString: strerror(errno))
+            reason = "can't be read: \(cause)"
+        }
+    }
+
+    /// Nil if the file is larger.
+    package static func read(_ path: String, atMost limit: Int) throws(Unreadable) -> [UInt8]? {
+        do {
+            let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: path))
+            defer { try? file.close() }
+            let data = try file.read(upToCount: limit + 1) ?? Data()
+            return data.count <= limit ? Array(data) : nil
+        } catch {
+            throw Unreadable(path, expecting: "a file")
+        }
+    }
+}

@@ -1,0 +1,110 @@
+internal import NIOCore
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostNode
+internal import RoostProtocol
+
+/// A page of a user's conversation list, and the cursor of the next one.
+struct ConversationPlaces: Sendable {
+    static let maxLimit: UInt32 = 100
+    var places: [ConversationPlace]
+    var next: String?
+}
+
+extension NodeService {
+    /// - Throws: 403, 404, 503.
+    func answer(_ id: ConversationID, for user: UserID) async throws -> Response {
+        guard let conversation = try await ask(ConversationRead(id, for: user)) else {
+            throw Problem(.noConversation(id))
+        }
+        return try await answer(conversation)
+    }
+
+    func answer(_ conversation: ConversationSnapshot) async throws -> Response {
+        let people = try await people(in: [conversation])
+        return .json { $0.conversation(conversation, people) }
+    }
+
+    func people(in conversations: [ConversationSnapshot]) async throws -> [UserID: Person] {
+        try await people(conversations.lazy.flatMap { $0.members.lazy.map(\.user) })
+    }
+
+    /// Those of which the user is a member, in the order given.
+    func conversations(_ ids: [ConversationID], for user: UserID) async throws -> [ConversationSnapshot] {
+        let found = try await byPartition(ids, of: \.uuid) { try await ask(ConversationsRead($0, for: user), of: $1) }
+        let byID = Dictionary(found.map { ($0.id, $0) }) { first, _ in first }
+        return ids.compactMap { byID[$0] }
+    }
+
+    /// The page that the query's `limit` and `cursor` ask for.
+    func conversationPage(_ request: Request, of user: UserID) async throws -> ConversationPlaces {
+        let limit: UInt32 = try request.query("limit", in: 1...ConversationPlaces.maxLimit) ?? 50
+        var after: ConversationPlace?
+        if let text = request.query("cursor"), !text.isEmpty {
+            guard let place = ConversationPlace(cursor: text) else { throw Problem.invalid("cursor is not valid") }
+            after = place
+        }
+        let place = after
+        let places = try await askAll { _ in ConversationListRead(of: user, after: place, limit: limit) }
+        let page = Array(places.joined().sorted().prefix(Int(limit)))
+        return ConversationPlaces(places: page, next: page.count == Int(limit) ? page.last?.cursor : nil)
+    }
+
+    /// Renders a conversation for a session. Nil if it is unavailable right now.
+    func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationFrame? {
+        switch await read(ConversationRead(conversation, for: user)) {
+        case .success(let found?):
+            var json = JSONText()
+            json.conversation(found, (try? await people(in: [found])) ?? [:])
+            return ConversationFrame(conversation, json.bytes)
+        case .success(nil), .failure(.notMember):
+            let settings = try? await read(FormerMemberRead(user, of: conversation)).get()
+            return ConversationFrame(conversation, nil, settings: settings)
+        case .failure: return nil
+        }
+    }
+}
+
+extension ConversationPlace {
+    /// Opaque to clients.
+    fileprivate var cursor: String { Base64URL.encode(Array(encoded.readableBytesView)) }
+
+    fileprivate init?(cursor: String) {
+        guard cursor.utf8.count <= 64, let decoded = Base64URL.decode(cursor.utf8) else { return nil }
+        var bytes = ByteBuffer(bytes: decoded)
+        try? self.init(decoding: &bytes)
+    }
+}
+
+extension JSONText {
+    mutating func conversation(_ conversation: ConversationSnapshot, _ people: [UserID: Person]) {
+        object {
+            $0.field("id", conversation.id.description)
+            $0.field("type", conversation.type.name)
+            $0.field("name", conversation.name)
+            $0.field("avatar", conversation.avatar)
+            $0.field("ttl", conversation.ttl > 0 ? conversation.ttl : nil)
+            $0.field("created_at", Timestamps.rfc3339(conversation.createdAt))
+            $0.field("last_seq", conversation.lastSeq)
+            $0.field("member_count", Int(conversation.memberCount))
+            $0.array("members", conversation.members) { $0.member($1, people) }
+            conversation.settings.writeFields(to: &$0)
+            // Omitted while a full disk keeps the tables out of date.
+            guard let reading = conversation.reading else { return }
+            $0.field("read_seq", reading.readSeq)
+            $0.field("unread", reading.unread)
+            $0.field("mentions", reading.mentions)
+            $0.field("last_message", reading.lastMessage)
+        }
+    }
+
+    mutating func member(_ member: MemberSnapshot, _ people: [UserID: Person]) {
+        object {
+            people.known(member.user).writeFields(to: &$0)
+            $0.field("role", member.role.name)
+            $0.field("delivered_seq", member.delivered)
+            $0.field("read_seq", member.read)
+        }
+    }
+}

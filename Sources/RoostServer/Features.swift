@@ -1,0 +1,75 @@
+internal import Logging
+internal import NIOCore
+internal import RoostNode
+
+/// What a feature brings to the server. Each declares itself in its own folder.
+struct ServerFeature: Sendable {
+    static let all: [ServerFeature] = [
+        .cluster, .keys, .accounts, .devices, .presence, .conversations, .messages, .reactions, .search, .reports,
+        .webhooks, .files, .push, .backup,
+    ]
+
+    var parts: [any FeaturePart.Type]
+    /// Takes its keys from the root of `cluster.json`.
+    var readKeys: @Sendable (ConfigSection, inout ClusterConfig) throws(ConfigError) -> Void = { _, _ in }
+    /// Needed if it keeps bytes beside the log.
+    var archive: (any BlobArchive)?
+
+    static let archives = all.compactMap(\.archive)
+
+    /// Makes the parts of all features. None is started yet.
+    static func parts(with services: Services) throws(NodeRunError) -> [any FeaturePart] {
+        try all.flatMap(\.parts).map { part throws(NodeRunError) in try part.init(services: services) }
+    }
+}
+
+/// Routes of a feature, for any of the three APIs, or something that runs as long as the process.
+protocol FeaturePart: Sendable {
+    var services: Services { get }
+    init(services: Services) throws(NodeRunError)
+    func add(to table: RouteTable)
+    /// Before the client port opens and the node starts.
+    func start(at node: Node) async
+    /// Before the node drains.
+    func finish(at node: Node) async
+    /// After the client port has closed, while the node still runs.
+    func stop()
+}
+
+extension FeaturePart {
+    var node: any NodeService { services.node }
+    func add(to table: RouteTable) {}
+    func start(at node: Node) async {}
+    func finish(at node: Node) async {}
+    func stop() {}
+}
+
+/// What all features of a node share.
+final class Services: Sendable {
+    let node: any NodeService
+    let dataDirectory: String
+    let core: any EventLoop
+    let outbound: any OutboundHTTP
+    let certificates: NodeCertificates?
+    let monitor = LoopMonitor()
+    let log: RecentLog
+    let logger: Logger
+    let limits: CallLimits
+    let tokens: TokenAuthority
+    let gate: AccountGate
+    let accounts: Accounts
+    let authenticator: Authenticator
+
+    init(
+        node: any NodeService, dataDirectory: String, core: any EventLoop, passwords: PasswordHasher,
+        outbound: any OutboundHTTP, certificates: NodeCertificates?, log: RecentLog, logger: Logger
+    ) {
+        (self.node, self.dataDirectory, self.core, self.outbound) = (node, dataDirectory, core, outbound)
+        (self.certificates, self.log, self.logger) = (certificates, log, logger)
+        limits = CallLimits(node: node)
+        tokens = TokenAuthority(node: node)
+        gate = AccountGate(node: node)
+        accounts = Accounts(node: node, passwords: passwords, limits: limits)
+        authenticator = Authenticator(node: node, tokens: tokens, accounts: gate, outbound: outbound, logger: logger)
+    }
+}
