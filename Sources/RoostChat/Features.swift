@@ -16,7 +16,8 @@ enum Features {
     static let all: [any Feature.Type] = [
         AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self, CursorsFeature.self,
         DevicesFeature.self, FilesFeature.self, KeysFeature.self, MessagesFeature.self, PushFeature.self,
-        ReportsFeature.self, RetentionFeature.self, SearchFeature.self, SyncFeature.self, WebhooksFeature.self,
+        ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self, SearchFeature.self, SyncFeature.self,
+        WebhooksFeature.self,
     ]
 
     static var commands: [any StoredCommand.Type] { all.flatMap { $0.commands } }

@@ -1,3 +1,4 @@
+internal import RoostChat
 import RoostStorage
 
 /// `assumeIsolated` without its allocations, for actors that enter each other dozens of times for every message.

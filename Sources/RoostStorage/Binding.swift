@@ -2,6 +2,7 @@ import Foundation
 import GRDB
 import GRDBSQLite
 import NIOCore
+internal import RoostChat
 import RoostModel
 
 /// A cached statement whose arguments are bound one by one: no array of values is made for a row.

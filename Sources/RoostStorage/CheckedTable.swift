@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+internal import RoostChat
 internal import RoostCore
 import RoostModel
 

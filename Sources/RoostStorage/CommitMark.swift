@@ -1,4 +1,5 @@
 import Foundation
+package import RoostChat
 internal import RoostCore
 import RoostModel
 import Synchronization

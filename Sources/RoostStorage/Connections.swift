@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import GRDBSQLite
+internal import RoostChat
 import Synchronization
 
 /// How connections to a database file are opened.

@@ -1,4 +1,5 @@
 import Foundation
+package import RoostChat
 
 /// A database that cannot be trusted is set aside: renamed, never deleted. A marker file records the decision, so the
 /// next start carries it out if the process dies first.

@@ -1,4 +1,5 @@
 import Foundation
+internal import RoostChat
 
 /// Keeps a second process out of a data directory: `flock` on a file in it, held until this object goes. The kernel
 /// lets go of it when the process dies, however it dies.

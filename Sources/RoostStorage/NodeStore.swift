@@ -90,7 +90,7 @@ package struct RestoredPartition: Sendable {
 }
 
 /// Synchronous access to a node's database. One thread writes; any thread may read.
-package protocol NodeStore: KnownMessages, Sendable {
+package protocol NodeStore: ChatStore, KnownMessages {
     // Writer.
     /// All writes of the batch in one transaction, synced (`synchronous=FULL`) when this returns.
     func commit(_ writes: [PartitionWrite]) throws(StoreError)
@@ -105,53 +105,20 @@ package protocol NodeStore: KnownMessages, Sendable {
     func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T
     /// For the core executor: like `knownMessage`, it never waits for another read.
     func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows
-    /// Entries `from ... through` in order. Stops before a damaged one, or before exceeding `maxBytes` once it has one.
-    func entries(
-        partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
-    ) throws(StoreError) -> [RaftEntry]
-    /// When the entry was written here, in microseconds since 1970 by this machine's clock. Nil if there is none.
-    func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64?
-    func page(_ query: MessageQuery) throws(StoreError) -> MessagePage
-    /// Of the message that a file was claimed for; nil if there is no such message.
-    func seq(of use: FileUse, partition: PartitionID) throws(StoreError) -> UInt64?
-    /// Who has reacted to a message, and how; sorted by user.
-    func reactions(
-        partition: PartitionID, conversation: ConversationID, target: UInt64
-    ) throws(StoreError) -> [UserReactions]
     /// Up to `limit` messages that have expired by `time`, and the earliest expiry time.
     func expiring(
         partition: PartitionID, by time: Int64, newestFirst: Bool, limit: Int
     ) throws(StoreError) -> ExpiringMessages
-    /// Counts the messages in `range` that can be read at `time`, and those that mention the user.
-    func unread(
-        partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64],
-        at time: Int64
-    ) throws(StoreError) -> (messages: UInt64, mentions: UInt64)
-    /// The highest seq whose message was sent before `stamp`; 0 if there is none.
-    func lastSeq(partition: PartitionID, conversation: ConversationID, sentBefore stamp: Int64) throws(StoreError)
-        -> UInt64
     /// The highest seq whose entry is at or below `index`; 0 if there is none.
     func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError)
         -> UInt64
-    /// The first page of events in a range of applied entries. `time` is as in `MessageQuery`.
-    func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
     /// The `storedHash` of every message id that the tables have of a conversation.
     func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter
-    /// Users in whose username or name these words begin, those with them in a row first. May lag the state.
-    func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID]
     /// A partition with accounts whose names are filed by the rules of an older version.
     func partitionWithStaleNames() throws(StoreError) -> PartitionID?
-    /// Messages with certain words, as far as they are indexed.
-    func search(_ query: SearchQuery) throws(StoreError) -> SearchPage
-    /// Indexes about `maxBytes` of one partition's new entries. Returns the bytes read, or 0 if up to date.
-    func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int
     /// Frees what deleted messages take in the index, writing about `maxBytes`. Returns whether there is more to do.
     func tidyIndex(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Bool
-    /// Rows of messages with this id (an id may be used by several senders).
-    func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow]
 
-    /// The last entry that the partition's tables reflect.
-    func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64
     /// Checks the rows that follow `place`, about `limit` of them and `maxBytes` of bodies.
     func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep
     /// The reason, if a lookup or write found a damaged state row. Decisions based on later lookups are void, and the
@@ -170,6 +137,17 @@ package protocol NodeStore: KnownMessages, Sendable {
 }
 
 extension NodeStore {
+    package func accounts(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [AccountRecord]
+    {
+        try readState(of: partition) { try $0.accounts(after: user, limit: limit) }
+    }
+
+    package func writers(partition: PartitionID, in conversations: [ConversationID], among users: Set<UserID>)
+        throws(StoreError) -> Set<UserID>
+    {
+        try readState(of: partition) { try $0.writers(in: conversations, among: users) }
+    }
+
     package func close() throws(StoreError) {}
     package var bytesGivenBack: UInt64 { 0 }
     package func partitionWithStaleNames() throws(StoreError) -> PartitionID? { nil }
@@ -178,9 +156,4 @@ extension NodeStore {
     package func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int { 0 }
     package func tidy() throws(StoreError) -> Bool { false }
     package func tidyIndex(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Bool { false }
-}
-
-package struct LoggedMessage: Sendable, Equatable {
-    package var index: UInt64
-    package var message: Message
 }

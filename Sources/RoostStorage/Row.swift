@@ -1,6 +1,7 @@
 import GRDB
 import GRDBSQLite
 import NIOCore
+internal import RoostChat
 import RoostModel
 
 /// The rows of a running statement. Releasing the cursor and its last row resets the statement.

@@ -32,9 +32,11 @@ extension SQLiteStore {
         }
     }
 
-    package func seq(of use: FileUse, partition: PartitionID) throws(StoreError) -> UInt64? {
+    package func seq(of id: MessageID, by sender: UserID, in conversation: ConversationID, partition: PartitionID)
+        throws(StoreError) -> UInt64?
+    {
         try readSnapshot { db in
-            let row = try find(ConversationKey(partition: partition, id: use.conversation), use.sender, use.message, db)
+            let row = try find(ConversationKey(partition: partition, id: conversation), sender, id, db)
             return row?.target == 0 ? row?.seq : nil
         }
     }

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 

@@ -1,5 +1,6 @@
 import GRDB
 import NIOCore
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 

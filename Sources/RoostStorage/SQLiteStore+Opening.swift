@@ -1,3 +1,5 @@
+package import RoostChat
+
 extension SQLiteStore {
     /// What was done with a database that can't be trusted any more.
     package struct SetAside: Sendable, Equatable {

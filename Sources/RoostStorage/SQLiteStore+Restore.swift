@@ -1,6 +1,6 @@
 import GRDB
 import NIOCore
-internal import RoostChat
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 

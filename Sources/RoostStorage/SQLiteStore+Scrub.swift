@@ -1,5 +1,6 @@
 import GRDB
 import NIOCore
+package import RoostChat
 internal import RoostCore
 import RoostModel
 

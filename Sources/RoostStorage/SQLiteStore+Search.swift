@@ -2,34 +2,8 @@ import GRDB
 import NIOCore
 package import RoostChat
 package import RoostCore
-package import RoostModel
+internal import RoostModel
 import Synchronization
-
-/// What a user looks for in a partition.
-package struct SearchQuery: Sendable {
-    package var partition: PartitionID
-    package var text: String
-    package var user: UserID
-    /// The conversations to search, with the ranges that the user may read.
-    package var places: [(conversation: ConversationID, ranges: [SeqRange])]
-    /// Only what was sent earlier.
-    package var before: Int64
-    /// As in `MessageQuery`.
-    package var time: Int64
-    package var limit: Int
-    package init(
-        partition: PartitionID, text: String, user: UserID, at time: Int64,
-        places: [(conversation: ConversationID, ranges: [SeqRange])], before: Int64 = .max, limit: Int
-    ) {
-        self.partition = partition
-        self.text = text
-        self.user = user
-        self.places = places
-        self.before = before
-        self.time = time
-        self.limit = limit
-    }
-}
 
 extension SQLiteStore {
     /// Limit on the contents that are read for a page, whether they match or not. A page always fits one message.

@@ -1,4 +1,5 @@
 import GRDB
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 import Synchronization

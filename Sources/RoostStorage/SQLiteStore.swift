@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+package import RoostChat
 import RoostModel
 import Synchronization
 

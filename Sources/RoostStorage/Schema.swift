@@ -1,4 +1,5 @@
 import GRDB
+internal import RoostChat
 
 /// The tables of `roost.db`, shared by all partitions.
 ///

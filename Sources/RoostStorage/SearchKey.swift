@@ -1,5 +1,5 @@
 import GRDB
-internal import RoostChat
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import GRDBSQLite
+internal import RoostChat
 
 extension StoreError {
     /// - Parameters:

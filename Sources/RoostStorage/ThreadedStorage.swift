@@ -1,5 +1,6 @@
 import Foundation
 import NIOCore
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 import Synchronization

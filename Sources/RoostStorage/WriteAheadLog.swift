@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import GRDBSQLite
+internal import RoostChat
 import Synchronization
 
 /// Runs after each commit, before it is reported as done.

@@ -116,7 +116,9 @@ import Testing
                 return .rejected(.conflict)
             }
             $0.onRead = { request in
-                guard case .account(let read) = request, let account = made.withLockedValue({ $0 }) else { return nil }
+                guard let read = request.read as? AccountRead, let account = made.withLockedValue({ $0 }) else {
+                    return nil
+                }
                 return read.answer(account)
             }
         }
@@ -202,7 +204,7 @@ import Testing
             server.node.state.withLockedValue {
                 $0.accounts[bob.id]?.disabled = true
                 $0.wall += 2_000_000
-                $0.onRead = { if case .account = $0 { .failure(.unavailable) } else { nil } }
+                $0.onRead = { if $0.read is AccountRead { .failure(.unavailable) } else { nil } }
             }
             #expect(try await [call(alice.token), call(bob.token)] == [503, 503])
             server.node.state.withLockedValue { $0.onRead = { _ in nil } }

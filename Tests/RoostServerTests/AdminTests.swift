@@ -173,7 +173,7 @@ import Testing
                         user: bob.id, device: phone, node: "node-1", session: SessionID(255), online: true, since: 0)
                 ]
                 state.onReadAll = { partition, request in
-                    guard case .unacknowledged(let read) = request else { return nil }
+                    guard let read = request.read as? UnacknowledgedRead else { return nil }
                     return read.answer(
                         read.devices.map { DevicePending(device: $0.device, count: UInt64(partition.value)) })
                 }

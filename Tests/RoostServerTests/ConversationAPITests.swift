@@ -248,7 +248,7 @@ import Testing
             }
             for (rejection, status) in [(Rejection.notMember, 403), (.unknownConversation, 404), (.unavailable, 503)] {
                 server.node.state.withLockedValue {
-                    $0.onRead = { if case .history = $0 { .failure(rejection) } else { nil } }
+                    $0.onRead = { if $0.read is HistoryRead { .failure(rejection) } else { nil } }
                 }
                 #expect(try await page("").0.status == status)
             }
@@ -269,11 +269,11 @@ import Testing
             }
             server.node.state.withLockedValue {
                 $0.onRead = { request in
-                    guard case .history(let read) = request else { return nil }
+                    guard let read = request.read as? HistoryRead else { return nil }
                     let found =
                         read.after.map { after in all.filter { $0.seq > after } }
                         ?? all.reversed().filter { $0.seq < read.before ?? .max }
-                    let room = HistoryRead.answerBytes / content.readableBytes
+                    let room = ReadLimits.bytes / content.readableBytes
                     return read.answer(Array(found.dropFirst(Int(read.skip)).prefix(min(Int(read.limit), room))))
                 }
             }

@@ -115,7 +115,7 @@ import Testing
                         content: ByteBuffer(string: #""secret""#), sentAt: 2_500_000)
                 ]
                 state.onReadAll = { _, request in
-                    guard case .backlogSizes(let read) = request else { return nil }
+                    guard let read = request.read as? BacklogSizesRead else { return nil }
                     return read.answer(read.conversations.map { BacklogSize(conversation: $0, count: 12) })
                 }
             }

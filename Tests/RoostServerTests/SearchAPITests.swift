@@ -32,7 +32,9 @@ import Testing
             let pages = [page([9, 7], reached: 7), page([8, 3])]
             server.node.state.withLockedValue {
                 $0.onReadAll = { partition, request in
-                    guard case .search(let read) = request, read.user == ada.id, read.text == "h\"i" else { return nil }
+                    guard let read = request.read as? SearchRead, read.user == ada.id, read.text == "h\"i" else {
+                        return nil
+                    }
                     return partition.value < 2 && read.before == .max ? read.answer(pages[Int(partition.value)]) : nil
                 }
             }

@@ -84,7 +84,7 @@ private struct Leaders: Sendable {
             }
             server.node.state.withLockedValue {
                 $0.onReadAll = { partition, request in
-                    guard case .sync(let request) = request else { return nil }
+                    guard let request = request.read as? SyncRequest else { return nil }
                     return request.answer(leaders.withLockedValue { $0.answer(partition, request) })
                 }
             }
@@ -120,7 +120,7 @@ private struct Leaders: Sendable {
             }
             server.node.state.withLockedValue {
                 $0.onReadAll = { [leaders] partition, request in
-                    guard case .sync(let request) = request else { return nil }
+                    guard let request = request.read as? SyncRequest else { return nil }
                     asked.withLockedValue { $0.append(request) }
                     return request.answer(leaders.answer(partition, request))
                 }

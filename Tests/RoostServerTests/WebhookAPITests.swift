@@ -60,7 +60,7 @@ import Testing
         try await TestServer.run(node: node, limits: limits) { server in
             server.node.state.withLockedValue {
                 $0.onReadAll = { partition, request in
-                    guard case .events(let read) = request else { return nil }
+                    guard let read = request.read as? EventsRead else { return nil }
                     guard partition == 2, let after = read.after else { return read.answer(EventsAnswer(through: 5)) }
                     let type = after < 6 ? "user.created" : "message.created"
                     let event = WebhookEvent(id: "e", type: type, time: 0, data: ByteBuffer(string: "{}"))

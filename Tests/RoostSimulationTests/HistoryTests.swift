@@ -26,7 +26,7 @@ import Testing
             let part = try world.read(
                 HistoryRead(of: group, for: alice, before: seen.last, after: nil, limit: 100)
             ).get()
-            #expect(part.reduce(0) { $0 + $1.content.readableBytes } <= HistoryRead.answerBytes)
+            #expect(part.reduce(0) { $0 + $1.content.readableBytes } <= ReadLimits.bytes)
             if part.isEmpty { break }
             seen += part.map(\.seq)
         }

@@ -67,7 +67,9 @@ private final class GatedStore: NodeStore {
     func condemn(_ reason: String) {}
     func distrust(of partition: PartitionID) -> String? { nil }
     func size() throws(StoreError) -> UInt64 { 0 }
-    func seq(of use: FileUse, partition: PartitionID) throws(StoreError) -> UInt64? { nil }
+    func seq(of id: MessageID, by sender: UserID, in conversation: ConversationID, partition: PartitionID)
+        throws(StoreError) -> UInt64?
+    { nil }
     func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow] { [] }
     func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID] { [] }
     func knownMessage(

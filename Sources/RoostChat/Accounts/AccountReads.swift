@@ -1,6 +1,6 @@
 internal import NIOCore
 package import RoostCore
-package import RoostModel
+internal import RoostModel
 package import RoostProtocol
 
 package struct AccountRead: Sendable, Equatable, DeclaredRead, WireRecord {
@@ -9,9 +9,11 @@ package struct AccountRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package typealias Answer = AccountRecord?
     static var tag: UInt8 { 1 }
+    static var isExport: Bool { true }
     var home: HomePartition { .of(user) }
-    package var request: ReadRequest { .account(self) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.account(user)) }
 }
 
 /// The partition's accounts above `after`, by user id (operators).
@@ -25,9 +27,19 @@ package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package typealias Answer = [AccountRecord]
     static var tag: UInt8 { 2 }
+    static var isExport: Bool { true }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .accounts(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.limit) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.accounts))
+        return .lookUp(for: nil, .messages(in: [])) { store in
+            var accounts = try store.accounts(partition: partition, after: after, limit: limit)
+            // Without their revocations, so that a thousand fit a frame.
+            for place in accounts.indices { accounts[place].revocations = TokenRevocations() }
+            return accounts
+        }
+    }
 }
 
 /// Whether these users accept first messages and invitations from `guest`. Unknown users are omitted.
@@ -42,8 +54,12 @@ package struct WelcomesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = [Welcome]
     static var tag: UInt8 { 25 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .welcomes(self) }
+    var needs: StateNeeds { StateNeeds(rows: StateRequest(accounts: users), user: guest) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.guest) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(users.compactMap { replica.state.account($0).map { Welcome($0, of: guest) } })
+    }
 }
 
 package struct Welcome: Sendable, Equatable, WireRecord {
@@ -74,8 +90,12 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = [Person]
     static var tag: UInt8 { 29 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .people(self) }
+    var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(users.compactMap { replica.state.account($0).map(Person.init) })
+    }
 }
 
 /// Finds the partition's users by a prefix of their username, their name or a word of it.
@@ -92,59 +112,19 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = [Person]
     static var tag: UInt8 { 30 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .findPeople(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.beginning, $0.viewer, $0.limit) }, Self.init) }
-}
 
-/// Nil if there is no such user.
-package struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package var user: UserID
-    package init(of user: UserID) { self.user = user }
-
-    package typealias Answer = [DeviceRecord]?
-    static var tag: UInt8 { 3 }
-    var home: HomePartition { .of(user) }
-    package var request: ReadRequest { .devices(self) }
-    package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
-}
-
-/// The devices of several users of the partition, together.
-package struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package var users: [UserID]
-    package init(of users: [UserID]) { self.users = users }
-
-    package typealias Answer = [DeviceRecord]
-    static var tag: UInt8 { 14 }
-    var home: HomePartition { .given }
-    package var request: ReadRequest { .knownDevices(self) }
-    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
-}
-
-/// When some of the partition's users were last online.
-package struct LastSeenRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package var users: [UserID]
-    package init(of users: [UserID]) { self.users = users }
-
-    package typealias Answer = [UserLastSeen]
-    static var tag: UInt8 { 15 }
-    var home: HomePartition { .given }
-    package var request: ReadRequest { .lastSeen(self) }
-    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
-}
-
-/// What the log tells of when a user was online last.
-package struct UserLastSeen: Sendable, Equatable, WireRecord {
-    package var user: UserID
-    /// It is not for others to see.
-    package var isHidden: Bool
-    package var devices: [DeviceRecord]
-    package init(user: UserID, isHidden: Bool, devices: [DeviceRecord]) {
-        self.user = user
-        self.isHidden = isHidden
-        self.devices = devices
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.members))
+        return .lookUp(for: viewer, .messages(in: [])) {
+            try $0.users(partition: partition, named: beginning, limit: limit)
+        } then: { users, _ in
+            .load(StateNeeds(rows: StateRequest(accounts: users), user: viewer)) { replica in
+                // Only users who accept messages from everybody.
+                .answer(users.compactMap(replica.state.account).filter { $0.isFound(by: viewer) }.map(Person.init))
+            }
+        }
     }
-
-    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isHidden, $0.devices) }, Self.init) }
 }
 
 /// Those of `among` whose presence `user` may see, by the partition's conversations.
@@ -159,39 +139,18 @@ package struct ContactsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = [UserID]
     static var tag: UInt8 { 16 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .contacts(self) }
+    var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.among) }, Self.init) }
-}
 
-/// Gives a session its generation; nil if the device, or that token at it, is not known yet.
-package struct SessionRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package var user: UserID
-    package var device: DeviceID
-    package var token: TokenStamp?
-    package init(user: UserID, device: DeviceID, token: TokenStamp? = nil) {
-        self.user = user
-        self.device = device
-        self.token = token
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let (partition, known) = (replica.partition, replica.state.contacts(of: user, among: among))
+        let cold = known.count < among.count ? replica.state.uncachedConversations(of: user) : []
+        guard !cold.isEmpty else { return .answer(known) }
+        return .lookUp(for: user, .asTheyAre) { store in
+            let found = try store.writers(partition: partition, in: cold, among: Set(among).subtracting(known))
+            return among.filter(found.union(known).contains)
+        }
     }
-
-    package typealias Answer = SessionGrant?
-    static var tag: UInt8 { 4 }
-    var home: HomePartition { .of(user) }
-    package var request: ReadRequest { .session(self) }
-    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.token) }, Self.init) }
-}
-
-package struct SessionGrant: Sendable, Equatable, WireRecord {
-    package var generation: Generation
-    package var role: AccountRole
-    package var startAt: Int64
-    package init(generation: Generation, role: AccountRole, startAt: Int64) {
-        self.generation = generation
-        self.role = role
-        self.startAt = startAt
-    }
-
-    package static var fields: some WireFields<Self> { FieldList({ ($0.generation, $0.role, $0.startAt) }, Self.init) }
 }
 
 extension Person: WireRecord {

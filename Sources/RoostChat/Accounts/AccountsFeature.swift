@@ -3,7 +3,7 @@ enum AccountsFeature: Feature {
         ChangeAccountCommand.self, AccountRecord.self, RevokeTokensCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [
-        AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, DevicesRead.self,
-        KnownDevicesRead.self, LastSeenRead.self, ContactsRead.self, SessionRead.self, LeftoversRead.self,
+        AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, ContactsRead.self,
+        LeftoversRead.self,
     ]
 }

@@ -17,8 +17,33 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = Leftovers?
     static var tag: UInt8 { 80 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .leftovers(self) }
+    var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.cleanup, $0.after) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        // The user leaves a group before it is searched, so that the search ends.
+        guard let (conversation, mustLeave, seqs) = replica.state.nextToClean(self), let end = seqs.through else {
+            return .answer(nil)
+        }
+        if mustLeave {
+            return .answer(
+                Leftovers(place: .init(conversation: conversation, seq: seqs.after), mustLeave: true, messages: []))
+        }
+        let query = MessageQuery(
+            partition: replica.partition, conversation: conversation, wanted: .messages(for: nil), at: 0,
+            after: seqs.after, before: end + 1, limit: Self.messagesPerScan, maxBytes: ReadLimits.bytes)
+        return .lookUp(for: user, .messages(in: [conversation])) {
+            try $0.page(query)
+        } then: { page, replica in
+            // Tables that are being removed look empty.
+            guard !replica.isGone else { return .refuse(.unavailable) }
+            let own = page.messages.map(\.message).filter { $0.sender == user && $0.state?.isDeleted != true }
+            let place = SyncRequest.Place(conversation: conversation, seq: page.isWhole ? end : page.reached)
+            return .answer(Leftovers(place: place, mustLeave: false, messages: own.map(\.seq)))
+        }
+    }
+
+    private static let messagesPerScan = 128
 }
 
 package struct Leftovers: Sendable, Equatable, WireRecord {

@@ -9,9 +9,29 @@ package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package typealias Answer = LogPage
     static var tag: UInt8 { 128 }
+    static var isExport: Bool { true }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .log(self) }
     package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        guard after <= replica.state.appliedIndex else { return .refuse(.invalid) }
+        let (partition, proven) = (replica.partition, replica.state.appliedIndex)
+        return .fromArchive(.everything) { store in
+            var (page, last, room) = (LogPage(), after, archivePageBytes)
+            while room > 0 {
+                // Looked up again after each read, because entries applied meanwhile may have stripped what was read.
+                let end = max(proven, try store.appliedIndex(partition))
+                page.isLast = last >= end
+                if page.isLast { break }
+                let entries = try store.entries(partition: partition, from: last + 1, through: end, maxBytes: room)
+                guard let newest = entries.last else { return nil }
+                last = newest.index
+                room -= entries.reduce(0) { $0 + $1.payload.readableBytes + 8 }
+                page.entries += entries.map(\.portable)
+            }
+            return page
+        }
+    }
 }
 
 /// Consecutive entries of a log. Backups are stored in this form.
@@ -39,9 +59,14 @@ package struct ReadableConversationsRead: Sendable, Equatable, DeclaredRead, Wir
 
     package typealias Answer = [ConversationID]
     static var tag: UInt8 { 129 }
+    static var isExport: Bool { true }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .readableConversations(self) }
+    var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.first) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(replica.state.changedConversations(of: user, after: 0, from: first, among: [], limit: Self.limit))
+    }
 }
 
 /// A conversation with up to `limit` of its current and former members, sorted by user.
@@ -56,9 +81,12 @@ package struct ArchivedConversationRead: Sendable, Equatable, DeclaredRead, Wire
 
     package typealias Answer = ArchivedConversation?
     static var tag: UInt8 { 130 }
+    static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
-    package var request: ReadRequest { .archivedConversation(self) }
+    var needs: StateNeeds { .conversations([conversation], for: .everybody) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.archived(self)) }
 }
 
 /// The next messages of a conversation as they are now. The answer is empty at the end.
@@ -75,10 +103,42 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
 
     package typealias Answer = [ArchivedMessage]
     static var tag: UInt8 { 131 }
+    static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
-    package var request: ReadRequest { .archivedMessages(self) }
+    var needs: StateNeeds { .conversations([conversation], for: .everybody) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.reader, $0.after) }, Self.init)
+    }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let state = replica.state
+        let all = SeqRange(
+            after: max(after, state.retention(of: conversation).floor), through: state.lastSeq(of: conversation))
+        let ranges = reader.map { state.readable($0, conversation, after: after) } ?? [all]
+        let queries = ranges.map { range in
+            MessageQuery(
+                partition: replica.partition, conversation: conversation, wanted: .messages(for: reader),
+                at: replica.time, after: range.after, before: (range.through ?? 0) + 1, limit: 500,
+                maxBytes: archivePageBytes,
+                changesEnd: reader.map { state.changesEnd(for: $0, in: conversation) } ?? .max,
+                hidden: reader.map { state.hidden(by: $0, in: conversation) } ?? [])
+        }
+        return .fromArchive(.messages(in: [conversation])) { store in
+            var (found, room) = ([ArchivedMessage](), archivePageBytes)
+            for query in queries where found.isEmpty {
+                for message in try store.page(query).messages.map(\.message) where room > 0 {
+                    var item = ArchivedMessage(message, reactions: [])
+                    // Former members must not learn who is still active.
+                    if message.state?.reactions.isEmpty == false, query.changesEnd == .max {
+                        item.reactions = try store.reactions(
+                            partition: query.partition, conversation: conversation, target: message.seq)
+                    }
+                    room -= 32 * item.reactions.count
+                    found.append(item)
+                }
+            }
+            return found
+        }
     }
 }
 
@@ -91,4 +151,32 @@ package struct ArchivedMessage: Sendable, Equatable, WireRecord {
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.reactions) }, Self.init) }
+}
+
+private let archivePageBytes = 256 << 10
+
+extension ReadStep {
+    /// At the database, backups and exports take their turns like one more user.
+    fileprivate static func fromArchive(
+        _ freshness: Freshness, _ job: @escaping @Sendable (any ChatStore) throws -> Answer?
+    ) -> Self {
+        .lookUp(for: .everybody, freshness, job) { found, replica in
+            // The tables of a retired replica may have been cleared under the read.
+            guard let found, !replica.isGone else { return .refuse(.unavailable) }
+            return .answer(found)
+        }
+    }
+}
+
+extension RaftEntry {
+    /// The entry as another cluster needs it. That has nodes of its own, and must refuse this one's tokens: it does not
+    /// know which of them were revoked after the backup. An empty entry keeps the place, because feeds count entries.
+    fileprivate var portable: RaftEntry {
+        switch (kind, stamped?.command) {
+        case (.configuration, _), (_, .other(is Ring)), (_, .other(is RingChange)), (_, .other(is SigningKey)),
+            (_, .other(is ActivateSigningKeyCommand)), (_, .other(is RemoveSigningKeyCommand)):
+            RaftEntry(index: index, term: term, kind: .noop, payload: ByteBuffer())
+        default: self
+        }
+    }
 }

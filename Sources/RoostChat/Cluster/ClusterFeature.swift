@@ -2,8 +2,5 @@ internal import RoostCore
 
 enum ClusterFeature: Feature {
     static let commands: [any StoredCommand.Type] = [RingChange.self, Ring.self, LaterCommand.self]
-    static let reads: [any DeclaredRead.Type] = [
-        SigningKeysRead.self, APIKeysRead.self, KeysHeldRead.self, NodeStatusRead.self, RingRead.self, VotersRead.self,
-        ReplicaRead.self,
-    ]
+    static let reads: [any DeclaredRead.Type] = [NodeStatusRead.self, RingRead.self, VotersRead.self, ReplicaRead.self]
 }

@@ -2,44 +2,13 @@ package import NIOCore
 package import RoostCore
 internal import RoostModel
 
-package struct SigningKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
-    package init() {}
-
-    package typealias Answer = [SigningKey]
-    static var tag: UInt8 { 9 }
-    var home: HomePartition { .first }
-    package var request: ReadRequest { .signingKeys(self) }
-}
-
-package struct APIKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
-    package init() {}
-
-    package typealias Answer = [APIKey]
-    static var tag: UInt8 { 88 }
-    var home: HomePartition { .first }
-    package var request: ReadRequest { .apiKeys(self) }
-}
-
-/// Asks a node whether it has exactly these signing keys. If not, it fetches them.
-package struct KeysHeldRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package var digest: UInt64
-    package init(digest: UInt64) { self.digest = digest }
-
-    package typealias Answer = Bool
-    static var tag: UInt8 { 24 }
-    var home: HomePartition { .given }
-    package var request: ReadRequest { .keysHeld(self) }
-    package static var fields: some WireFields<Self> { FieldList({ WireWord($0.digest) }) { Self(digest: $0.value) } }
-}
-
 /// Asks a node for its status report.
-package struct NodeStatusRead: Sendable, Equatable, DeclaredRead, WireEmpty {
+package struct NodeStatusRead: Sendable, Equatable, NodeRead, WireEmpty {
     package init() {}
 
     package typealias Answer = ByteBuffer
     static var tag: UInt8 { 33 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .nodeStatus(self) }
 }
 
 package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
@@ -48,7 +17,8 @@ package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package typealias Answer = Ring?
     static var tag: UInt8 { 21 }
     var home: HomePartition { .first }
-    package var request: ReadRequest { .ring(self) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.ring) }
 }
 
 /// The nodes that vote in the partition's group.
@@ -58,7 +28,8 @@ package struct VotersRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package typealias Answer = [NodeID]
     static var tag: UInt8 { 22 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .voters(self) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.group.voters.map(\.node)) }
 }
 
 /// Asks any replica, leader or not, about its own copy of an entry.
@@ -69,8 +40,23 @@ package struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = ReplicaStatus
     static var tag: UInt8 { 20 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .replica(self) }
     package static var fields: some WireFields<Self> { FieldList({ $0.index }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let partition = replica.partition
+        // Everything in the database is synced.
+        return .lookUp(for: nil, .asTheyAre) { store -> (term: UInt64, at: Int64?)? in
+            let entries = try store.entries(partition: partition, from: index, through: index, maxBytes: 4 << 20)
+            return try entries.first.map { ($0.term, try store.syncedAt(partition: partition, index: index)) }
+        } then: { found, replica in
+            .answer(
+                ReplicaStatus(
+                    term: found?.term, syncedAt: found?.at, lastIndex: replica.persistedIndex,
+                    appliedIndex: replica.state.appliedIndex))
+        }
+    }
+
+    func audience(_ replica: ReplicaView) -> ReadAudience { .anyReplica }
 }
 
 /// What one replica has of an entry.

@@ -15,8 +15,15 @@ package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = ConversationSnapshot?
     static var tag: UInt8 { 5 }
     var home: HomePartition { .of(conversation) }
-    package var request: ReadRequest { .conversation(self) }
+    var needs: StateNeeds { .conversations([conversation], for: viewer) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        guard let found = replica.state.conversation(conversation, for: viewer) else { return .answer(nil) }
+        guard let viewer else { return .answer(found) }
+        guard replica.state.isMember(viewer, of: conversation) else { return .refuse(.notMember) }
+        return ConversationsRead.describe([found], for: viewer, in: replica).then { .answer($0.first) }
+    }
 }
 
 /// A former member's own settings. Nil for a current member, and for a stranger.
@@ -32,8 +39,12 @@ package struct FormerMemberRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var tag: UInt8 { 41 }
     static var since: UInt16 { 2 }
     var home: HomePartition { .of(conversation) }
-    package var request: ReadRequest { .formerMember(self) }
+    var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(replica.state.settings(ofFormer: user, in: conversation))
+    }
 }
 
 /// Several conversations as this user sees them. Omits those that the user is not in.
@@ -48,8 +59,45 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package typealias Answer = [ConversationSnapshot]
     static var tag: UInt8 { 6 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .conversations(self) }
+    var needs: StateNeeds { .conversations(Array(conversations.prefix(ReadLimits.conversations)), for: viewer) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversations, $0.viewer) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let own = conversations.prefix(ReadLimits.conversations).filter { replica.state.isMember(viewer, of: $0) }
+        return Self.describe(own.compactMap { replica.state.conversation($0, for: viewer) }, for: viewer, in: replica)
+    }
+
+    /// Adds the member's unread counts and last message. Omits them if the tables cannot be read right now.
+    fileprivate static func describe(_ conversations: [ConversationSnapshot], for user: UserID, in replica: ReplicaView)
+        -> ReadStep<Answer>
+    {
+        let (state, partition, time) = (replica.state, replica.partition, replica.time)
+        let sources = conversations.map { conversation in
+            // What they missed before they came back is not unread.
+            let joined = state.readableRanges(user, conversation.id).last?.after ?? 0
+            let seen =
+                state.readable(user, conversation.id, after: joined).last ?? SeqRange(after: joined, through: joined)
+            let read = max(seen.after, state.marks(of: conversation.id, [user], for: user).first?.read ?? 0)
+            return (conversation, seen: seen, read: read, end: state.changesEnd(for: user, in: conversation.id))
+        }
+        return .lookUp(for: user, .messages(in: conversations.map(\.id)), otherwise: .answer(conversations)) { store in
+            try sources.map { conversation, seen, read, end in
+                var conversation = conversation
+                let unread = try store.unread(
+                    partition: partition, conversation: conversation.id, by: user,
+                    in: SeqRange(after: read, through: seen.through), hidden: conversation.settings.hidden, at: time)
+                let last = try store.page(
+                    MessageQuery(
+                        partition: partition, conversation: conversation.id, wanted: .messages(for: user), at: time,
+                        after: seen.after, before: (seen.through ?? .max - 1) + 1, descending: true, limit: 1,
+                        maxBytes: .max, changesEnd: end, hidden: conversation.settings.hidden))
+                conversation.reading = ReadingState(
+                    readSeq: read, unread: unread.messages, mentions: unread.mentions,
+                    lastMessage: last.messages.first?.message)
+                return conversation
+            }
+        }
+    }
 }
 
 /// The list positions of the user's conversations in this partition, starting after `after`.
@@ -66,8 +114,12 @@ package struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireReco
     package typealias Answer = [ConversationPlace]
     static var tag: UInt8 { 26 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .conversationList(self) }
+    var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.after, $0.limit) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(replica.state.conversations(of: user, after: after, limit: min(Int(limit), ReadLimits.conversations)))
+    }
 }
 
 /// A conversation's position in its members' lists, which are sorted by latest activity.
@@ -94,8 +146,12 @@ package struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireRec
     package typealias Answer = UInt64
     static var tag: UInt8 { 27 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .conversationCount(self) }
+    var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(UInt64(replica.state.currentConversationCount(of: user)))
+    }
 }
 
 /// A page of members. The viewer must be a member.
@@ -114,35 +170,16 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = [MemberSnapshot]?
     static var tag: UInt8 { 28 }
     var home: HomePartition { .of(conversation) }
-    package var request: ReadRequest { .members(self) }
+    var needs: StateNeeds { .conversations([conversation], for: viewer) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.viewer, $0.after, $0.limit) }, Self.init)
     }
-}
 
-/// For operators: a page of current and former members, with their devices' cursors.
-package struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package var conversation: ConversationID
-    package var after: UserID?
-    package init(in conversation: ConversationID, after: UserID?) {
-        self.conversation = conversation
-        self.after = after
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        guard replica.state.isMember(viewer, of: conversation) else {
+            return replica.state.lastSeq(of: conversation) == nil ? .answer(nil) : .refuse(.notMember)
+        }
+        let limit = min(Int(limit), ReadLimits.members)
+        return .answer(replica.state.members(of: conversation, after: after, limit: limit, for: viewer))
     }
-
-    package typealias Answer = ConversationCursors?
-    static var tag: UInt8 { 10 }
-    var home: HomePartition { .of(conversation) }
-    package var request: ReadRequest { .cursors(self) }
-    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }
-}
-
-package struct ConversationCursors: Sendable, Equatable, WireRecord {
-    package var conversation: ConversationSnapshot
-    package var cursors: [CursorAdvance]
-    package init(conversation: ConversationSnapshot, cursors: [CursorAdvance]) {
-        self.conversation = conversation
-        self.cursors = cursors
-    }
-
-    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.cursors) }, Self.init) }
 }

@@ -5,6 +5,6 @@ enum ConversationsFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         ConversationRead.self, FormerMemberRead.self, ConversationsRead.self, ConversationListRead.self,
-        ConversationCountRead.self, MembersRead.self, CursorsRead.self,
+        ConversationCountRead.self, MembersRead.self,
     ]
 }

@@ -1,3 +1,4 @@
 enum CursorsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [HideReceiptsCommand.self, AdvanceCursorsCommand.self]
+    static let reads: [any DeclaredRead.Type] = [CursorsRead.self, UnacknowledgedRead.self, BacklogSizesRead.self]
 }

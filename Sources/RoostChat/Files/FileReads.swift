@@ -14,8 +14,30 @@ package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = Attachment
     static var tag: UInt8 { 112 }
     var home: HomePartition { .of(file) }
-    package var request: ReadRequest { .file(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.reader) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        guard let record = replica.state.files[file], record.stage == .stored else { return .refuse(.unknownFile) }
+        let partition = replica.partition
+        return UseInquiry(record, for: reader, partitions: replica.state.limits.partitions).completed().then {
+            inquiry in
+            let found = inquiry.found
+            // For whoever may read a message that names the file, and for its uploader until it is sent.
+            let isUnsent = record.uses.isEmpty || found.contains { $0.standing == .unsent }
+            guard found.contains(where: { $0.standing == .readable }) || reader == record.owner && isUnsent else {
+                return .refuse(found.count < record.uses.count ? .unavailable : .unknownFile)
+            }
+            return .lookUp(for: reader, .messages(in: [])) {
+                try $0.entries(partition: partition, from: record.index, through: record.index, maxBytes: .max)
+            } then: { entries, _ in
+                guard let command = entries.first?.stamped?.command.as(FileCommand.self),
+                    case .announce(let attachment, _, _) = command.step
+                else { return .refuse(.unavailable) }
+                // Without a name it was removed just now.
+                return attachment.name.isEmpty ? .refuse(.unknownFile) : .answer(attachment)
+            }
+        }
+    }
 }
 
 /// Up to `limit` of a partition's files, by id.
@@ -31,9 +53,16 @@ package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package typealias Answer = [FileRecord]
     static var tag: UInt8 { 113 }
+    static var isExport: Bool { true }
     var home: HomePartition { among.first.map { .of($0) } ?? .given }
-    package var request: ReadRequest { .files(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.among) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let files = replica.state.files
+        return .answer(
+            among.isEmpty
+                ? files.page(after: after, limit: Self.limit) : among.prefix(Self.limit).compactMap { files[$0] })
+    }
 }
 
 /// What has become of messages that name a file. Their conversations are all in one partition.
@@ -60,14 +89,48 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = [Standing]
     static var tag: UInt8 { 114 }
     var home: HomePartition { uses.first.map { .of($0.conversation) } ?? .given }
-    package var request: ReadRequest { .fileUses(self) }
+    var needs: StateNeeds { .conversations(uses.map(\.conversation), for: reader) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.uses, $0.reader) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        // A file is removed because of what the log says, never because of a clock.
+        let (state, partition, time) = (replica.state, replica.partition, reader == nil ? 0 : replica.time)
+        let wanted = uses.prefix(FileRecord.maxUses).map { use in
+            (
+                use: use,
+                isStranger: reader.map { $0 != use.sender && state.readableRanges($0, use.conversation).isEmpty }
+                    ?? false, changesEnd: reader.map { state.changesEnd(for: $0, in: use.conversation) } ?? .max
+            )
+        }
+        return .lookUp(for: reader, .messages(in: uses.map(\.conversation))) { store in
+            try wanted.map { use, isStranger, changesEnd -> (seq: UInt64?, Standing) in
+                guard !isStranger,
+                    let seq = try store.seq(of: use.message, by: use.sender, in: use.conversation, partition: partition)
+                else { return (nil, isStranger ? .hidden : .unsent) }
+                let page = try store.page(
+                    MessageQuery(
+                        partition: partition, conversation: use.conversation, wanted: .messages(for: nil), at: time,
+                        after: seq - 1, before: seq + 1, limit: 1, maxBytes: .max, changesEnd: changesEnd))
+                let isNamed = page.messages.first?.message.attachments.contains { $0.file == file }
+                return (seq, isNamed == nil || page.isBehind ? .hidden : isNamed == true ? .readable : .gone)
+            }
+        } then: { found, replica in
+            // The tables of a retired replica may be empty, which says nothing about the messages.
+            guard !replica.isGone else { return .refuse(.unavailable) }
+            return .answer(
+                zip(uses, found).map { use, found in
+                    guard let seq = found.seq else { return found.1 }
+                    if seq <= replica.state.retention(of: use.conversation).floor { return .gone }
+                    return reader.map { replica.state.canRead($0, use.conversation, seq) } == false ? .hidden : found.1
+                })
+        }
+    }
 }
 
 extension FileUsesRead.Standing: WireTag {}
 
 /// Asks one node whether it has a synced copy of a file. If it has none, it begins to fetch one, first from `source`.
-package struct FileCopyRead: Sendable, Equatable, DeclaredRead, WireRecord {
+package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
     package enum Progress: UInt8, Sendable {
         case held = 1
         case fetching = 2
@@ -85,14 +148,13 @@ package struct FileCopyRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = Progress
     static var tag: UInt8 { 115 }
     var home: HomePartition { .of(record.id) }
-    package var request: ReadRequest { .fileCopy(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.record, $0.source) }, Self.init) }
 }
 
 extension FileCopyRead.Progress: WireTag {}
 
 /// Asks one node for a block of its copy of a file. The answer is nil if it has none, or the block is damaged.
-package struct FileBlockRead: Sendable, Equatable, DeclaredRead, WireRecord {
+package struct FileBlockRead: Sendable, Equatable, NodeRead, WireRecord {
     package var file: FileID
     package var block: UInt32
     package init(_ file: FileID, block: UInt32) {
@@ -103,6 +165,5 @@ package struct FileBlockRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = ByteBuffer?
     static var tag: UInt8 { 116 }
     var home: HomePartition { .of(file) }
-    package var request: ReadRequest { .fileBlock(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.block) }, Self.init) }
 }

@@ -32,6 +32,12 @@ package struct UseInquiry: Sendable {
         return next
     }
 
+    /// Asks all that is left, for a read.
+    func completed() -> ReadStep<UseInquiry> {
+        guard let question else { return .answer(self) }
+        return .ask(question.request) { answer in { _ in answered(question.result(answer)).completed() } }
+    }
+
     private func isNext(_ use: FileUse) -> Bool { home(of: use) == unasked.last.map(home) }
     private func home(of use: FileUse) -> PartitionID { PartitionID(of: use.conversation.uuid, count: partitions) }
 }

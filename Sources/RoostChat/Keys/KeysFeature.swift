@@ -2,4 +2,5 @@ enum KeysFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeAPIKeysCommand.self, SigningKey.self, ActivateSigningKeyCommand.self, RemoveSigningKeyCommand.self,
     ]
+    static let reads: [any DeclaredRead.Type] = [SigningKeysRead.self, APIKeysRead.self, KeysHeldRead.self]
 }

@@ -9,7 +9,8 @@ package struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package typealias Answer = PushSetup?
     static var tag: UInt8 { 104 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .pushSetup(self) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.pushSetup) }
 }
 
 /// Those among some users of the partition who have subscribed to push.
@@ -20,8 +21,12 @@ package struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord
     package typealias Answer = [PushRecipient]
     static var tag: UInt8 { 105 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .pushRecipients(self) }
+    var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(users.compactMap { replica.state.pushRecipient($0) })
+    }
 }
 
 package struct PushRecipient: Sendable, Equatable, WireRecord {
@@ -51,7 +56,7 @@ extension PushRecipient.Device: WireRecord {
 }
 
 /// The devices that these users have used lately at the node that is asked. The node answers, not a partition.
-package struct ActiveDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+package struct ActiveDevicesRead: Sendable, Equatable, NodeRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
 
@@ -59,7 +64,6 @@ package struct ActiveDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package typealias Answer = [[DeviceID]]
     static var tag: UInt8 { 106 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .activeDevices(self) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 }
 
@@ -72,6 +76,28 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = [UInt64]
     static var tag: UInt8 { 107 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .badges(self) }
+    var needs: StateNeeds { .lists(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let (state, partition, now) = (replica.state, replica.partition, replica.time)
+        let unread = users.map { user in
+            state.unreadRanges(of: user, unmutedAt: now, limit: Self.conversationsOfUser).map { conversation, range in
+                (conversation, range, state.hidden(by: user, in: conversation))
+            }
+        }
+        guard unread.contains(where: { !$0.isEmpty }) else { return .answer(unread.map { _ in 0 }) }
+        return .lookUp(for: users.first, .everything) { store in
+            try zip(users, unread).map { user, ranges in
+                try ranges.reduce(0) { sum, item in
+                    try sum
+                        + store.unread(
+                            partition: partition, conversation: item.0, by: user, in: item.1, hidden: item.2, at: now
+                        ).messages
+                }
+            }
+        }
+    }
+
+    private static let conversationsOfUser = 32
 }

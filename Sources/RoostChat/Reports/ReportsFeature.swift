@@ -1,3 +1,4 @@
 enum ReportsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [MessageReport.self, CloseReportsCommand.self]
+    static let reads: [any DeclaredRead.Type] = [ReportsRead.self]
 }

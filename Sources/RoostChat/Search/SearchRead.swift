@@ -22,10 +22,41 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = SearchPage
     static var tag: UInt8 { 40 }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
-    package var request: ReadRequest { .search(self) }
+    var needs: StateNeeds {
+        StateNeeds(rows: StateRequest(conversations: conversation.map { [$0] } ?? [], memberships: [user]), user: user)
+    }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.text, $0.user, $0.conversation, $0.before, $0.limit) }, Self.init)
     }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        guard replica.searches else { return .refuse(.unavailable) }
+        let state = replica.state
+        // Only the most recently active conversations, unless one is named.
+        var conversations = state.conversations(of: user, limit: ReadLimits.conversations).map(\.conversation)
+        if let conversation {
+            guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
+            guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
+            conversations = [conversation]
+        }
+        guard !conversations.isEmpty else { return .answer(SearchPage()) }
+        let query = SearchQuery(
+            partition: replica.partition, text: text, user: user, at: replica.time,
+            places: conversations.map { ($0, state.readable(user, $0, after: 0)) }, before: before,
+            limit: min(Int(limit), Self.maxFound))
+        return .lookUp(for: user, .messages(in: conversations)) { store in
+            // On a full disk, search what is indexed already.
+            _ = try? store.indexMessages(of: query.partition, maxBytes: Self.indexedFirst)
+            return try store.search(query)
+        } then: { page, replica in
+            .answer(
+                SearchPage(messages: page.messages.filter { replica.state.shows($0, to: user) }, reached: page.reached))
+        }
+    }
+
+    private static let maxFound = 100
+    /// Bytes of the log that a search indexes first, so that it finds the newest messages.
+    private static let indexedFirst = 128 << 10
 }
 
 package struct SearchPage: Sendable, Equatable, WireRecord {
@@ -39,4 +70,30 @@ package struct SearchPage: Sendable, Equatable, WireRecord {
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.reached) }, Self.init) }
+}
+
+/// What a user looks for in a partition.
+package struct SearchQuery: Sendable {
+    package var partition: PartitionID
+    package var text: String
+    package var user: UserID
+    /// The conversations to search, with the ranges that the user may read.
+    package var places: [(conversation: ConversationID, ranges: [SeqRange])]
+    /// Only what was sent earlier.
+    package var before: Int64
+    /// As in `MessageQuery`.
+    package var time: Int64
+    package var limit: Int
+    package init(
+        partition: PartitionID, text: String, user: UserID, at time: Int64,
+        places: [(conversation: ConversationID, ranges: [SeqRange])], before: Int64 = .max, limit: Int
+    ) {
+        self.partition = partition
+        self.text = text
+        self.user = user
+        self.places = places
+        self.before = before
+        self.time = time
+        self.limit = limit
+    }
 }

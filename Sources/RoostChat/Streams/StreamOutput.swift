@@ -53,7 +53,7 @@ package struct StreamOutput {
     /// The event has all its targets. The frames end here if they are full.
     mutating func end(_ event: CommittedMessage) {
         bytes += event.message.payloadBytes
-        if bytes >= HistoryRead.answerBytes { (firstOpen, bytes) = (deliveries.count, 0) }
+        if bytes >= ReadLimits.bytes { (firstOpen, bytes) = (deliveries.count, 0) }
     }
 
     // MARK: Signals

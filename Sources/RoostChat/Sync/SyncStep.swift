@@ -40,9 +40,88 @@ package struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = SyncReply
     static var tag: UInt8 { 8 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .sync(self) }
+    var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.after, $0.through, $0.place, $0.conversations, $0.limit) }, Self.init)
+    }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let state = replica.state
+        let through = through ?? state.lastSentAt
+        func end(_ next: Place?) -> ReadStep<Answer> { .answer(SyncReply(messages: [], through: through, next: next)) }
+        guard after < through else { return end(nil) }
+        let changed = state.changedConversations(
+            of: user, after: after, from: place?.conversation, among: conversations, limit: Self.conversationsAStep + 1)
+        guard let first = changed.first else { return end(nil) }
+        guard limit > 0 else { return end(Place(conversation: first, seq: 0)) }
+        let sources = changed.prefix(Self.conversationsAStep).map { conversation in
+            let read = place?.conversation == conversation ? place?.seq ?? 0 : 0
+            return Source(
+                conversation: conversation, ranges: state.readable(user, conversation, after: read),
+                floor: state.retention(of: conversation, for: user).floor,
+                changesEnd: state.changesEnd(for: user, in: conversation))
+        }
+        let (partition, time) = (replica.partition, replica.time)
+        let rest = changed.dropFirst(Self.conversationsAStep).first.map { Place(conversation: $0, seq: 0) }
+        return .lookUp(for: user, .messages(in: sources.map(\.conversation))) { store in
+            var reply = SyncReply(messages: [], through: through, next: rest)
+            var room = ReadLimits.bytes
+            for source in sources {
+                guard let stop = try read(source, of: partition, at: time, from: store, &room, into: &reply) else {
+                    continue
+                }
+                reply.next = Place(conversation: source.conversation, seq: stop)
+                break
+            }
+            return reply
+        } then: { (reply: SyncReply, replica) in
+            // Rows removed during the read must not look like the end of the data.
+            guard !replica.isGone,
+                sources.allSatisfy({ replica.state.retention(of: $0.conversation, for: user).floor == $0.floor })
+            else { return .refuse(.unavailable) }
+            var reply = reply
+            reply.messages.removeAll { !replica.state.shows($0, to: user) }
+            return .answer(reply)
+        }
+    }
+
+    private static let conversationsAStep = 32
+
+    private struct Source: Sendable {
+        var conversation: ConversationID
+        var ranges: [SeqRange]
+        var floor: UInt64
+        var changesEnd: UInt64
+    }
+
+    /// Returns the last seq read if the reply is full, or nil if the conversation is finished.
+    private func read(
+        _ source: Source, of partition: PartitionID, at time: Int64,
+        from store: any ChatStore, _ room: inout Int, into reply: inout SyncReply
+    ) throws(StoreError) -> UInt64? {
+        guard !source.ranges.isEmpty else { return nil }
+        let first = try store.lastSeq(
+            partition: partition, conversation: source.conversation, sentBefore: after + 1)
+        for range in source.ranges {
+            var low = max(range.after, first)
+            let high = range.through ?? low
+            while low < high {
+                let left = Int(limit) - reply.messages.count
+                guard left > 0, room > 0 else { return low }
+                let part = try store.messages(
+                    partition: partition, conversation: source.conversation, at: time, after: low,
+                    before: high + 1, descending: false, skip: 0, limit: left, maxBytes: room,
+                    changesEnd: source.changesEnd)
+                guard let last = part.last else { break }
+                for item in part {
+                    guard item.message.sentAt <= reply.through else { return nil }
+                    reply.messages.append(item.message)
+                    room -= item.message.payloadBytes
+                }
+                low = last.message.seq
+            }
+        }
+        return nil
     }
 }
 

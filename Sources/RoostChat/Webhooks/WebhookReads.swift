@@ -17,8 +17,34 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = EventsAnswer
     static var tag: UInt8 { 96 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .events(self) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.isPolling) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let (partition, time, applied) = (replica.partition, replica.time, replica.state.appliedIndex)
+        let after = after ?? applied
+        guard after <= applied else { return .refuse(.invalid) }
+        guard after < replica.state.lastEventIndex else { return .answer(EventsAnswer(through: after)) }
+        return .lookUp(for: nil, .everything) {
+            try $0.events(
+                partition: partition, after: after, through: min(after + Self.entriesAnAnswer, applied), at: time)
+        } then: { page, replica in
+            // The tables of a retired replica may have been cleared under the read.
+            guard !replica.isGone, page.through > after else { return .refuse(.unavailable) }
+            return .answer(
+                EventsAnswer(
+                    events: page.events.compactMap(replica.state.webhookEvent), through: page.through,
+                    hasMore: page.through < replica.state.lastEventIndex))
+        }
+    }
+
+    func audience(_ replica: ReplicaView) -> ReadAudience {
+        guard isPolling, let after, after >= replica.state.lastEventIndex, after <= replica.state.appliedIndex else {
+            return .provenLeader
+        }
+        return .leader
+    }
+
+    private static let entriesAnAnswer: UInt64 = 100
 }
 
 package struct EventsAnswer: Sendable, Equatable, WireRecord {
@@ -72,7 +98,10 @@ package struct FeedsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package typealias Answer = [FeedStatus]
     static var tag: UInt8 { 97 }
     var home: HomePartition { .given }
-    package var request: ReadRequest { .feeds(self) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(replica.feedStatuses)
+    }
 }
 
 package struct FeedStatus: Sendable, Equatable, WireRecord {
@@ -106,8 +135,12 @@ package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package typealias Answer = SendPreview
     static var tag: UInt8 { 98 }
     var home: HomePartition { .of(send.conversation) }
-    package var request: ReadRequest { .sendPreview(self) }
+    var needs: StateNeeds { .conversations([send.conversation], for: send.sender) }
     package static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(replica.state.preview(send, known: replica.known))
+    }
 }
 
 package struct SendPreview: Sendable, Equatable, WireRecord {
@@ -127,4 +160,9 @@ package struct SendPreview: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.result, $0.type, $0.name, $0.peer) }, Self.init)
     }
+}
+
+extension ReplicaView {
+    /// Empty unless this replica leads.
+    package var feedStatuses: [FeedStatus] { duties.compactMap { ($0 as? FeedDuty)?.status(in: state) } }
 }

@@ -1,4 +1,5 @@
 import Logging
+internal import RoostChat
 internal import RoostCore
 import RoostStorage
 

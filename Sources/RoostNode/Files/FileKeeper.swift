@@ -68,15 +68,6 @@ package actor FileKeeper: CoreActor {
         }
     }
 
-    /// Asks until the inquiry has no more questions.
-    func complete(_ inquiry: UseInquiry, _ completion: @escaping @Sendable (UseInquiry) -> Void) {
-        guard let read = inquiry.question else { return completion(inquiry) }
-        node.onCore {
-            _ = $0.leaders.ask(read) { [weak self] answer in
-                self?.onCore { $0.complete(inquiry.answered(answer), completion) }
-            }
-        }
-    }
 }
 
 // Safe: only code on the core executor calls it, which debug builds check.
@@ -98,8 +89,8 @@ extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
     }
 
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
-        switch call.request {
-        case .fileCopy, .fileBlock:
+        switch call.request.read {
+        case is FileCopyRead, is FileBlockRead:
             host?.answer(call.request) { [weak node] answer in
                 node?.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
             }

@@ -72,8 +72,8 @@ extension Node {
             replica.onCore({ $0.state.isCached(conversation) && $0.state.lastSeq(of: conversation) ?? 0 >= head })
         {
             replica.onCore { replica in
-                replica.backlog(conversation, user, after: after, since: since, limit: limit) {
-                    [weak self] replica, backlog in
+                replica.perform(read.answer(in: replica.replicaView)) { [weak self] replica, answer in
+                    let backlog = try? answer?.get()
                     // The local tables lack it, and may for a while if the disk is full.
                     if backlog == nil, !replica.isLeader, let self {
                         self.onCore { _ = $0.leaders.ask(read) { completion(try? $0.get()) } }

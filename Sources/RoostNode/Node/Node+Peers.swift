@@ -190,9 +190,9 @@ extension Node {
 
     private func read(_ call: ReadCall, from node: NodeID) {
         if features.all.contains(where: { $0.answer(call, from: node) }) { return }
-        if case .keysHeld(let read) = call.request {
+        if let read = call.request.read as? KeysHeldRead {
             links.answer(call.id, of: node, with: read.answer(signing.holds(read.digest)))
-        } else if case .nodeStatus(let read) = call.request {
+        } else if let read = call.request.read as? NodeStatusRead {
             guard let statusWriter else { return links.answer(call.id, of: node, with: .failure(.unavailable)) }
             statusWriter(links.callback { $0.answer(call.id, of: node, with: read.answer($1)) })
         } else if let partition = replicas[call.partition] {

@@ -91,7 +91,7 @@ extension Partition {
         let user = person.user
         if isHome { tell([user], of: person) }
         withCached(StateRequest(memberships: [user]), for: user, failed: { _ in }) { partition in
-            let shared = partition.state.conversations(of: user, limit: Self.maxConversations).map(\.conversation)
+            let shared = partition.state.conversations(of: user, limit: ReadLimits.conversations).map(\.conversation)
             partition.withCached(StateRequest(conversations: shared), for: user, failed: { _ in }) { partition in
                 let members = shared.filter { !partition.state.isLarge($0) }.flatMap { partition.state.members(of: $0) }
                 partition.tell(Set(members).subtracting([user]).sorted(), of: person)

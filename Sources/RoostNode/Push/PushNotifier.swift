@@ -205,7 +205,7 @@ extension PushNotifier: @preconcurrency Enterable, @preconcurrency NodeFeature {
     func noteActivity(of user: UserID, on device: DeviceID) { activity.note(user, device, now: context.clock.now()) }
 
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
-        guard case .activeDevices(let read) = call.request else { return false }
+        guard let read = call.request.read as? ActiveDevicesRead else { return false }
         let now = context.clock.now()
         let answer = read.answer(read.users.map { activity.devices(of: $0, now: now) })
         node.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }

@@ -1,4 +1,4 @@
-internal import RoostChat
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 package import RoostStorage

@@ -91,7 +91,7 @@ final class Repairs: NodePart {
             var bytes = 0
             var indices = wanted.filter { $0 > 0 && $0 <= limit }
             if indices.isEmpty && limit > 0 { indices = [limit] }
-            for index in indices where bytes < Partition.replyBytes {
+            for index in indices where bytes < ReadLimits.bytes {
                 do throws(StoreError) {
                     let found = try store.entries(partition: id, from: index, through: index, maxBytes: .max)
                     for entry in found {

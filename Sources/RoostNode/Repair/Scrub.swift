@@ -1,4 +1,5 @@
 import Logging
+internal import RoostChat
 import RoostCore
 import RoostStorage
 

@@ -150,7 +150,7 @@ extension WebhookPoster: @preconcurrency Enterable, @preconcurrency NodeFeature 
     }
 
     var metrics: [MetricsView.Family] {
-        let statuses = node.onCore { $0.replicas.all }.flatMap { $0.onCore { $0.feedStatuses } }
+        let statuses = node.onCore { $0.replicas.all }.flatMap { $0.onCore { $0.replicaView.feedStatuses } }
         func perHook(
             _ name: String, _ kind: MetricsView.Kind, _ help: String, _ value: (Counts, [FeedStatus]) -> UInt64
         ) -> MetricsView.Family {

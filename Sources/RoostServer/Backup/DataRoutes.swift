@@ -73,15 +73,6 @@ struct DataRoutes: FeaturePart {
     }
 }
 
-extension ReadRequest {
-    fileprivate var isExport: Bool {
-        switch self {
-        case .log, .account, .accounts, .readableConversations, .archivedConversation, .archivedMessages: true
-        default: ServerFeature.archives.contains { $0.needs(self) }
-        }
-    }
-}
-
 extension Command {
     fileprivate var isImport: Bool {
         switch self {

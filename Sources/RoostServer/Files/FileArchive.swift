@@ -12,7 +12,7 @@ struct FileArchive: BlobArchive {
     private static let maxUnreadable = 16
 
     var folder: String { FileDirectory.name }
-    func needs(_ read: ReadRequest) -> Bool { if case .files = read { true } else { false } }
+    func needs(_ read: ReadRequest) -> Bool { if read.read is FilesRead { true } else { false } }
     func needs(_ command: Command) -> Bool { command.as(FileCommand.self) != nil }
 
     // MARK: Backups

@@ -191,9 +191,9 @@ extension FileStore: FileHost {
         guard hasRoom else { return reply(.failure(.unavailable)) }
         Task {
             let answer: ReadAnswer =
-                switch request {
-                case .fileCopy(let read): read.answer(await progress(of: read.record, from: read.source))
-                case .fileBlock(let read): read.answer(await ownBlock(Int(read.block), of: read.file))
+                switch request.read {
+                case let read as FileCopyRead: read.answer(await progress(of: read.record, from: read.source))
+                case let read as FileBlockRead: read.answer(await ownBlock(Int(read.block), of: read.file))
                 default: .failure(.invalid)
                 }
             state.withLockedValue { state in

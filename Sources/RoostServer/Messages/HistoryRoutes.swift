@@ -113,7 +113,7 @@ struct HistoryRoutes: FeaturePart {
 
     private func isFull(_ part: [Message]) -> Bool {
         let bytes = part.reduce(0) { $0 + $1.payloadBytes }
-        return bytes + node.configuration.limits.maxContent > HistoryRead.answerBytes
+        return bytes + node.configuration.limits.maxContent > ReadLimits.bytes
     }
 
     private func read(

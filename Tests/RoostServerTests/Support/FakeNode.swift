@@ -173,78 +173,81 @@ final class FakeNode: NodeService {
     /// What stands in no partition by its id is in partition 0.
     private func answer(_ request: ReadRequest, of partition: PartitionID?, _ state: State) -> ReadAnswer {
         let isFirst = partition ?? 0 == 0
-        switch request {
-        case .account(let read): return read.answer(state.accounts[read.user])
-        case .apiKeys(let read): return read.answer(state.apiKeys)
-        case .accounts(let read):
+        switch request.read {
+        case let read as AccountRead: return read.answer(state.accounts[read.user])
+        case let read as APIKeysRead: return read.answer(state.apiKeys)
+        case let read as AccountsRead:
             let mine = state.accounts.values.filter {
                 PartitionID(of: $0.user.uuid, count: configuration.partitions) == partition
                     && (read.after == nil || $0.user > read.after ?? $0.user)
             }
             return read.answer(Array(mine.sorted { $0.user < $1.user }.prefix(Int(read.limit))))
-        case .devices(let read): return read.answer(state.devices[read.user] ?? [])
-        case .welcomes(let read):
+        case let read as DevicesRead: return read.answer(state.devices[read.user] ?? [])
+        case let read as WelcomesRead:
             return read.answer(read.users.compactMap { state.accounts[$0].map { Welcome($0, of: read.guest) } })
-        case .people(let read): return read.answer(read.users.compactMap { state.accounts[$0].map(Person.init) })
-        case .findPeople(let read):
+        case let read as PeopleRead: return read.answer(read.users.compactMap { state.accounts[$0].map(Person.init) })
+        case let read as FindPeopleRead:
             let found = state.accounts.values.filter {
                 isFirst && $0.username.hasPrefix(read.beginning) && $0.isFound(by: read.viewer)
             }
             return read.answer(found.map(Person.init))
-        case .lastSeen(let read):
+        case let read as LastSeenRead:
             return read.answer(
                 read.users.compactMap { user in
                     state.accounts[user].map {
                         UserLastSeen(user: user, isHidden: $0.hidesLastSeen, devices: state.devices[user] ?? [])
                     }
                 })
-        case .contacts(let read):
+        case let read as ContactsRead:
             return read.answer(isFirst ? read.among.filter { state.contacts[$0]?.contains(read.user) == true } : [])
-        case .conversation(let read):
+        case let read as ConversationRead:
             guard let found = state.conversations[read.conversation] else { return read.answer(nil) }
             let isMember = found.members.contains { $0.user == read.viewer && $0.current }
             return isMember ? read.answer(found) : .failure(.notMember)
-        case .conversations(let read):
+        case let read as ConversationsRead:
             return read.answer(read.conversations.compactMap { state.conversations[$0] })
-        case .conversationList(let read):
+        case let read as ConversationListRead:
             let own = state.conversations.values.filter { isFirst && $0.members.contains { $0.user == read.user } }
             let places = own.map { ConversationPlace(activeAt: $0.createdAt, conversation: $0.id) }
                 .filter { read.after == nil || read.after ?? $0 < $0 }
             return read.answer(Array(places.sorted().prefix(Int(read.limit))))
-        case .conversationCount(let read):
+        case let read as ConversationCountRead:
             let own = state.conversations.values.filter { $0.members.contains { $0.user == read.user } }
             return read.answer(isFirst ? UInt64(own.count) : 0)
-        case .members(let read):
+        case let read as MembersRead:
             guard let found = state.conversations[read.conversation] else { return read.answer(nil) }
             let rest = found.members.filter { read.after == nil || $0.user > read.after ?? $0.user }
             return read.answer(Array(rest.prefix(Int(read.limit))))
-        case .cursors(let read):
+        case let read as CursorsRead:
             return read.answer(
                 state.conversations[read.conversation].map { ConversationCursors(conversation: $0, cursors: []) })
-        case .history(let read): return read.answer(state.messages)
-        case .leftovers(let read): return read.answer(nil)
-        case .formerMember(let read): return read.answer(nil)
-        case .search(let read): return read.answer(SearchPage())
-        case .sync(let read): return read.answer(SyncReply(messages: [], through: read.after, next: nil))
-        case .message(let read):
+        case let read as HistoryRead: return read.answer(state.messages)
+        case let read as LeftoversRead: return read.answer(nil)
+        case let read as FormerMemberRead: return read.answer(nil)
+        case let read as SearchRead: return read.answer(SearchPage())
+        case let read as SyncRequest: return read.answer(SyncReply(messages: [], through: read.after, next: nil))
+        case let read as MessageRead:
             guard var located = state.located, located.partition == Int(partition?.value ?? 0) else {
                 return read.answer(nil)
             }
             if !read.among.isEmpty { located.location.readers.removeAll { !read.among.contains($0) } }
             return read.answer(located.location)
-        case .events, .feeds, .sendPreview: return .failure(.unavailable)
-        case .reactions(let read): return read.answer([])
-        case .unacknowledged(let read): return read.answer([])
-        case .backlogSizes(let read): return read.answer([])
-        case .file, .files, .fileUses, .fileCopy, .fileBlock: return .failure(.unknownFile)
-        case .log, .readableConversations, .archivedConversation, .archivedMessages: return .failure(.invalid)
-        case .outlines(let read):
+        case is EventsRead, is FeedsRead, is SendPreviewRead: return .failure(.unavailable)
+        case let read as ReactionsRead: return read.answer([])
+        case let read as UnacknowledgedRead: return read.answer([])
+        case let read as BacklogSizesRead: return read.answer([])
+        case is FileRead, is FilesRead, is FileUsesRead, is FileCopyRead, is FileBlockRead:
+            return .failure(.unknownFile)
+        case is LogRead, is ReadableConversationsRead, is ArchivedConversationRead, is ArchivedMessagesRead:
+            return .failure(.invalid)
+        case let read as OutlinesRead:
             return read.answer(state.messages.filter { $0.seq < read.before }.map(MessageOutline.init))
-        case .reports(let read): return read.answer(isFirst ? state.reports : [])
-        case .pushSetup(let read): return read.answer(state.pushSetup)
-        case .badges(let read): return read.answer(read.users.map { _ in 1 })
-        case .activeDevices, .pushRecipients: return .failure(.invalid)
-        case .knownDevices, .session, .backlog, .signingKeys, .keysHeld, .nodeStatus, .ring, .voters, .replica:
+        case let read as ReportsRead: return read.answer(isFirst ? state.reports : [])
+        case let read as PushSetupRead: return read.answer(state.pushSetup)
+        case let read as BadgesRead: return read.answer(read.users.map { _ in 1 })
+        case is ActiveDevicesRead, is PushRecipientsRead: return .failure(.invalid)
+        case is KnownDevicesRead, is SessionRead, is BacklogRead, is SigningKeysRead, is KeysHeldRead,
+            is NodeStatusRead, is RingRead, is VotersRead, is ReplicaRead:
             return .failure(.invalid)
         }
     }

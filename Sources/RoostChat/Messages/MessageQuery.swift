@@ -60,10 +60,11 @@ package struct MessagePage: Sendable {
     package var isWhole = true
     /// A row was stripped, but this replica has not applied its replacement yet. Ask the leader.
     package var isBehind = false
+    var bytes: Int { messages.reduce(0) { $0 + $1.message.payloadBytes } }
     package init() {}
 }
 
-extension NodeStore {
+extension ChatStore {
     /// Messages as they are now, with `after` < seq < `before`.
     package func messages(
         partition: PartitionID, conversation: ConversationID, at time: Int64 = 0, after: UInt64, before: UInt64,
@@ -77,4 +78,10 @@ extension NodeStore {
                 changesEnd: changesEnd)
         ).messages
     }
+}
+
+package struct LoggedMessage: Sendable, Equatable {
+    package var index: UInt64
+    package var message: Message
+    package init(index: UInt64, message: Message) { (self.index, self.message) = (index, message) }
 }

@@ -1,0 +1,119 @@
+package import RoostCore
+package import RoostModel
+
+/// For operators: a page of current and former members, with their devices' cursors.
+package struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID
+    package var after: UserID?
+    package init(in conversation: ConversationID, after: UserID?) {
+        self.conversation = conversation
+        self.after = after
+    }
+
+    package typealias Answer = ConversationCursors?
+    static var tag: UInt8 { 10 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: nil) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let found = replica.state.conversation(conversation, everyoneAfter: after, limit: ReadLimits.members)
+        return .answer(found.map { ConversationCursors(conversation: $0.0, cursors: $0.1) })
+    }
+}
+
+package struct ConversationCursors: Sendable, Equatable, WireRecord {
+    package var conversation: ConversationSnapshot
+    package var cursors: [CursorAdvance]
+    package init(conversation: ConversationSnapshot, cursors: [CursorAdvance]) {
+        self.conversation = conversation
+        self.cursors = cursors
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.cursors) }, Self.init) }
+}
+
+/// Per device of the user: how many messages of the partition it has not acknowledged.
+package struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var user: UserID
+    package var devices: [DeviceRecord]
+    package init(by user: UserID, devices: [DeviceRecord]) {
+        self.user = user
+        self.devices = devices
+    }
+
+    package typealias Answer = [DevicePending]
+    static var tag: UInt8 { 12 }
+    var home: HomePartition { .given }
+    var needs: StateNeeds { .lists([user]) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.devices) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(
+            devices.map { DevicePending(device: $0.device, count: replica.state.lacks(user, $0).values.reduce(0, +)) })
+    }
+}
+
+package struct DevicePending: Sendable, Equatable, WireRecord {
+    package var device: DeviceID
+    package var count: UInt64
+    package init(device: DeviceID, count: UInt64) {
+        self.device = device
+        self.count = count
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.count) }, Self.init) }
+}
+
+/// For operators: the largest backlog of any of the user's devices, per conversation.
+package struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var user: UserID
+    package var devices: [DeviceRecord]
+    package var conversations: [ConversationID]
+    package init(of user: UserID, _ devices: [DeviceRecord], in conversations: [ConversationID]) {
+        self.user = user
+        self.devices = devices
+        self.conversations = conversations
+    }
+
+    package typealias Answer = [BacklogSize]
+    static var tag: UInt8 { 34 }
+    var home: HomePartition { .given }
+    var needs: StateNeeds { .lists([user]) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.devices, $0.conversations) }) { Self(of: $0, $1, in: $2) }
+    }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let lacks = devices.map { replica.state.lacks(user, $0) }
+        return .answer(
+            conversations.map { id in BacklogSize(conversation: id, count: lacks.lazy.map { $0[id] ?? 0 }.max() ?? 0) })
+    }
+}
+
+package struct BacklogSize: Sendable, Equatable, WireRecord {
+    package var conversation: ConversationID
+    package var count: UInt64
+    package init(conversation: ConversationID, count: UInt64) {
+        self.conversation = conversation
+        self.count = count
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.count) }, Self.init) }
+}
+
+extension PartitionState {
+    /// How much a device has not acknowledged.
+    fileprivate func lacks(_ user: UserID, _ device: DeviceRecord) -> [ConversationID: UInt64] {
+        var counts: [ConversationID: UInt64] = [:]
+        for unread in self.unread(
+            user: user, device: device.device,
+            initialCursor: { initialCursor(of: $0, for: user, startAt: device.startAt) ?? 0 })
+        {
+            for range in readable(user, unread.conversation, after: unread.cursor) {
+                counts[unread.conversation, default: 0] += (range.through ?? unread.head) - range.after
+            }
+        }
+        return counts
+    }
+}

@@ -1,0 +1,108 @@
+package import RoostCore
+package import RoostModel
+
+/// Nil if there is no such user.
+package struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var user: UserID
+    package init(of user: UserID) { self.user = user }
+
+    package typealias Answer = [DeviceRecord]?
+    static var tag: UInt8 { 3 }
+    var home: HomePartition { .of(user) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(replica.state.account(user) == nil ? nil : replica.state.devices(of: user))
+    }
+}
+
+/// The devices of several users of the partition, together.
+package struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var users: [UserID]
+    package init(of users: [UserID]) { self.users = users }
+
+    package typealias Answer = [DeviceRecord]
+    static var tag: UInt8 { 14 }
+    var home: HomePartition { .given }
+    var needs: StateNeeds { .accounts(users) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(users.flatMap { replica.state.devices(of: $0) })
+    }
+}
+
+/// When some of the partition's users were last online.
+package struct LastSeenRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var users: [UserID]
+    package init(of users: [UserID]) { self.users = users }
+
+    package typealias Answer = [UserLastSeen]
+    static var tag: UInt8 { 15 }
+    var home: HomePartition { .given }
+    var needs: StateNeeds { .accounts(users) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        .answer(users.compactMap { replica.state.lastSeen(of: $0) })
+    }
+}
+
+/// What the log tells of when a user was online last.
+package struct UserLastSeen: Sendable, Equatable, WireRecord {
+    package var user: UserID
+    /// It is not for others to see.
+    package var isHidden: Bool
+    package var devices: [DeviceRecord]
+    package init(user: UserID, isHidden: Bool, devices: [DeviceRecord]) {
+        self.user = user
+        self.isHidden = isHidden
+        self.devices = devices
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isHidden, $0.devices) }, Self.init) }
+}
+
+/// Gives a session its generation; nil if the device, or that token at it, is not known yet.
+package struct SessionRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var user: UserID
+    package var device: DeviceID
+    package var token: TokenStamp?
+    package init(user: UserID, device: DeviceID, token: TokenStamp? = nil) {
+        self.user = user
+        self.device = device
+        self.token = token
+    }
+
+    package typealias Answer = SessionGrant?
+    static var tag: UInt8 { 4 }
+    var home: HomePartition { .of(user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.token) }, Self.init) }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        guard let generation = replica.generation else { return .notLeader }
+        let state = replica.state
+        guard let account = state.account(user) else { return .refuse(.unknownUser) }
+        guard !account.disabled else { return .refuse(.accountDisabled) }
+        if let token, !account.revocations.permits(token, on: device) { return .refuse(.tokenRevoked) }
+        // A new or long unseen device must be recorded first, so that it does not expire while it has a session.
+        guard let record = state.devices(of: user).first(where: { $0.device == device }),
+            record.seenAt >= replica.time - state.limits.sightingInterval,
+            token.map({ record.tokens.contains($0.id) }) ?? true
+        else { return .answer(nil) }
+        return .answer(SessionGrant(generation: generation, role: account.role, startAt: record.startAt))
+    }
+}
+
+package struct SessionGrant: Sendable, Equatable, WireRecord {
+    package var generation: Generation
+    package var role: AccountRole
+    package var startAt: Int64
+    package init(generation: Generation, role: AccountRole, startAt: Int64) {
+        self.generation = generation
+        self.role = role
+        self.startAt = startAt
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.generation, $0.role, $0.startAt) }, Self.init) }
+}

@@ -1,0 +1,118 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+
+/// The next messages for a device of `user`: those above `after`, in order, skipping any sent before `since`.
+package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID
+    package var user: UserID
+    package var after: UInt64
+    package var since: Int64
+    package var limit: UInt32
+    package init(of conversation: ConversationID, for user: UserID, after: UInt64, since: Int64, limit: UInt32) {
+        self.conversation = conversation
+        self.user = user
+        self.after = after
+        self.since = since
+        self.limit = limit
+    }
+
+    package typealias Answer = Backlog
+    static var tag: UInt8 { 13 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: user) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.user, $0.after, $0.since, $0.limit) }, Self.init)
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let state = replica.state
+        let ranges = state.readable(user, conversation, after: after)
+        let head = state.lastSeq(of: conversation) ?? 0
+        let lost = state.lost(by: user, in: conversation, after: after, before: nil)
+        guard !ranges.isEmpty || lost != nil && since > 0 else {
+            return .answer(Backlog(messages: [], through: max(head, after), lost: lost))
+        }
+        let query = MessageQuery(
+            partition: replica.partition, conversation: conversation, wanted: .events(for: user), at: replica.time,
+            after: 0, before: head + 1, limit: Int(limit), maxBytes: ReadLimits.bytes,
+            changesEnd: state.changesEnd(for: user, in: conversation))
+        return .lookUp(for: user, .messages(in: [conversation])) { store -> Page in
+            let page = try Page(query, in: ranges, after: 0, from: store)
+            guard since > 0, page.messages.first.map({ $0.sentAt < since }) ?? true else { return page }
+            let start = try store.lastSeq(partition: query.partition, conversation: conversation, sentBefore: since)
+            return try Page(query, in: ranges, after: start, from: store)
+        } then: { page, replica in
+            guard replica.isLeader || !page.isBehind else { return .refuse(.unavailable) }
+            let reached = max(page.reached, page.start)
+            let isWhole = reached > 0 && reached >= ranges.last?.through ?? head || ranges.isEmpty
+            // Use the current floor, to also report what was removed during the read.
+            let lost = replica.state.lost(
+                by: user, in: conversation, after: max(after, page.start), before: page.messages.first?.seq)
+            var messages = page.messages.filter { replica.state.shows($0, to: user) }
+            // Otherwise each member of a large channel would download the ids of all who joined after them.
+            if replica.state.isLarge(conversation) { messages.removeAll(where: changesOnlyOtherMembers) }
+            return .answer(Backlog(messages: messages, through: isWhole ? head : max(after, reached), lost: lost))
+        }
+    }
+
+    private func changesOnlyOtherMembers(_ message: Message) -> Bool {
+        guard case .members(let members)? = message.change?.kind else { return false }
+        return !members.users.contains(user)
+    }
+
+    private struct Page: Sendable {
+        var messages: [Message] = []
+        /// The last seq that was sent before the device's start time.
+        var start: UInt64
+        /// The last seq looked at.
+        var reached: UInt64 = 0
+        var isBehind = false
+
+        /// - Parameter whole: the query for all of the conversation, with the limits of the page.
+        init(_ whole: MessageQuery, in ranges: [SeqRange], after start: UInt64, from store: any ChatStore) throws {
+            self.start = start
+            var query = whole
+            for range in ranges where query.limit > 0 && query.maxBytes > 0 {
+                let end = range.through ?? whole.before - 1
+                guard end > start else { continue }
+                (query.after, query.before) = (max(range.after, start), end + 1)
+                let part = try store.page(query)
+                query.limit -= part.messages.count
+                query.maxBytes -= part.bytes
+                messages += part.messages.map(\.message)
+                reached = max(reached, part.reached)
+                isBehind = isBehind || part.isBehind
+                // Do not skip to the next range if this one is unfinished, for example because the floor rose.
+                if part.reached < end { break }
+            }
+        }
+    }
+}
+
+/// What a device reads next in a conversation.
+package struct Backlog: Sendable, Equatable {
+    package var messages: [Message]
+    /// Seq up to which nothing that the user may read is left out.
+    package var through: UInt64
+    /// What the user might have read before the first of `messages` if the retention had not removed it.
+    package var lost: ClosedRange<UInt64>?
+    package init(messages: [Message], through: UInt64, lost: ClosedRange<UInt64>? = nil) {
+        self.messages = messages
+        self.through = through
+        self.lost = lost
+    }
+}
+
+extension Backlog: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeArray(messages)
+        buffer.writeVarint(through)
+        buffer.writeLost(lost)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            messages: try buffer.readArray(), through: try buffer.readVarint(), lost: try buffer.readLost())
+    }
+}

@@ -1,0 +1,69 @@
+internal import NIOCore
+package import RoostCore
+package import RoostModel
+
+/// Visible to `user`, newest first where `before` is set (exclusive), else oldest first from `after` (exclusive).
+package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID
+    package var user: UserID
+    package var before: UInt64?
+    package var after: UInt64?
+    package var skip: UInt32
+    package var limit: UInt32
+    package init(
+        of conversation: ConversationID, for user: UserID, before: UInt64?, after: UInt64?, skip: UInt32 = 0,
+        limit: UInt32
+    ) {
+        self.conversation = conversation
+        self.user = user
+        self.before = before
+        self.after = after
+        self.skip = skip
+        self.limit = limit
+    }
+
+    package typealias Answer = [Message]
+    static var tag: UInt8 { 7 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: user) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.user, $0.before, $0.after, $0.skip, $0.limit) }, Self.init)
+    }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        let state = replica.state
+        guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
+        guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
+        let ranges = state.readable(user, conversation, after: after ?? 0)
+        let floor = state.retention(of: conversation).floor
+        let (partition, time) = (replica.partition, replica.time)
+        let changesEnd = state.changesEnd(for: user, in: conversation)
+        let hidden = state.hidden(by: user, in: conversation)
+        let descending = after == nil
+        return .lookUp(for: user, .messages(in: [conversation])) { store in
+            // Ranges are few; each is read apart, in the order asked for.
+            var found: [Message] = []
+            var toSkip = Int(skip)
+            var room = ReadLimits.bytes
+            for range in descending ? ranges.reversed() : ranges {
+                let high = min((range.through ?? range.after) + 1, before ?? .max)
+                guard high > range.after + 1, found.count < Int(limit), room > 0 else { continue }
+                let page = try store.page(
+                    MessageQuery(
+                        partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
+                        after: range.after, before: high, descending: descending, skip: toSkip,
+                        limit: Int(limit) - found.count, maxBytes: room, changesEnd: changesEnd, hidden: hidden))
+                room -= page.bytes
+                toSkip -= page.skipped
+                found.append(contentsOf: page.messages.map(\.message))
+                // The byte limit cut this range short. Reading the next one would leave a gap.
+                if !page.isWhole { break }
+            }
+            return found
+        } then: { messages, replica in
+            // Rows removed during the read, by retention or a rebuild, must not look like the end of the history.
+            let isWhole = !replica.isGone && replica.state.retention(of: conversation).floor == floor
+            return isWhole ? .answer(messages) : .refuse(.unavailable)
+        }
+    }
+}

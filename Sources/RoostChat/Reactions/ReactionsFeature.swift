@@ -1,0 +1,3 @@
+enum ReactionsFeature: Feature {
+    static let reads: [any DeclaredRead.Type] = [ReactionsRead.self]
+}

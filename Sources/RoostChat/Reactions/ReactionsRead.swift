@@ -1,0 +1,31 @@
+package import RoostCore
+package import RoostModel
+
+/// Who has reacted to a message, and how.
+package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID
+    package var seq: UInt64
+    package var user: UserID
+    package init(to seq: UInt64, in conversation: ConversationID, for user: UserID) {
+        self.conversation = conversation
+        self.seq = seq
+        self.user = user
+    }
+
+    package typealias Answer = [UserReactions]
+    static var tag: UInt8 { 32 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: user) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.seq, $0.user) }) { Self(to: $1, in: $0, for: $2) }
+    }
+
+    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+        guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
+        // Former members must not learn who is still active.
+        guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }
+        return .lookUp(for: user, .messages(in: [conversation])) { [partition = replica.partition] in
+            try $0.reactions(partition: partition, conversation: conversation, target: seq)
+        }
+    }
+}

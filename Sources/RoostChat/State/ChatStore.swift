@@ -1,0 +1,45 @@
+package import RoostCore
+package import RoostModel
+
+/// What reads and duties can look up in a node's database. The calls block, so they run on a reader thread.
+package protocol ChatStore: Sendable {
+    /// Entries `from ... through` in order. Stops before a damaged one, or before exceeding `maxBytes` once it has one.
+    func entries(
+        partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
+    ) throws(StoreError) -> [RaftEntry]
+    /// When the entry was written here, in microseconds since 1970 by this machine's clock. Nil if there is none.
+    func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64?
+    /// The last entry that the partition's tables reflect.
+    func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64
+    func page(_ query: MessageQuery) throws(StoreError) -> MessagePage
+    /// Nil if there is no such message.
+    func seq(of id: MessageID, by sender: UserID, in conversation: ConversationID, partition: PartitionID)
+        throws(StoreError) -> UInt64?
+    /// Rows of messages with this id (an id may be used by several senders).
+    func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow]
+    /// Who has reacted to a message, and how; sorted by user.
+    func reactions(
+        partition: PartitionID, conversation: ConversationID, target: UInt64
+    ) throws(StoreError) -> [UserReactions]
+    /// Counts the messages in `range` that can be read at `time`, and those that mention the user.
+    func unread(
+        partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64],
+        at time: Int64
+    ) throws(StoreError) -> (messages: UInt64, mentions: UInt64)
+    /// The highest seq whose message was sent before `stamp`; 0 if there is none.
+    func lastSeq(partition: PartitionID, conversation: ConversationID, sentBefore stamp: Int64) throws(StoreError)
+        -> UInt64
+    /// The first page of events in a range of applied entries. `time` is as in `MessageQuery`.
+    func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
+    /// Users in whose username or name these words begin, those with them in a row first. May lag the state.
+    func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID]
+    /// Messages with certain words, as far as they are indexed.
+    func search(_ query: SearchQuery) throws(StoreError) -> SearchPage
+    /// Indexes about `maxBytes` of one partition's new entries. Returns the bytes read, or 0 if up to date.
+    func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int
+    /// By id.
+    func accounts(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [AccountRecord]
+    /// Those among `users` who have written in one of the conversations.
+    func writers(partition: PartitionID, in conversations: [ConversationID], among users: Set<UserID>)
+        throws(StoreError) -> Set<UserID>
+}
