@@ -8,7 +8,7 @@ extension Partition {
     /// Called on every change of role: no duty outlives its term.
     func renewDuties() {
         let seed = dutySeed ^ StableHash.mix(raft.term)
-        duties = isLeader && !isRetired ? node.onCore { $0.features.duties(seed: seed) } : []
+        duties = isLeader ? node.onCore { $0.features.duties(seed: seed) } : []
         func begin(_ assignment: some AnyAssignment) { tell(assignment, .elected) }
         for assignment in duties { begin(assignment) }
     }

@@ -1,6 +1,7 @@
 import NIOCore
 import RoostChat
 import RoostModel
+import RoostProtocol
 import Testing
 
 /// Edits, deletions, reactions and pins, and how far everybody has read.

@@ -1,0 +1,60 @@
+import RoostChat
+import RoostCore
+import RoostModel
+import Testing
+
+@Suite struct CleanupDutyTests {
+    private let place = SyncRequest.Place(conversation: group(1), seq: 0)
+
+    private func driver(deleted: UInt64 = 1) -> DutyDriver<CleanupDuty> {
+        var driver = DutyDriver(
+            CleanupDuty(proposalTimeoutMilliseconds: 5_000, seed: 1), Machine(limits: StateLimits(partitions: 2)))
+        for number in 1...deleted {
+            driver.apply(Command(account(number)))
+            driver.apply(Command(ChangeAccountCommand(user(number), .deleted(.removeMessages))))
+        }
+        return driver
+    }
+
+    /// Finds nothing in either partition.
+    private func pass(_ driver: inout DutyDriver<CleanupDuty>) -> [Command] {
+        var effects = driver.receive(.tick)
+        for partition: PartitionID in [0, 1] {
+            #expect(effects.map(\.partition) == [partition])
+            effects = driver.answer(effects, of: LeftoversRead.self, with: .some(nil))
+        }
+        return effects.compactMap(\.command)
+    }
+
+    @Test func endsAfterASecondPass() {
+        var driver = driver()
+        #expect(pass(&driver).isEmpty)
+        driver.advance(seconds: 9)
+        #expect(driver.receive(.tick).isEmpty)
+        driver.advance(seconds: 1)
+        #expect(pass(&driver) == [Command(ChangeAccountCommand(user(1), .cleanedUp))])
+    }
+
+    @Test func looksAgainAfterRemovingAndPausesWhenItsBudgetIsSpent() {
+        var driver = driver()
+        var effects = driver.receive(.tick)
+        let group = Leftovers(place: place, mustLeave: true, messages: [])
+        effects = driver.answer(effects, of: LeftoversRead.self, with: group)
+        #expect(effects.first?.command?.as(ChangeMembersCommand.self)?.users == [user(1)])
+        effects = driver.answerProposals(effects)
+        let many = Leftovers(place: place, mustLeave: false, messages: Array(1...128))
+        effects = driver.answer(effects, of: LeftoversRead.self, with: many)
+        #expect(effects.count == 128)
+        #expect(driver.answerProposals(effects).isEmpty)
+        #expect(driver.receive(.tick).map(\.partition) == [0])
+    }
+
+    @Test func twoAccountsAtATime() {
+        var driver = driver(deleted: 3)
+        let effects = driver.receive(.tick)
+        #expect(effects.count == 2)
+        #expect(driver.receive(.tick).isEmpty)
+        driver.answer([effects[0]], of: LeftoversRead.self, with: nil)
+        #expect(driver.receive(.tick).count == 1)
+    }
+}

@@ -1,0 +1,58 @@
+import RoostChat
+import RoostModel
+import Testing
+
+@Suite struct FileDutyTests {
+    private let file = FileID(UUID128(high: 0xf000, low: 1))
+    private let use = FileUse(conversation: group(1), sender: user(1), message: message(1))
+
+    private func driver(uses: [FileUse]) -> DutyDriver<FileDuty> {
+        var driver = DutyDriver(FileDuty(unusedSeconds: 100, sweepSeconds: 10))
+        let attachment = RoostModel.Attachment(file: file, name: "cat.png", size: 9)
+        let upload: [FileCommand.Step] = [
+            .announce(attachment, owner: user(1), cost: 0), .receive(digest: "a"), .store,
+        ]
+        for step in upload + uses.map({ .use($0) }) { driver.apply(Command(FileCommand(file, step))) }
+        return driver
+    }
+
+    @Test func aFileThatIsNeverSentGoesInALaterSweep() {
+        var driver = driver(uses: [])
+        driver.advance(seconds: 99)
+        // The second step finds the end, and the sweep rests.
+        for _ in 1...2 { #expect(driver.receive(.tick).isEmpty) }
+        driver.advance(seconds: 9)
+        #expect(driver.receive(.tick).isEmpty)
+        driver.advance(seconds: 1)
+        #expect(driver.receive(.tick).map(\.command) == [Command(FileCommand(file, .release([])))])
+    }
+
+    @Test(arguments: [
+        (FileUsesRead.Standing?.some(.gone), Int64(0), true), (.readable, 4_000, false), (.unsent, 3_000, false),
+        (.unsent, 4_000, true), (nil, 4_000, false),
+    ])
+    func aUseIsReleasedIfItsMessageIsGoneOrNeverCame(standing: FileUsesRead.Standing?, age: Int64, isReleased: Bool) {
+        var driver = driver(uses: [use])
+        driver.advance(seconds: age)
+        let questions = driver.receive(.tick)
+        #expect(questions.map(\.kind) == ["call"])
+        let effects = driver.answer(questions, of: FileUsesRead.self, with: standing.map { [$0] })
+        #expect(effects.compactMap(\.command) == (isReleased ? [Command(FileCommand(file, .release([use])))] : []))
+    }
+
+    @Test func aStepWaitsForTheOneBefore() {
+        var driver = driver(uses: [use])
+        let questions = driver.receive(.tick)
+        func ticks() -> [String] {
+            (1...2).flatMap { _ in
+                driver.advance(seconds: 10)
+                return driver.receive(.tick).map(\.kind)
+            }
+        }
+        #expect(ticks().isEmpty)
+        let release = driver.answer(questions, of: FileUsesRead.self, with: [.gone])
+        #expect(ticks().isEmpty)
+        driver.answerProposals(release)
+        #expect(ticks() == ["call"])
+    }
+}
