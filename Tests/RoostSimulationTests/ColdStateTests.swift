@@ -1,4 +1,5 @@
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostSimulation
 import RoostStorage

@@ -1,7 +1,7 @@
 internal import RoostModel
 
 /// A user's devices. A device keeps its backlog until it has been away for `deviceExpiry`, and may be removed after
-/// that. It is evicted earlier only by `Node.makeRoom`.
+/// that. It is evicted earlier only by `Entrance.makeRoom`.
 extension PartitionState {
     /// A known device keeps its start time and is marked as seen. At the limit, an expired device makes room.
     mutating func registerDevice(

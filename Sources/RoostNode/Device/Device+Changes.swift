@@ -8,15 +8,8 @@ extension Device {
     func handle(_ change: ClientChange) {
         let command = change.command(id: change.id ?? makeMessageID(), from: request.user, on: request.device)
         beginTrace(change.trace, of: command.id)
-        guard pendingSends < context.configuration.limits.maxPendingSends * 2 else {
-            return refuse(.rateLimited, Self.rateDetail, id: change.id, retryAfter: 500)
-        }
-        if let wait = takeMessage(of: command.content.readableBytes) {
-            guard !losesPatience() else { return }
-            return refuse(
-                .rateLimited, "the user sends more messages or bytes a second than allowed", id: change.id,
-                retryAfter: UInt32(clamping: wait))
-        }
+        guard hasRoomForSend else { return refuse(for: .rateLimited, id: change.id) }
+        guard takeMessage(of: command.content.readableBytes, id: change.id, halting: nil) else { return }
         submit(command, given: change.id)
     }
 

@@ -6,7 +6,7 @@ import RoostModel
 extension Device {
     func ping() {
         lastPing += 1
-        barriers.wrote(ping: lastPing)
+        pipelines.barriers.wrote(ping: lastPing)
         socket?.ping(ByteBuffer(integer: lastPing))
     }
 
@@ -56,7 +56,7 @@ extension Device {
     private func socketPong(_ payload: ByteBuffer) {
         heardSinceHeartbeat = true
         guard let ping = payload.getInteger(at: payload.readerIndex, as: UInt64.self), ping <= lastPing else { return }
-        barriers.pong(ping)
+        pipelines.barriers.pong(ping)
         guard let known = acknowledging, known.ping <= ping else { return }
         acknowledging = nil
         _ = acknowledge(known.n)

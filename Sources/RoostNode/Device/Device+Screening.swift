@@ -54,10 +54,7 @@ extension Device {
         for item in waiting where socket != nil {
             pendingSends -= item.command.weight
             if item.command.change == nil { noteRefused(item.given, reason, in: item.command.conversation) }
-            switch reason {
-            case .unavailable: refuse(.unavailable, Self.unavailableDetail, id: item.given, retryAfter: 500)
-            case .rateLimited: refuse(.rateLimited, Self.rateDetail, id: item.given, retryAfter: 1_000)
-            }
+            refuse(for: reason, id: item.given, retryAfter: reason == .rateLimited ? 1_000 : 500)
         }
     }
 }

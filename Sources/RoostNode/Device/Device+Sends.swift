@@ -50,36 +50,22 @@ extension Device {
     }
 
     private func start(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
-        let isBehind = barriers.blocks(conversation)
-        switch pipelines[conversation]?.refusal(of: send.id, now: context.clock.now(), isBehind: isBehind) {
-        case .unavailable: return refuse(.unavailable, Self.unavailableDetail, id: send.id, retryAfter: 500)
-        case .rateLimited: return refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
-        case nil: break
+        let now = context.clock.now()
+        if let reason = pipelines.refusal(of: send.id, in: conversation, now: now) {
+            return refuse(for: reason, id: send.id)
         }
         let previews = (send.details?.attachments.count ?? 0) * Attachment.maxPreview
-        if let wait = takeMessage(of: send.content.readableBytes + previews) {
-            guard !losesPatience() else { return }
+        guard takeMessage(of: send.content.readableBytes + previews, id: send.id, halting: conversation) else { return }
+        guard pipelines.makeRoom(for: conversation, now: now), hasRoomForSend else {
             noteRefused(send.id, .rateLimited, in: conversation)
-            return refuse(
-                .rateLimited, "the user sends more messages or bytes a second than allowed", id: send.id,
-                retryAfter: UInt32(clamping: wait))
-        }
-        guard pipelines[conversation] != nil || makeRoom() else {
-            noteRefused(send.id, .rateLimited, in: conversation)
-            return refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
-        }
-        // Reading pauses at half this limit, so only frames that were already read can reach it.
-        guard pendingSends < context.configuration.limits.maxPendingSends * 2 else {
-            noteRefused(send.id, .rateLimited, in: conversation)
-            refuse(.rateLimited, Self.rateDetail, id: send.id, retryAfter: 500)
-            return
+            return refuse(for: .rateLimited, id: send.id)
         }
         if held[conversation] != nil {
             pendingSends += send.weight
             held[conversation]?.append(HeldSend(frame: send, peer: peer))
             return
         }
-        if let peer, peer != request.user, pipelines[conversation] == nil,
+        if let peer, peer != request.user, !pipelines.knows(conversation),
             !node.onCore({ $0.knowsConversation(conversation) })
         {
             // The user's leader is asked once; what follows to the same conversation waits behind it.
@@ -98,39 +84,21 @@ extension Device {
     /// A client that ignores this many refusals in a row is disconnected.
     private static let patience = 10_000
 
-    /// Charges a message to the user. Returns the milliseconds to wait if it is over the limit.
-    func takeMessage(of size: Int) -> UInt64? {
+    /// Charges a message to the user. If it is over the limit, refuses it and returns false.
+    func takeMessage(of size: Int, id: MessageID?, halting conversation: ConversationID?) -> Bool {
         guard let wait = user.onCore({ $0.takeMessage(of: size) }) else {
             refusedInARow = 0
-            return nil
+            return true
         }
         refusedInARow += 1
         context.counters.sendsLimited.increment()
-        return wait / 1_000_000 + 1
-    }
-
-    /// Closes the session and returns true after too many refusals.
-    func losesPatience() -> Bool {
-        guard refusedInARow > Self.patience else { return false }
-        close(code: 4429, reason: "too many messages after they were refused")
-        return true
-    }
-
-    /// Pipelines per session. Above this, idle ones are dropped.
-    private static let maxPipelines = 1_024
-    /// The limit including halted pipelines. A client that exceeds it is disconnected.
-    private static let maxHalted = 16 * maxPipelines
-
-    /// Returns false if too many conversations have sends in flight or halted.
-    private func makeRoom() -> Bool {
-        guard pipelines.count >= Self.maxPipelines else { return true }
-        let now = context.clock.now()
-        for (conversation, pipeline) in pipelines
-        where pipeline.isForgettable(now: now, isBehind: barriers.blocks(conversation)) {
-            firstRun = max(firstRun, pipeline.run + 1)
-            pipelines[conversation] = nil
-        }
-        return pipelines.count < Self.maxPipelines
+        if refusedInARow > Self.patience { close(code: 4429, reason: "too many messages after they were refused") }
+        guard socket != nil else { return false }
+        if let conversation { noteRefused(id, .rateLimited, in: conversation) }
+        refuse(
+            .rateLimited, "the user sends more messages or bytes a second than allowed", id: id,
+            retryAfter: UInt32(clamping: wait / 1_000_000 + 1))
+        return false
     }
 
     private func checked(_ conversation: ConversationID, _ answer: Reception) {
@@ -144,7 +112,7 @@ extension Device {
             case .unknownUser: refuse(.unknownUser, "to_user: there is no such user", id: item.frame.id)
             case .unavailable:
                 noteRefused(item.frame.id, .unavailable, in: conversation)
-                refuse(.unavailable, Self.unavailableDetail, id: item.frame.id, retryAfter: 500)
+                refuse(for: .unavailable, id: item.frame.id)
             }
         }
         resumeReading()
@@ -152,15 +120,9 @@ extension Device {
 
     /// Halts the conversation until the send is retried.
     func noteRefused(_ id: MessageID?, _ reason: SendHalt.Reason, in conversation: ConversationID) {
-        guard pipelines[conversation] != nil || pipelines.count < Self.maxHalted || makeRoom() else {
-            return close(code: 4429, reason: "too many conversations with refused sends")
-        }
-        pipelines[conversation, default: SendPipeline(run: firstRun)].refused(id, reason, now: context.clock.now())
-        barriers.raise(conversation)
+        guard !pipelines.halt(conversation, at: id, reason, now: context.clock.now()) else { return }
+        close(code: 4429, reason: "too many conversations with refused sends")
     }
-
-    static let rateDetail = "too many sends not yet answered"
-    static let unavailableDetail = "the outcome is unknown; sending again with the same id is safe"
 
     private func propose(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
         let command = SendCommand(
@@ -173,7 +135,7 @@ extension Device {
     /// Gives a message its place in the session's order.
     func propose(_ send: SendCommand, given: MessageID?) {
         let (id, conversation, weight) = (send.id, send.conversation, send.weight)
-        let order = pipelines[conversation, default: SendPipeline(run: firstRun)].take(session: session)
+        let order = pipelines.take(in: conversation, session: session)
         var send = send
         send.order = order
         let command = Command.send(send)
@@ -181,7 +143,7 @@ extension Device {
         let call = node.onCore {
             $0.leaders.call(
                 .propose(command),
-                remade: { [weak self] command in self?.onCore { $0.remade(command, for: conversation) } }
+                remade: { [weak self] command in self?.onCore { $0.pipelines.remade(command) } }
             ) { [weak self] outcome in
                 self?.onCore {
                     $0.pendingSends -= weight
@@ -191,29 +153,8 @@ extension Device {
                 }
             }
         }
-        pipelines[conversation]?.began(counter: order.counter, call: call)
+        pipelines.began(order.counter, in: conversation, call: call)
         addPending(weight)
-    }
-
-    func addPending(_ weight: Int) {
-        pendingSends += weight
-        if pendingSends >= context.configuration.limits.maxPendingSends {
-            pausedBySends = true
-            judgeReading()
-        }
-    }
-
-    func makeMessageID() -> MessageID {
-        MessageID(
-            UUID128.version7(milliseconds: UInt64(max(0, context.clock.wall() / 1_000)), using: &messageIDs))
-    }
-
-    /// Updates the send's base: earlier sends may have been answered without a log entry.
-    private func remade(_ command: Command, for conversation: ConversationID) -> Command? {
-        guard case .send(var send) = command, let pipeline = pipelines[conversation], pipeline.run == send.order.run
-        else { return nil }
-        send.order.base = pipeline.base
-        return .send(send)
     }
 
     private func answered(
@@ -222,15 +163,10 @@ extension Device {
     ) {
         defer { resumeReading() }
         let result = outcome.result
-        var abandoned: [UInt64] = []
         let reason = SendHalt.Reason(result)
         let behind = reason == nil ? [] : screening.takeAll(in: conversation)
-        if let reason {
-            abandoned = pipelines[conversation]?.giveUp(counter, for: reason) ?? []
-            if socket != nil { noteRefused(given, reason, in: conversation) }
-        } else {
-            pipelines[conversation]?.answered(counter: counter)
-        }
+        let abandoned = pipelines.answered(counter, in: conversation, retry: reason)
+        if let reason, socket != nil { noteRefused(given, reason, in: conversation) }
         if socket != nil { tell(result, id: id, given: given, answerWanted: answerWanted) }
         // Each abandoned send returns here as unavailable, in order.
         if !abandoned.isEmpty { node.onCore { $0.leaders.giveUp(abandoned) } }
@@ -255,15 +191,8 @@ extension Device {
                 default: nil
                 }
             refuse(code, detail, id: given, retryAfter: retryAfter)
-        case .created, .conversation, .done:
-            refuse(.unavailable, Self.unavailableDetail, id: given, retryAfter: 500)
+        case .created, .conversation, .done: refuse(for: .unavailable, id: given)
         }
-    }
-
-    func resumeReading() {
-        guard pausedBySends, pendingSends <= context.configuration.limits.maxPendingSends / 2 else { return }
-        pausedBySends = false
-        judgeReading()
     }
 
     private static func describe(_ rejection: Rejection) -> (ErrorCode, String) {
@@ -285,6 +214,16 @@ extension Device {
         case .tokenRevoked: (.notMember, "the token is revoked")
         case .rateLimited: (.rateLimited, "too many messages to too many members")
         case .unavailable, .outOfOrder: (.unavailable, unavailableDetail)
+        }
+    }
+
+    private static let unavailableDetail = "the outcome is unknown; sending again with the same id is safe"
+
+    /// Asks the client to send it again.
+    func refuse(for reason: SendHalt.Reason, id: MessageID?, retryAfter: UInt32 = 500) {
+        switch reason {
+        case .unavailable: refuse(.unavailable, Self.unavailableDetail, id: id, retryAfter: retryAfter)
+        case .rateLimited: refuse(.rateLimited, "too many sends not yet answered", id: id, retryAfter: retryAfter)
         }
     }
 

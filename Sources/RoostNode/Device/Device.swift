@@ -18,10 +18,10 @@ actor Device: CoreActor {
     nonisolated let startAt: Int64
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
-    var socket: (any SessionSocket)?
+    private(set) var socket: (any SessionSocket)?
     /// A blocked socket gets no more messages. Once this many bytes of answers pile up, it is no longer read either.
-    static let maxBufferedBytes = 262_144
-    var outbound: [ByteBuffer] = []
+    private static let maxBufferedBytes = 262_144
+    private(set) var outbound: [ByteBuffer] = []
     private var outboundBytes = 0
     /// Written since the socket's buffer was full.
     private var stuckBytes = 0
@@ -32,21 +32,18 @@ actor Device: CoreActor {
     var unanswered: PartitionSet
 
     // Sends.
-    var pipelines: [ConversationID: SendPipeline] = [:]
-    /// The run of new pipelines, above that of every dropped one.
-    var firstRun: UInt32 = 1
+    var pipelines = SendPipelines()
     /// Sends that wait until it is known that the other user exists.
     var held: [ConversationID: [HeldSend]] = [:]
-    var barriers = SendBarriers()
     var screening = ScreeningQueue()
     var pendingSends = 0
     /// Whether the client has ever sent a `traceparent`.
     var hasTraced = false
     /// Why the socket is not read: too many sends without an answer; a client that does not read its answers.
-    var pausedBySends = false
+    private var pausedBySends = false
     private var pausedByAnswers = false
     private var isReading = true
-    var messageIDs: SeededGenerator
+    private var messageIDs: SeededGenerator
     /// Rate-limited sends since the last accepted one.
     var refusedInARow = 0
 
@@ -108,6 +105,10 @@ actor Device: CoreActor {
         schedule(afterMilliseconds: 5_000) { $0.openIncomplete() }
     }
 
+    func makeMessageID() -> MessageID {
+        MessageID(.version7(milliseconds: UInt64(max(0, context.clock.wall() / 1_000)), using: &messageIDs))
+    }
+
     func random<Value: FixedWidthInteger>(in range: ClosedRange<Value>) -> Value {
         Value.random(in: range, using: &messageIDs)
     }
@@ -140,7 +141,7 @@ actor Device: CoreActor {
         socket.write(frames)
         if !socket.isWritable { stuckBytes += bytes }
         judgeRoom()
-        if barriers.needsPing { ping() }
+        if pipelines.barriers.needsPing { ping() }
         acknowledgeByPong()
     }
 
@@ -160,7 +161,23 @@ actor Device: CoreActor {
         judgeReading()
     }
 
-    func judgeReading() {
+    /// Reading pauses at half this limit, so only frames that were already read can reach it.
+    var hasRoomForSend: Bool { pendingSends < context.configuration.limits.maxPendingSends * 2 }
+
+    func addPending(_ weight: Int) {
+        pendingSends += weight
+        guard pendingSends >= context.configuration.limits.maxPendingSends else { return }
+        pausedBySends = true
+        judgeReading()
+    }
+
+    func resumeReading() {
+        guard pausedBySends, pendingSends <= context.configuration.limits.maxPendingSends / 2 else { return }
+        pausedBySends = false
+        judgeReading()
+    }
+
+    private func judgeReading() {
         let wanted = !pausedBySends && !pausedByAnswers
         guard wanted != isReading else { return }
         isReading = wanted
@@ -191,8 +208,7 @@ actor Device: CoreActor {
         screening.removeAll()
         // Stop retrying: the device will resend, perhaps elsewhere, and a leftover send must not overtake an earlier
         // one that timed out.
-        let calls = pipelines.values.flatMap { $0.unanswered.map(\.call) }.sorted()
-        pipelines.removeAll()
+        let calls = pipelines.abandonAll()
         node.onCore {
             $0.leaders.giveUp(calls)
             $0.detach(self)

@@ -132,7 +132,7 @@ extension Node: NodeService {
     package func tellStatus(by writer: @escaping StatusWriter) { statusWriter = writer }
 
     package func untilReady() async { await withCheckedContinuation { startup.whenReady($0) } }
-    package func drain() async { await departure.drain(self) }
+    package func drain() async { await departure.drain(on: self) }
 
     /// The node stopped because it was removed.
     package var isRemoved: Bool { departure.isRemoved && life.hasFailed }

@@ -83,7 +83,7 @@ package actor Node: CoreActor {
         keeper = ReplicaKeeper(life, links, replicas, writer, ring, repairs, fitness)
         mover = ReplicaMover(life, links, replicas, ring, gossip, fitness)
         scrub = Scrub(life, replicas, writer, repairs, keeper)
-        departure = Departure(life, links, replicas, users, entrance, gossip, ring, onLeft: onLeft)
+        departure = Departure(life, links, replicas, users, entrance, gossip, acks, ring, onLeft: onLeft)
         life.node = self
     }
 

@@ -10,6 +10,7 @@ final class Departure: NodePart {
     private let replicas: Replicas
     private let users: Users
     private let entrance: Entrance
+    private let acks: Acknowledgements
     private let gossip: Gossip
     private let ring: RingKeeper
     /// Called once when this node has left the cluster: the process ends.
@@ -28,17 +29,17 @@ final class Departure: NodePart {
 
     init(
         _ life: NodeLife, _ links: Links, _ replicas: Replicas, _ users: Users, _ entrance: Entrance, _ gossip: Gossip,
-        _ ring: RingKeeper, onLeft: @escaping @Sendable () -> Void
+        _ acks: Acknowledgements, _ ring: RingKeeper, onLeft: @escaping @Sendable () -> Void
     ) {
         (self.life, self.links, self.replicas, self.users) = (life, links, replicas, users)
-        (self.entrance, self.gossip, self.ring, self.onLeft) = (entrance, gossip, ring, onLeft)
+        (self.entrance, self.gossip, self.acks, self.ring, self.onLeft) = (entrance, gossip, acks, ring, onLeft)
     }
 
     static func of(_ node: isolated Node) -> Departure { node.departure }
 
     // MARK: Draining
 
-    func drain(_ node: isolated Node) async {
+    func drain(on node: isolated Node) async {
         guard life.phase != .draining || isLeaving else { return }
         if life.phase != .draining { beginDraining() }
         await withCheckedContinuation { continuation in
@@ -51,7 +52,7 @@ final class Departure: NodePart {
         }
         // Stopped meanwhile: there is nobody left to say goodbye to.
         guard !life.isStopped else { return }
-        node.acks.send()
+        acks.send()
         gossip.tell(.leave)
         // Allow a moment for the goodbye, the last acknowledgements and the last writes.
         isParting = true

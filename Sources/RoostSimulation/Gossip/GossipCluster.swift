@@ -5,7 +5,7 @@ internal import RoostCore
 import RoostModel
 
 /// Runs only the production membership and presence machines, for many nodes, in virtual time. It drives them as
-/// `Node+Membership` does. The seed determines the run.
+/// the node's `Gossip` does. The seed determines the run.
 struct GossipCluster {
     enum Event {
         indirect case arrival(PeerFrame, from: Int, to: Int)
