@@ -1,6 +1,7 @@
 package import NIOCore
 package import RoostCore
 package import RoostModel
+package import RoostProtocol
 
 /// Why a command or a read was refused. Raw values are on the wire.
 package enum Rejection: UInt8, Sendable, Error, CaseIterable {
@@ -38,6 +39,29 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     /// those always get `notMember`, which does not reveal whether two people talk.
     package static func noConversation(_ id: ConversationID) -> Rejection {
         id.isDerived ? .notMember : .unknownConversation
+    }
+
+    /// The error frame for a send that ends like this.
+    package var toldToDevice: (code: ErrorCode, detail: String) {
+        switch self {
+        case .unknownConversation: (.unknownConversation, "conversation_id: there is no such conversation")
+        case .unknownUser: (.unknownUser, "there is no such user, or their account is deleted")
+        case .notMember: (.notMember, "you are not a member of this conversation")
+        case .notAllowed: (.notMember, "only the owner and admins may post in a channel")
+        case .idReused: (.idReused, "id: this id was already used for another message")
+        case .rejectedByHook: (.rejected, "the message was rejected")
+        case .conflict, .invalid, .outdated: (.invalidField, "the frame contradicts itself")
+        case .limitExceeded: (.invalidField, "a limit is reached: too many conversations, members or uses of a file")
+        case .blocked: (.notAllowed, "you have blocked this user")
+        case .accountDisabled: (.notMember, "the account is disabled")
+        case .unknownMessage: (.unknownMessage, "seq: there is no such message, or it was deleted")
+        case .unknownFile: (.unknownFile, "attachments: a file is not uploaded yet, is gone, or is not yours to read")
+        case .unknownDevice: (.invalidField, "there is no such device")
+        case .unknownKey: (.invalidField, "there is no such key")
+        case .tokenRevoked: (.notMember, "the token is revoked")
+        case .rateLimited: (.rateLimited, "too many messages to too many members")
+        case .unavailable, .outOfOrder: (.unavailable, "the outcome is unknown; sending again with the same id is safe")
+        }
     }
 }
 

@@ -182,7 +182,7 @@ extension Device {
                 write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt))
             }
         case .rejected(let rejection):
-            let (code, detail) = Self.describe(rejection)
+            let (code, detail) = rejection.toldToDevice
             if code == .unavailable { context.counters.unavailable.increment() }
             let retryAfter: UInt32? =
                 switch code {
@@ -195,34 +195,11 @@ extension Device {
         }
     }
 
-    private static func describe(_ rejection: Rejection) -> (ErrorCode, String) {
-        switch rejection {
-        case .unknownConversation: (.unknownConversation, "conversation_id: there is no such conversation")
-        case .unknownUser: (.unknownUser, "there is no such user, or their account is deleted")
-        case .notMember: (.notMember, "you are not a member of this conversation")
-        case .notAllowed: (.notMember, "only the owner and admins may post in a channel")
-        case .idReused: (.idReused, "id: this id was already used for another message")
-        case .rejectedByHook: (.rejected, "the message was rejected")
-        case .conflict, .invalid, .outdated: (.invalidField, "the frame contradicts itself")
-        case .limitExceeded: (.invalidField, "a limit is reached: too many conversations, members or uses of a file")
-        case .blocked: (.notAllowed, "you have blocked this user")
-        case .accountDisabled: (.notMember, "the account is disabled")
-        case .unknownMessage: (.unknownMessage, "seq: there is no such message, or it was deleted")
-        case .unknownFile: (.unknownFile, "attachments: a file is not uploaded yet, is gone, or is not yours to read")
-        case .unknownDevice: (.invalidField, "there is no such device")
-        case .unknownKey: (.invalidField, "there is no such key")
-        case .tokenRevoked: (.notMember, "the token is revoked")
-        case .rateLimited: (.rateLimited, "too many messages to too many members")
-        case .unavailable, .outOfOrder: (.unavailable, unavailableDetail)
-        }
-    }
-
-    private static let unavailableDetail = "the outcome is unknown; sending again with the same id is safe"
-
     /// Asks the client to send it again.
     func refuse(for reason: SendHalt.Reason, id: MessageID?, retryAfter: UInt32 = 500) {
         switch reason {
-        case .unavailable: refuse(.unavailable, Self.unavailableDetail, id: id, retryAfter: retryAfter)
+        case .unavailable:
+            refuse(.unavailable, Rejection.unavailable.toldToDevice.detail, id: id, retryAfter: retryAfter)
         case .rateLimited: refuse(.rateLimited, "too many sends not yet answered", id: id, retryAfter: retryAfter)
         }
     }

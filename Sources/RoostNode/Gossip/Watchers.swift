@@ -2,7 +2,7 @@ import RoostChat
 import RoostCore
 import RoostProtocol
 
-/// Tells devices when the users whom they watch come and go, at the lowest priority. `User` decides whom they may watch.
+/// Tells devices when the users whom they watch come and go, at the lowest priority. `User` checks who may.
 final class Watchers: NodePart {
     /// How long changes are batched, in nanoseconds.
     private static let presenceTick: UInt64 = 50_000_000

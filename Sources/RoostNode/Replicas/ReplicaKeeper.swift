@@ -77,8 +77,8 @@ final class ReplicaKeeper: NodePart {
     }
 
     /// Loads the partition off the core executor and starts its replica. Rows without which it cannot start are asked
-    /// of other replicas first; damaged tables are cleared, and the log is replayed. Nothing is loaded that is about to be
-    /// cleared or deleted.
+    /// of other replicas first; damaged tables are cleared, and the log is replayed. Nothing is loaded that is about
+    /// to be cleared or deleted.
     func load(_ id: PartitionID) {
         guard ring.record != nil, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true, !clearing.contains(id),
             !resting.contains(id), replicas.beginLoading(id)

@@ -54,7 +54,7 @@ extension RingKeeper {
             if url == nil, let host = node?.host ?? listed?.host, !ClusterConfig.Node.isWildcard(host),
                 let port = node?.clientPort ?? listed?.knownClientPort
             {
-                url = "\(scheme)://\(host.contains(":") ? "[\(host)]" : host):\(port)"
+                url = "\(scheme)://\(authority(host: host, port: port))"
             }
             if let url, !urls.contains(url) { urls.append(url) }
         }
