@@ -1,5 +1,6 @@
 import NIOCore
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
 import RoostProtocol

@@ -2,6 +2,7 @@ import NIOCore
 import RoostChat
 import RoostModel
 import RoostNode
+import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing

@@ -1,4 +1,5 @@
 import NIOCore
+import RoostChat
 import RoostModel
 import RoostNode
 import RoostProtocol

@@ -1,6 +1,8 @@
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostNode
+import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting

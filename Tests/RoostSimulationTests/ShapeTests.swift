@@ -1,6 +1,7 @@
 import RoostChat
 import RoostModel
 import RoostNode
+import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing

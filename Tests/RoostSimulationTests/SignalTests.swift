@@ -1,3 +1,4 @@
+import RoostChat
 import RoostModel
 import RoostProtocol
 import RoostSimulation

@@ -1,3 +1,4 @@
+import RoostCore
 import RoostModel
 import RoostNode
 import RoostSimulation

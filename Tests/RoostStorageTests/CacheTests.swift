@@ -1,6 +1,7 @@
 import GRDB
 import NIOCore
 import RoostChat
+import RoostCore
 import RoostModel
 import RoostStorage
 import Testing

@@ -1,4 +1,6 @@
 import Foundation
+import RoostChat
+import RoostCore
 import RoostModel
 import RoostStorage
 import Testing

@@ -1,5 +1,6 @@
 import Foundation
 import NIOCore
+import RoostChat
 import RoostCore
 import RoostModel
 import RoostStorage

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import RoostChat
+import RoostCore
 import RoostModel
 import Testing
 

@@ -1,4 +1,5 @@
 import Foundation
+import RoostCore
 import RoostModel
 import RoostStorage
 import Testing
