@@ -2,34 +2,26 @@ import Testing
 
 /// Which module may import which: of ours only what stands below it, of others only what it is for.
 @Suite struct ImportTests {
+    private static let chat: Set = ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat"]
+    private static let node = chat.union(["RoostStorage", "RoostNode"])
+    private static let collections: Set = ["NIOCore", "DequeModule", "OrderedCollections"]
+    private static let program: Set = [
+        "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "Logging", "Foundation", "Dispatch", "Synchronization",
+    ]
+
     private static let below: [(module: String, ours: Set<String>, others: Set<String>)] = [
-        ("RoostModel", [], ["NIOCore", "Crypto"]),
+        ("RoostBase", [], ["NIOCore", "Crypto"]),
+        // Conversations are in `RoostModel`, so the engine cannot name one.
+        ("RoostCore", ["RoostBase"], collections),
+        ("RoostModel", ["RoostBase"], ["NIOCore"]),
         ("RoostProtocol", ["RoostModel"], ["NIOCore"]),
-        ("RoostCluster", ["RoostModel", "RoostProtocol"], ["NIOCore", "DequeModule", "OrderedCollections"]),
-        (
-            "RoostConsensus", ["RoostModel", "RoostProtocol", "RoostCluster"],
-            ["NIOCore", "DequeModule", "OrderedCollections", "Crypto"]
-        ),
-        (
-            "RoostStorage", ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus"],
-            ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]
-        ),
-        (
-            "RoostNode", ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage"],
-            ["NIOCore", "DequeModule", "OrderedCollections", "Logging", "Synchronization"]
-        ),
-        (
-            "RoostSimulation",
-            ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode"],
-            ["NIOCore", "DequeModule", "OrderedCollections", "Logging", "Synchronization"]
-        ),
+        ("RoostChat", ["RoostModel", "RoostProtocol", "RoostCore"], collections),
+        ("RoostStorage", chat, ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]),
+        ("RoostNode", chat.union(["RoostStorage"]), collections.union(["Logging", "Synchronization"])),
+        ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
         ("RoostHTTP", [], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
         (
-            "RoostServer",
-            [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus", "RoostStorage", "RoostNode",
-                "RoostHTTP",
-            ],
+            "RoostServer", node.union(["RoostHTTP"]),
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
@@ -37,6 +29,7 @@ import Testing
                 "WebFiles",
             ]
         ),
+        // Logs, peers and reads are in `RoostCore` and `RoostChat`, so an app sees none of them.
         (
             "RoostClient", ["RoostModel", "RoostProtocol", "RoostHTTP"],
             [
@@ -44,13 +37,11 @@ import Testing
                 "Foundation", "Dispatch", "Synchronization",
             ]
         ),
+        ("RoostCLI", chat.union(["RoostClient", "RoostServer", "RoostNode", "RoostHTTP"]), program),
+        ("RoostMain", ["RoostCLI"], []),
         (
-            "RoostCLI",
-            ["RoostModel", "RoostProtocol", "RoostClient", "RoostServer", "RoostNode", "RoostSimulation", "RoostHTTP"],
-            [
-                "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "Logging", "Foundation",
-                "Dispatch", "Synchronization",
-            ]
+            "RoostLab",
+            chat.union(["RoostClient", "RoostServer", "RoostNode", "RoostSimulation", "RoostHTTP", "RoostCLI"]), program
         ),
     ]
 

@@ -2,7 +2,7 @@ import Testing
 
 /// The modules that decide: the same state and the same input give the same output, on every machine.
 @Suite struct PurityTests {
-    static let pure = ["RoostModel", "RoostProtocol", "RoostCluster", "RoostConsensus"]
+    static let pure = ["RoostBase", "RoostCore", "RoostModel", "RoostProtocol", "RoostChat"]
     private static let files = SourceTree.sources.filter { pure.contains($0.module) }
 
     @Test(arguments: [

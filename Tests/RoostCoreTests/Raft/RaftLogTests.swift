@@ -25,12 +25,8 @@ import Testing
     private func received(_ entry: RaftEntry) throws -> [RaftEntry] {
         let append = RaftMessage.append(term: 1, prevIndex: entry.index - 1, prevTerm: 1, commit: 0, entries: [entry])
         var read = ByteBufferAllocator().buffer(capacity: 1 << 16)
-        PeerFrameCodec.encode(
-            .raft([RaftEnvelope(partition: 0, fromStore: StoreID(1), toStore: StoreID(2), message: append)]),
-            into: &read)
-        var body = try #require(try PeerFrameCodec.nextFrame(from: &read))
-        guard case .raft(let envelopes) = try PeerFrameCodec.decode(&body),
-            case .append(_, _, _, _, let entries)? = envelopes.first?.message
+        append.encode(into: &read)
+        guard case .append(_, _, _, _, let entries) = try read.readWhole(RaftMessage.self)
         else { return [] }
         return entries
     }

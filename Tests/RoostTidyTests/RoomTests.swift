@@ -1,0 +1,22 @@
+import Foundation
+import Testing
+
+/// A feature lives in the folders of its name. Few other files know that it exists.
+@Suite struct RoomTests {
+    @Test(arguments: [
+        ("Push", #"Push|\bpush(es|ed)?\b|\bpush[A-Z]|VAPID"#),
+        ("Webhooks", #"[Ww]ebhook|Hook|\bhooks?\b|Feed|\bfeeds\b(?! events)|[Bb]efore_?[Ss]end"#),
+        (
+            "Files",
+            #"File(ID|Record|Command|Store|Host|Use|Table|Keeper|Duty|Archive|s?Read|sFeature|sConfig)|\.files\b|S3"#
+        ),
+    ])
+    func featureIsNamedInFewOtherFiles(_ folder: String, _ pattern: String) throws {
+        let name = try Regex(pattern).wordBoundaryKind(.simple)
+        let outside = try SourceTree.sources.map(\.path).filter {
+            try !$0.contains("/\(folder)/") && SourceTree.text($0).contains(name)
+        }
+        #expect(SourceTree.sources.contains { $0.path.contains("/\(folder)/") })
+        #expect(outside.count <= 8, "\(outside)")
+    }
+}
