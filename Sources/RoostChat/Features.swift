@@ -2,17 +2,22 @@
 protocol Feature: SendableMetatype {
     static var commands: [any StoredCommand.Type] { get }
     static var reads: [any DeclaredRead.Type] { get }
+    static var rows: [any TableRow.Type] { get }
+    /// The tables of other rows, which RoostStorage writes by hand.
+    static var tables: [CheckedTable] { get }
 }
 
 extension Feature {
     static var commands: [any StoredCommand.Type] { [] }
     static var reads: [any DeclaredRead.Type] { [] }
+    static var rows: [any TableRow.Type] { [] }
+    static var tables: [CheckedTable] { [] }
 }
 
 /// What leaders' duties read from the tables of their partition.
 package protocol DutyTables: DeviceTables, ExpiryTables, FeedTables, PushTables, RetentionTables {}
 
-enum Features {
+package enum Features {
     static let all: [any Feature.Type] = [
         AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self, CursorsFeature.self,
         DevicesFeature.self, FilesFeature.self, KeysFeature.self, MessagesFeature.self, PushFeature.self,
@@ -21,4 +26,6 @@ enum Features {
     ]
 
     static var commands: [any StoredCommand.Type] { all.flatMap { $0.commands } }
+    package static var rows: [any TableRow.Type] { all.flatMap { $0.rows } }
+    package static var tables: [CheckedTable] { all.flatMap { $0.tables } + rows.map { $0.table } }
 }

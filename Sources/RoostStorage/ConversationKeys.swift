@@ -1,4 +1,5 @@
 import GRDB
+internal import RoostChat
 internal import RoostCore
 import RoostModel
 import Synchronization

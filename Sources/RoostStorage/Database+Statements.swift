@@ -62,7 +62,7 @@ struct Transaction {
     }
 }
 
-extension Row {
+extension Row: StoredColumns {
     func decoded<Value: BinaryCodable>(_ index: Int) throws(StoreError) -> Value {
         let bytes = try buffer(index)
         do { return try Value.decoded(bytes) } catch { throw .internalError("a stored \(Value.self): \(error)") }
@@ -108,6 +108,19 @@ extension LogPosition: SQLValue {
 
 extension ByteBuffer: SQLValue {
     func bind(in statement: inout BoundStatement) throws { try statement.bind(self) }
+}
+
+extension [Cell]: SQLValue {
+    func bind(in statement: inout BoundStatement) throws {
+        for cell in self {
+            switch cell {
+            case .integer(let integer): try statement.bind(integer)
+            case .text(let text): try statement.bind(text)
+            case .uuid(let uuid): try statement.bind(uuid)
+            case .blob(let bytes): try statement.bind(bytes)
+            }
+        }
+    }
 }
 
 extension Optional: SQLValue where Wrapped: SQLValue {

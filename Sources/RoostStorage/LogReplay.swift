@@ -1,6 +1,6 @@
 package import RoostChat
 package import RoostCore
-package import RoostModel
+internal import RoostModel
 
 /// Writes and applies a backup's log as a replica would. That strips the text of messages which were deleted after an
 /// earlier backup had copied them.
@@ -8,7 +8,7 @@ package struct LogReplay {
     private let database: SQLiteStore
     private let tables: StoredState
     private let cacheBytes: Int
-    private var state: PartitionState
+    package private(set) var state: PartitionState
 
     /// - Parameter cacheBytes: the memory for accounts and conversations.
     package init(_ partition: PartitionID, of partitions: Int, into database: SQLiteStore, cacheBytes: Int) {
@@ -19,7 +19,6 @@ package struct LogReplay {
     }
 
     package var cachedBytes: Int { state.cachedBytes }
-    package var storedFiles: [FileID] { state.files.records.filter { $0.stage == .stored }.map(\.id) }
 
     /// The entries get the next indexes, because a backup's last ones were picked out of the log.
     package mutating func append(_ entries: [RaftEntry]) throws(StoreError) {

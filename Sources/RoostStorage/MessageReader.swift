@@ -7,12 +7,6 @@ import RoostModel
 /// The `kind` column of `message_changes`.
 typealias ChangeKind = MessageChange.Kind.Tag
 
-/// A user's reactions in one column: no emoji has a space in it.
-enum ReactionText {
-    static func join(_ emoji: [String]) -> String { emoji.joined(separator: " ") }
-    static func split(_ text: String) -> [String] { Emoji.distinct(text.split(separator: " ").map(String.init)) }
-}
-
 /// Reads events of one conversation, in one transaction.
 struct MessageReader {
     typealias Changes = [ChangeKind: (seq: UInt64, value: ByteBuffer)]
@@ -183,7 +177,10 @@ struct MessageReader {
             for stored in changes.values.sorted(by: { $0.seq < $1.seq }) {
                 try decode(stored.value).kind.apply(to: &state)
             }
-            if let reader, !state.reactions.isEmpty { state.ownReactions = try reactions(of: reader, message.seq) }
+            if let reader, !state.reactions.isEmpty {
+                state.ownReactions = try ReactionRows(db: db, partition: partition, key: key).emoji(
+                    of: reader, to: message.seq)
+            }
         }
         message.state = state == MessageState() ? nil : state
     }
@@ -227,16 +224,6 @@ struct MessageReader {
         return try row.integer(3)
     }
 
-    private func reactions(of user: UserID, _ target: UInt64) throws -> [String] {
-        let table = CheckedTable.reactions
-        let rows = try db.rows(
-            "SELECT \(table.selected(as: "r")) FROM \(table.name) r WHERE conversation = ? AND target = ? AND user = ?",
-            key, target, user)
-        guard let row = try rows.next() else { return [] }
-        try row.check(table, of: partition)
-        return ReactionText.split(try row.text(3))
-    }
-
     /// An event by its seq, and when it was sent.
     private func command(_ seq: UInt64) throws -> (SendCommand, Int64) {
         // Needs a separate statement, because the page's cursor is still open.
@@ -258,15 +245,6 @@ struct MessageReader {
         ["ASC", "DESC"].map { direction in
             LogRow.selectMessages + " AND m.seq BETWEEN ?3 AND ?4 \(condition)ORDER BY m.seq \(direction)"
         }
-    }
-}
-
-extension ReactionChange {
-    /// Version 1.0 stored each spelling of an emoji by itself.
-    fileprivate var qualified: ReactionChange {
-        ReactionChange(
-            users: users.map { UserReactions(user: $0.user, emoji: Emoji.distinct($0.emoji)) },
-            counts: ReactionCount.merged(counts))
     }
 }
 

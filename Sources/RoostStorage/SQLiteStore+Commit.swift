@@ -100,7 +100,7 @@ extension SQLiteStore {
         while let row = try rows.next() {
             if !row.isWhole(keys), let key = try? row.integer(0) { damaged.append(key) }
         }
-        for table in Schema.conversationTables {
+        for table in CheckedTable.ofConversations {
             try db.execute(
                 sql:
                     "DELETE FROM \(table) WHERE conversation IN (SELECT key FROM conversation_keys WHERE partition = ?)",
@@ -110,7 +110,7 @@ extension SQLiteStore {
             }
         }
         for key in damaged { try db.execute(sql: "DELETE FROM conversation_keys WHERE key = ?", arguments: [key]) }
-        for table in Schema.partitionedStateTables {
+        for table in CheckedTable.ofPartitions {
             try db.execute(sql: "DELETE FROM \(table) WHERE partition = ?", arguments: own)
         }
     }

@@ -11,11 +11,11 @@ extension SQLiteStore {
     package func stateDump(_ partition: PartitionID) throws(StoreError) -> [String] {
         try readSnapshot { db in
             var lines: [String] = []
-            for table in Schema.partitionedStateTables {
+            for table in CheckedTable.ofPartitions {
                 let sql = "SELECT * FROM \(table) WHERE partition = ?"
                 lines += try Self.lines(of: table, sql, partition, db)
             }
-            for table in Schema.conversationTables {
+            for table in CheckedTable.ofConversations {
                 let sql = """
                     SELECT k.id, t.* FROM \(table) t JOIN conversation_keys k ON k.key = t.conversation
                     WHERE k.partition = ?
@@ -60,7 +60,7 @@ extension SQLiteStore {
     package func damageState(partition: PartitionID, table: String) throws(StoreError) -> Bool {
         try mappingErrors(directory: directory, writer) {
             try writer.inDatabase { db in
-                let column = Schema.conversationTables.contains(table) ? "conversation" : "partition"
+                let column = CheckedTable.ofConversations.contains(table) ? "conversation" : "partition"
                 let keys = "SELECT key FROM conversation_keys WHERE partition = ?"
                 let wanted = column == "partition" ? "?" : keys
                 try db.execute(

@@ -22,27 +22,6 @@ extension SQLiteStore {
             return try SeqSearch(db, partition, key).last { $0.sentAt < stamp }
         }
     }
-
-    package func reactions(
-        partition: PartitionID, conversation: ConversationID, target: UInt64
-    ) throws(StoreError) -> [UserReactions] {
-        try readSnapshot { db in
-            guard let key = try keys.key(ConversationKey(partition: partition, id: conversation), db) else { return [] }
-            let table = CheckedTable.reactions
-            let rows = try db.rows(
-                """
-                SELECT \(table.selected(as: "r")) FROM \(table.name) r
-                WHERE r.conversation = ? AND r.target = ? ORDER BY r.user
-                """, key, target)
-            var found: [UserReactions] = []
-            while let row = try rows.next() {
-                try row.check(table, of: partition)
-                found.append(
-                    UserReactions(user: UserID(try row.uuid(2)), emoji: ReactionText.split(try row.text(3))))
-            }
-            return found
-        }
-    }
 }
 
 extension SendCommand {

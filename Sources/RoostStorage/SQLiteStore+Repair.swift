@@ -27,9 +27,8 @@ extension SQLiteStore {
         guard distrusted.reason(partition) == nil, let applied = try Self.applied(partition, db),
             index <= UInt64(bitPattern: applied.index)
         else { return false }
-        if let announcement = command.as(FileCommand.self) {
-            let record = try Self.record(of: announcement.file, partition, db)
-            return record?.index != index || record?.stage == .removed
+        if case .other(let command) = command {
+            return try command.isStripped(at: index, in: StateReader(db, partition))
         }
         guard let send = command.sending else { return false }
         let conversation = ConversationKey(partition: partition, id: send.conversation)
@@ -49,15 +48,6 @@ extension SQLiteStore {
         case .edit: return try reader.changes(of: send.change?.target ?? 0)[.edit]?.seq != seq
         default: return false
         }
-    }
-
-    private static func record(of file: FileID, _ partition: PartitionID, _ db: Database) throws -> FileRecord? {
-        let rows = try db.rows(
-            "SELECT \(CheckedTable.files.selected(as: "f")) FROM files f WHERE partition = ? AND id = ?", partition,
-            file)
-        guard let row = try rows.next() else { return nil }
-        try row.check(.files, of: partition)
-        return try row.decoded(2) as FileRecord
     }
 
     /// The highest seq removed by retention.

@@ -7,7 +7,7 @@ import RoostModel
 extension SQLiteStore {
     package func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep {
         try readSnapshot { db in
-            guard let table = CheckedTable(rawValue: place.table) else {
+            guard let table = CheckedTable.all.first(where: { $0.number == place.table }) else {
                 return try Self.scrubLog(after: place, limit, maxBytes, db)
             }
             return try Self.scrub(table, after: place, limit, db)
@@ -96,8 +96,8 @@ extension SQLiteStore {
             guard !row.isWhole(table) else { continue }
             try note(row, of: table, in: &step, db)
         }
-        let following = CheckedTable(rawValue: table.rawValue + 1).map { ScrubPlace(table: $0.rawValue) }
-        step.next = step.rows < limit ? following : ScrubPlace(table: table.rawValue, key: last)
+        let following = CheckedTable.all.first { $0.number > table.number }.map { ScrubPlace(table: $0.number) }
+        step.next = step.rows < limit ? following : ScrubPlace(table: table.number, key: last)
         return step
     }
 

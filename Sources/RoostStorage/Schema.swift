@@ -170,16 +170,4 @@ enum Schema {
         CREATE TABLE stale_names (partition INTEGER PRIMARY KEY, user BLOB NOT NULL);
         INSERT INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0;
         """
-
-    /// The tables with a column `partition` that hold state derived from the log.
-    static let partitionedStateTables = [
-        "applied", "accounts", "names", "devices", "signing_keys", "calls", "ring", "reports", "receipts_hidden",
-        "api_keys", "feeds", "push_setup", "files", "send_orders", "memberships", "quotas", "totals",
-        "stale_names",
-    ]
-    /// The tables with a column `conversation`.
-    static let conversationTables = [
-        "conversations", "members", "cursors", "messages", "message_changes", "reactions", "mentions",
-        "expiring", "message_ids", "push_marks",
-    ]
 }

@@ -10,7 +10,7 @@ package struct ScrubPlace: Sendable, Equatable {
         case blob([UInt8])
     }
 
-    /// 0 is the log, others as `CheckedTable`.
+    /// 0 is the log, others are a `CheckedTable`'s number.
     var table: UInt64
     /// The key of the last row checked. Empty at the start of a table.
     var key: [Key]

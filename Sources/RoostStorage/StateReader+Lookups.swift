@@ -15,7 +15,8 @@ extension StateReader {
         for user in request.accounts {
             let record = try find(user, by: Self.accountLookup) { try $0.decoded(2) as AccountRecord }
             let devices =
-                record == nil ? [] : try all(.devices, db.rows(Self.devicesOfUser, partition, user), Self.device)
+                record == nil
+                ? [] : try all(DeviceRecord.table, db.rows(Self.devicesOfUser, partition, user), DeviceRecord.init)
             found.accounts.append((user, AccountState(record, devices: devices)))
             found.cost += devices.count
         }
@@ -70,10 +71,8 @@ extension StateReader {
                 state.restore(CursorAdvance(user: user, device: device, conversation: id, seq: try row.bits(3)))
             }
             guard user == nil else { return state }
-            try read(Self.pushMarks) { row, user in
-                let target = PushTarget(conversation: id, user: user, device: DeviceID(validated: try row.text(2)))
-                state.merge(
-                    PushMark(target, settled: try row.bits(3), shown: try row.bits(4), cleared: try row.bits(5)))
+            for (kind, part) in Self.deviceRows {
+                try read(part) { row, _ in state.restore(try kind.init(columns: row, in: id)) }
             }
             return state
         }
@@ -98,15 +97,6 @@ extension StateReader {
             conversation.lastMessageAt = try row.integer(try row.bits(6) == 0 ? 3 : 7)
         }
         return conversation
-    }
-
-    static func device(_ row: Row) throws -> DeviceRecord {
-        var record = DeviceRecord(
-            user: UserID(try row.uuid(1)), device: DeviceID(validated: try row.text(2)),
-            startAt: try row.integer(3), createdAt: try row.integer(4), seenAt: try row.integer(5))
-        record.tokens = try row.decodedIfPresent(6) ?? DeviceTokens()
-        record.push = try row.decodedIfPresent(7)
-        return record
     }
 
     /// A row with a damaged id looks absent, and its username would be free to take. A search that such a row has misled
@@ -142,7 +132,7 @@ extension StateReader {
     }
 
     /// A table with rows for a conversation's members.
-    private struct Part {
+    struct Part {
         let table: CheckedTable
         let whole: String
         let ofUser: String
@@ -159,8 +149,10 @@ extension StateReader {
     private static let keyLookup = Lookup(.conversationKeys, column: 2)
     private static let members = Part(.members)
     private static let cursors = Part(.cursors)
-    private static let pushMarks = Part(.pushMarks)
-    private static let devicesOfUser = CheckedTable.devices.select("partition = ? AND user = ? ORDER BY device")
+    static let deviceRows = Features.rows.compactMap { $0 as? any DeviceRow.Type }.map {
+        (kind: $0, part: Part($0.table))
+    }
+    private static let devicesOfUser = DeviceRecord.table.select("partition = ? AND user = ? ORDER BY device")
     private static let membershipsOfUser = CheckedTable.memberships.select("partition = ? AND user = ? ORDER BY id")
     private static let conversationByKey = CheckedTable.conversations.select("conversation = ?")
     private static let newestMessage = CheckedTable.messages.select("conversation = ? ORDER BY seq DESC LIMIT 1")

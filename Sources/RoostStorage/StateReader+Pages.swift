@@ -13,9 +13,9 @@ extension StateReader {
 
     /// Sorted by user and device.
     package func devices(after last: DeviceSighting?, limit: Int) throws -> [DeviceSighting] {
-        let sql = CheckedTable.devices.select("partition = ? AND (user, device) > (?, ?) ORDER BY user, device LIMIT ?")
+        let sql = DeviceRecord.table.select("partition = ? AND (user, device) > (?, ?) ORDER BY user, device LIMIT ?")
         let (user, device) = (last?.user ?? UserID(.zero), last?.device.text ?? "")
-        return try all(.devices, db.rows(sql, partition, user, device, limit)) {
+        return try all(DeviceRecord.table, db.rows(sql, partition, user, device, limit)) {
             DeviceSighting(
                 user: UserID(try $0.uuid(1)), device: DeviceID(validated: try $0.text(2)), seenAt: try $0.integer(5))
         }
@@ -27,20 +27,6 @@ extension StateReader {
     ) {
         let keys = try keys(after: id, limit: limit)
         return (try keys.compactMap { try row(of: $0.id, key: $0.key) }, keys.count < limit ? nil : keys.last?.id)
-    }
-
-    /// Of a page of conversations, those with a message since `stamp` or a notification to take back.
-    package func conversationsToPush(
-        activeSince stamp: Int64, after id: ConversationID?, limit: Int
-    ) throws -> (ids: [ConversationID], next: ConversationID?) {
-        let keys = try keys(after: id, limit: limit)
-        let sql = """
-            SELECT (SELECT sent_at FROM messages WHERE conversation = ?1 ORDER BY seq DESC LIMIT 1) >= ?2 OR EXISTS (
-                SELECT 1 FROM push_marks p CROSS JOIN cursors c USING (conversation, user)
-                WHERE p.conversation = ?1 AND c.device = ?3 AND p.cleared < p.shown AND p.shown <= c.seq)
-            """
-        let found = try keys.filter { try db.firstInteger(sql, $0.key, stamp, DeviceID.reader.text) == 1 }
-        return (found.map(\.id), keys.count < limit ? nil : keys.last?.id)
     }
 
     /// Those of `users` who are members of one of the conversations and have written in it.
@@ -63,7 +49,7 @@ extension StateReader {
             conversations: try keys(after: nil, limit: .max).map(\.id))
     }
 
-    private func keys(after id: ConversationID?, limit: Int) throws -> [(key: Int64, id: ConversationID)] {
+    func keys(after id: ConversationID?, limit: Int) throws -> [(key: Int64, id: ConversationID)] {
         let sql = CheckedTable.conversationKeys.select("partition = ? AND id > coalesce(?, x'') ORDER BY id LIMIT ?")
         return try all(.conversationKeys, db.rows(sql, partition, id, limit)) {
             (try $0.integer(0), ConversationID(try $0.uuid(2)))

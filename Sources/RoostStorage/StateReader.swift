@@ -1,6 +1,6 @@
 import GRDB
 import NIOCore
-internal import RoostChat
+package import RoostChat
 internal import RoostCore
 import RoostModel
 
@@ -18,20 +18,16 @@ package struct StateReader {
     /// What a replica keeps in memory all the time: everything but accounts and conversations.
     func snapshot() throws -> StateSnapshot {
         let applied = try applied()
-        var snapshot = StateSnapshot(
-            appliedIndex: applied.index, files: try files(), pushSetup: try pushSetup(), feeds: try feeds(),
-            sendOrders: try sendOrders(), calls: try calls(), apiKeys: try apiKeys(),
-            signingKeys: try signingKeys(), ring: try ring(),
-            reports: try reports(),
-            hidingReceipts: try partitioned(.receiptsHidden, by: "user") { UserID(try $0.uuid(1)) },
-            lastStamp: applied.stamp)
+        var snapshot = StateSnapshot(appliedIndex: applied.index, lastStamp: applied.stamp)
+        for kind in Self.residentRows { try restore(kind, into: &snapshot.resident) }
+        snapshot.sendOrders = try sendOrders()
         snapshot.totals = try totals()
         for account in try accountsToClean() { snapshot.cleanups[account.user] = account.cleanup }
         return snapshot
     }
 
     package func applied() throws -> (index: UInt64, stamp: Int64) {
-        try partitioned(.applied, by: "partition") { (try $0.bits(1), try $0.integer(2)) }.first ?? (0, 0)
+        try partitioned(.applied) { (try $0.bits(1), try $0.integer(2)) }.first ?? (0, 0)
     }
 
     func totals() throws -> StateTotals {
@@ -51,70 +47,23 @@ package struct StateReader {
         return try all(.accounts, db.rows(sql, partition)) { try $0.decoded(2) }
     }
 
-    private func files() throws -> [FileRecord] {
-        try partitioned(.files, by: "id") { try $0.decoded(2) }
-    }
+    private static let residentRows = Features.rows.compactMap { $0 as? any ResidentRow.Type }
 
-    private func signingKeys() throws -> [SigningKey] {
-        try partitioned(.signingKeys, by: "id") { row in
-            SigningKey(
-                id: try row.text(1), secret: try row.buffer(2), createdAt: try row.integer(3),
-                activeAt: try row.integer(4))
-        }
-    }
-
-    private func apiKeys() throws -> [APIKey] {
-        try partitioned(.apiKeys, by: "partition") { row in
-            var list = try row.buffer(1)
-            do { return try APIKey.decode(list: &list) } catch { throw StoreError.internalError("API keys: \(error)") }
-        }.first ?? []
-    }
-
-    private func calls() throws -> [CallRow] {
-        try partitioned(.calls, by: "node, store, id") { row in
-            guard let answer = CallRow.Answer(code: try row.integer(5)) else {
-                throw StoreError.internalError("a call's answer \(try row.integer(5)) is unknown")
-            }
-            return CallRow(
-                caller: RaftPeer(node: NodeID(try row.text(1)), store: StoreID(try row.bits(2))), id: try row.bits(3),
-                oldest: try row.bits(4), answer: answer, index: try row.bits(6))
-        }
-    }
-
-    private func ring() throws -> Ring? {
-        try partitioned(.ring, by: "partition") { try $0.decoded(1) as Ring }.first
-    }
-
-    private func reports() throws -> [MessageReport] {
-        try partitioned(.reports, by: "reported_at, conversation, seq, reporter") { row in
-            MessageReport(
-                conversation: ConversationID(try row.uuid(1)), seq: try row.bits(2), reporter: UserID(try row.uuid(3)),
-                reason: try row.text(4), reportedAt: try row.integer(5))
-        }
-    }
-
-    private func feeds() throws -> [FeedCursor] {
-        try partitioned(.feeds, by: "name") {
-            FeedCursor(name: try $0.text(1), index: try $0.bits(2), pauseReason: try $0.optionalText(3))
-        }
-    }
-
-    private func pushSetup() throws -> PushSetup? {
-        try partitioned(.pushSetup, by: "partition") { row in
-            PushSetup(in: partition, key: try row.buffer(1), isOn: try row.integer(2) != 0)
-        }.first
+    private func restore<Kind: ResidentRow>(_ kind: Kind.Type, into resident: inout ResidentTables) throws {
+        resident.restore(try partitioned(Kind.table) { try Kind(columns: $0) })
     }
 
     private func sendOrders() throws -> [SendOrderRow] {
-        try partitioned(.sendOrders, by: "id, session") { row in
+        try partitioned(.sendOrders) { row in
             SendOrderRow(
                 session: SessionID(try row.bits(2)), conversation: ConversationID(try row.uuid(1)),
                 run: UInt32(truncatingIfNeeded: try row.integer(3)), counter: try row.bits(4), index: try row.bits(5))
         }
     }
 
-    private func partitioned<T>(_ table: CheckedTable, by order: String, _ decode: (Row) throws -> T) throws -> [T] {
-        try all(table, db.rows(table.select("partition = ? ORDER BY \(order)"), partition), decode)
+    private func partitioned<T>(_ table: CheckedTable, _ decode: (Row) throws -> T) throws -> [T] {
+        let order = table.columns.prefix(table.keyCount).joined(separator: ", ")
+        return try all(table, db.rows(table.select("partition = ? ORDER BY \(order)"), partition), decode)
     }
 
     /// Checks and decodes each row.
@@ -125,6 +74,13 @@ package struct StateReader {
             values.append(try decode(row))
         }
         return values
+    }
+}
+
+extension StateReader: RowLookup {
+    package func row<Kind: PartitionRow>(_ kind: Kind.Type, key: [Cell]) throws -> Kind? {
+        let table = Kind.table
+        return try all(table, db.rows(table.select(table.matchingKey), partition, key)) { try Kind(columns: $0) }.first
     }
 }
 

@@ -13,13 +13,13 @@ extension StateRowWriter {
         switch row.change.kind {
         case .edit:
             try stripText(of: target, in: row.conversation, key, partition)
-            try forget("mentions", "seq", through: target, from: target, key)
+            try forget(.mentions, "seq", through: target, from: target, key)
             try write(mentions: row.mentions, key, seq: target)
         case .delete:
             try stripText(of: target, in: row.conversation, key, partition)
             try forgetChanges(through: target, from: target, key)
         case .reactions(let change):
-            for set in change.users { try write(set, target: target, key) }
+            try ReactionRows(db: db, partition: partition, key: key).write(change.users, to: target)
             stored.kind = .reactions(ReactionChange(users: [], counts: change.counts))
         // Stored in the member's settings.
         case .hide: return
@@ -42,26 +42,18 @@ extension StateRowWriter {
         try strip(SeqRange(after: edit - 1, through: edit), of: conversation, partition)
     }
 
-    private func write(_ set: UserReactions, target: UInt64, _ key: Int64) throws {
-        guard !set.emoji.isEmpty else {
-            return try db.run(
-                "DELETE FROM reactions WHERE conversation = ? AND target = ? AND user = ?", key, target, set.user)
-        }
-        try db.insert(.reactions, key, target, set.user, ReactionText.join(set.emoji))
-    }
-
     /// Deletes the rows that belong to removed messages.
     func forgetChanges(through last: UInt64, from first: UInt64, _ key: Int64) throws {
-        try forget("message_changes", "target", through: last, from: first, key)
-        try forget("reactions", "target", through: last, from: first, key)
-        try forget("mentions", "seq", through: last, from: first, key)
-        try forget("expiring", "seq", through: last, from: first, key)
+        try forget(.messageChanges, "target", through: last, from: first, key)
+        try forget(.reactions, "target", through: last, from: first, key)
+        try forget(.mentions, "seq", through: last, from: first, key)
+        try forget(.expiring, "seq", through: last, from: first, key)
     }
 
     private func forget(
-        _ table: String, _ column: String, through last: UInt64, from first: UInt64, _ key: Int64
+        _ table: CheckedTable, _ column: String, through last: UInt64, from first: UInt64, _ key: Int64
     ) throws {
-        try db.run("DELETE FROM \(table) WHERE conversation = ? AND \(column) BETWEEN ? AND ?", key, first, last)
+        try db.run("DELETE FROM \(table.name) WHERE conversation = ? AND \(column) BETWEEN ? AND ?", key, first, last)
     }
 
     func write(mentions: [UserID], _ key: Int64, seq: UInt64) throws {

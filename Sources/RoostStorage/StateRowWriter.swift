@@ -68,35 +68,29 @@ struct StateRowWriter {
             try strip(range, of: conversation, partition)
             let key = try known(conversation, partition).key
             try forgetChanges(through: range.through ?? range.after, from: range.after + 1, key)
-        case .sendStripped(let index, let hash): try strip(index, hash: hash, partition)
+        case .entryStripped(let index, let hash): try strip(index, hash: hash, partition)
         case .idsForgotten(let conversation, let range): try forgetIDs(range, of: conversation, partition)
-        case .sendOrderExpired(let session, let conversation): try expire(session, conversation, partition)
+        case .sendOrderExpired(let session, let conversation):
+            try db.run(CheckedTable.sendOrders.delete, partition, conversation, session.value)
         case .cursor(let cursor): try write(cursor, partition)
-        case .feed(let cursor): try write(cursor, partition)
         case .member(let conversation, let row): try write(row, of: conversation, partition)
         case .account(let record): try write(record, partition)
-        case .device(let record): try write(record, partition)
-        case .deviceForgotten(let user, let device):
-            try db.run(
-                "DELETE FROM devices WHERE partition = ? AND user = ? AND device = ?", partition, user, device.text)
-        case .pushSetup(let setup): try write(setup, partition)
-        case .pushMark(let mark): try write(mark, partition)
         case .cursorsDropped(let devices): try dropCursors(of: devices, partition)
         case .quota(let user, let quota): try db.insert(.quotas, partition, user, quota.conversations, quota.members)
-        case .signingKey(let key): try write(key, partition)
-        case .signingKeyRemoved(let id):
-            try db.run("DELETE FROM signing_keys WHERE partition = ? AND id = ?", partition, id)
-        case .apiKeys(let keys): try write(keys, partition)
-        case .call(let row): try write(row, partition)
-        case .callForgotten(let caller, let id): try forget(id, of: caller, partition)
-        case .file(let record): try write(record, partition)
-        case .fileForgotten(let file): try forget(file, partition)
-        case .announcementStripped(let index): try strip(index, hash: 0, partition)
-        case .ring(let ring): try db.insert(.ring, partition, ring.encoded)
-        case .report(let report): try write(report, partition)
-        case .reportClosed(let report): try remove(report, partition)
-        case .receiptsHidden(let user, let isHidden): try write(receiptsOf: user, isHidden, partition)
+        case .row(let change): try write(change, partition)
         }
+    }
+
+    private mutating func write(_ change: RowChange, _ partition: PartitionID) throws {
+        let table = change.table
+        var key = change.row.keyCells
+        if table.isByConversation, case .uuid(let id)? = key.first {
+            key[0] = .integer(try known(ConversationID(id), partition).key)
+        } else {
+            key.insert(.integer(Int64(partition.value)), at: 0)
+        }
+        if change.isDeletion { return try db.run(table.delete, key) }
+        try db.insert(table, key, change.row.valueCells)
     }
 
     private mutating func write(_ row: MessageRow, _ partition: PartitionID) throws {
@@ -148,14 +142,6 @@ struct StateRowWriter {
         try insertSendOrder.run()
     }
 
-    private mutating func expire(
-        _ session: SessionID, _ conversation: ConversationID, _ partition: PartitionID
-    ) throws {
-        try db.run(
-            "DELETE FROM send_orders WHERE partition = ? AND id = ? AND session = ?", partition, conversation,
-            session.value)
-    }
-
     private mutating func write(_ cursor: CursorAdvance, _ partition: PartitionID) throws {
         let key = try known(cursor.conversation, partition).key
         try db.insert(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
@@ -178,40 +164,17 @@ struct StateRowWriter {
         try SearchKey.write(record, partition, db)
     }
 
-    private func write(_ record: DeviceRecord, _ partition: PartitionID) throws {
-        try db.insert(
-            .devices, partition, record.user, record.device.text, record.startAt, record.createdAt, record.seenAt,
-            record.tokens.isEmpty ? nil : record.tokens.encoded, record.push?.encoded ?? ByteBuffer())
-    }
-
-    private func write(_ row: CallRow, _ partition: PartitionID) throws {
-        try db.insert(
-            .calls, partition, row.caller.node.name, row.caller.store.value, row.id, row.oldest, row.answer.code,
-            row.index)
-    }
-
-    private func write(_ key: SigningKey, _ partition: PartitionID) throws {
-        try db.insert(.signingKeys, partition, key.id, key.secret, key.createdAt, key.activeAt)
-    }
-}
-
-extension StateRowWriter {
-    private func write(_ keys: [APIKey], _ partition: PartitionID) throws {
-        try db.insert(.apiKeys, partition, APIKey.encode(list: keys))
-    }
-
-    private func write(receiptsOf user: UserID, _ isHidden: Bool, _ partition: PartitionID) throws {
-        if isHidden { return try db.insert(.receiptsHidden, partition, user) }
-        try db.run("DELETE FROM receipts_hidden WHERE partition = ? AND user = ?", partition, user)
-    }
-
-    private func write(_ cursor: FeedCursor, _ partition: PartitionID) throws {
-        try db.insert(.feeds, partition, cursor.name, cursor.index, cursor.pauseReason)
-    }
-
-    private func write(_ report: MessageReport, _ partition: PartitionID) throws {
-        try db.insert(
-            .reports, partition, report.conversation, report.seq, report.reporter, report.reason, report.reportedAt)
+    private func dropCursors(of devices: [UserID: [DeviceID]], _ partition: PartitionID) throws {
+        for table in [.cursors] + StateReader.deviceRows.map({ $0.kind.table }) {
+            let sql = """
+                DELETE FROM \(table.name) WHERE user = ?2 AND device = ?3 AND conversation IN (
+                    SELECT k.key FROM memberships m CROSS JOIN conversation_keys k USING (partition, id)
+                    WHERE m.partition = ?1 AND m.user = ?2)
+                """
+            for (user, own) in devices {
+                for device in own { try db.run(sql, partition, user, device.text) }
+            }
+        }
     }
 
     /// The conversation's key, made if there is none.

@@ -62,7 +62,7 @@ import Testing
         copy.index = 4
         // The entry and what becomes of it in one batch, and the same again, as when the log is applied anew; of no entry.
         for written in [[copy], []] {
-            let strip = [StateChange.sendStripped(index: 4, hash: 77), .sendStripped(index: 9, hash: 1)]
+            let strip = [StateChange.entryStripped(index: 4, hash: 77), .entryStripped(index: 9, hash: 1)]
             try store.commit([PartitionWrite(partition: Self.partition, entries: written, changes: strip)])
             let read = try store.entries(partition: Self.partition, from: 1, through: 4, maxBytes: .max)
             #expect(read.prefix(3) == entries.prefix(3) && read.map(\.index) == [1, 2, 3, 4])

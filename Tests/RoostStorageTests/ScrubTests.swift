@@ -1,9 +1,10 @@
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostStorage
 import Testing
+
+@testable import RoostChat
 
 /// Every row is read once, and every damaged one is told.
 @Suite struct ScrubTests {
@@ -28,9 +29,9 @@ import Testing
                 .sendOrder(SendOrderRow(session: SessionID(1), conversation: id, run: 1, counter: 1, index: 1)),
                 .account(
                     AccountRecord(user: user(1), username: "u", passwordHash: "h", role: .user, createdAt: 0)),
-                .device(DeviceRecord(user: user(1), device: device("d"), startAt: 0, createdAt: 0)),
-                .signingKey(SigningKey(id: "k", secret: ByteBuffer(string: "s"), createdAt: 1)),
-                .call(
+                .write(DeviceRecord(user: user(1), device: device("d"), startAt: 0, createdAt: 0)),
+                .write(SigningKey(id: "k", secret: ByteBuffer(string: "s"), createdAt: 1)),
+                .write(
                     CallRow(
                         caller: RaftPeer(node: "node-1", store: StoreID(1)), id: 1, oldest: 1, answer: .done, index: 1)),
             ]

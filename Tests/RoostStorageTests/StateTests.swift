@@ -1,9 +1,10 @@
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostStorage
 import Testing
+
+@testable import RoostChat
 
 @Suite struct StateTests {
     let store: SQLiteStore
@@ -67,25 +68,26 @@ import Testing
             PartitionWrite(
                 partition: 4,
                 changes: [
-                    .account(account), .device(phone), .signingKey(key), .conversation(row(conversation(1), name: "n")),
+                    .account(account), .write(phone), .write(key), .conversation(row(conversation(1), name: "n")),
                     .conversation(row(conversation(2))), .member(conversation: conversation(1), owner),
                     .member(conversation: conversation(1), former), .cursor(cursor), .sendOrder(order),
-                    .report(report), .apiKeys([apiKey]),
-                ] + calls.map { .call($0) }, appliedIndex: 8, lastStamp: 99)
+                    .write(report), .write(APIKeyList(keys: [apiKey])),
+                ] + calls.map { .write($0) }, appliedIndex: 8, lastStamp: 99)
         ])
         let state = try store.wholeState(4)
         #expect(state.appliedIndex == 8)
         #expect(state.lastStamp == 99)
         #expect(state.accounts == [account])
         #expect(state.devices == [phone])
-        #expect(state.signingKeys == [key] && state.apiKeys == [apiKey])
+        #expect(state.resident[SigningKey.self].rows == [key])
+        #expect(state.resident[APIKeyList.self].rows.map(\.keys) == [[apiKey]])
         #expect(state.conversations == [row(conversation(1), name: "n"), row(conversation(2))])
         #expect(state.members.map(\.conversation) == [conversation(1), conversation(1)])
         #expect(state.members.map(\.member) == [owner, former])
         #expect(state.cursors == [cursor])
-        #expect(state.reports == [report])
+        #expect(state.resident[MessageReport.self].rows == [report])
         #expect(state.sendOrders == [order])
-        #expect(state.calls == calls)
+        #expect(state.resident[CallRow.self].rows == calls)
         let other = try store.wholeState(5)
         #expect(other.conversations.isEmpty && other.accounts.isEmpty && other.appliedIndex == 0)
     }

@@ -1,5 +1,10 @@
+import GRDB
+import NIOCore
+import RoostCore
+import RoostModel
 import Testing
 
+@testable import RoostChat
 @testable import RoostStorage
 
 @Suite struct TableTests {
@@ -13,7 +18,59 @@ import Testing
             25: "receipts_hidden", 26: "files", 27: "push_setup", 28: "send_orders", 29: "memberships",
             30: "quotas", 31: "totals",
         ]
-        #expect(CheckedTable.allCases.count == frozen.count)
-        for table in CheckedTable.allCases { #expect(frozen[table.rawValue] == table.name) }
+        #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
+        for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
+    }
+
+    /// A table that no feature lists would be neither scrubbed nor emptied for a rebuild.
+    @Test func theMigrationsCreateWhatIsDeclared() throws {
+        let database = try DatabaseQueue()
+        try Schema.prepare(database)
+        try database.read { db in
+            let sql = "SELECT t.name FROM sqlite_master t, pragma_table_info(t.name) c WHERE c.name = 'crc'"
+            #expect(try String.fetchSet(db, sql: sql) == Set(CheckedTable.all.map(\.name) + ["log"]))
+            for table in CheckedTable.all {
+                #expect(try db.columns(in: table.name).map(\.name) == table.columns + ["crc"])
+                #expect(try db.primaryKey(table.name).columns == Array(table.columns.prefix(table.keyCount)))
+            }
+        }
+    }
+
+    private static let samples: [any TableRow] = [
+        Ring(version: 3, members: [RingMember(node: "a", host: "h", peerPort: 1, clientPort: 2, adminPort: 3)]),
+        CallRow(caller: RaftPeer(node: "a", store: StoreID(.max)), id: 2, oldest: 1, answer: .done, index: 4),
+        ReceiptsHidden(user: user(1)),
+        DeviceRecord(user: user(1), device: device("d"), startAt: 1, createdAt: 2, seenAt: 3),
+        FileRecord(id: FileID(.zero), owner: user(1), size: 1, index: 2, createdAt: 3, chargedUntil: 4),
+        SigningKey(id: "k", secret: ByteBuffer(string: "s"), createdAt: 1, activeAt: 2),
+        APIKeyList(keys: [APIKey(id: .zero, name: "n", scope: .read, hash: ByteBuffer(string: "h"), createdAt: 1)]),
+        PushSetup(in: 4, key: ByteBuffer(string: "k"), isOn: true),
+        PushMark(.init(conversation: conversation(1), user: user(1), device: device("d")), settled: 3, shown: 2),
+        MessageReport(conversation: conversation(1), seq: 1, reporter: user(2), reason: "r", reportedAt: 2),
+        FeedCursor(name: "f", index: .max, pauseReason: "p"),
+    ]
+
+    @Test func everyListedRowIsWrittenReadAndDeleted() throws {
+        #expect(Self.samples.map { type(of: $0).table } == Features.rows.map { $0.table })
+        let store = try SQLiteStore(inMemory: .init())
+        let group = ConversationRow(
+            id: conversation(1), type: .group, name: nil, createdAt: 1, creator: user(1), parametersHash: 0, lastSeq: 0,
+            lastSentAt: 0)
+        func commit(_ change: StateChange) throws { try store.commit([.init(partition: 4, changes: [change])]) }
+        func found<Kind: PartitionRow>(_ row: Kind) throws -> [any TableRow] {
+            try store.readState(of: 4) { try $0.row(Kind.self, key: row.keyCells) }.map { [$0] } ?? []
+        }
+        func stored(like row: any TableRow) throws -> [any TableRow] {
+            guard let row = row as? any PartitionRow else { return try store.wholeState(4).deviceRows }
+            return try found(row)
+        }
+        try commit(.conversation(group))
+        for row in Self.samples {
+            try commit(.write(row))
+            let isBack = try stored(like: row).map { $0.equals(row) }
+            #expect(isBack == [true], "\(row)")
+            try commit(.delete(row))
+            #expect(try stored(like: row).isEmpty, "\(row)")
+        }
     }
 }

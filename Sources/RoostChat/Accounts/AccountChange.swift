@@ -83,13 +83,71 @@ package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRec
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.changeAccount(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard var record = state[user: user].record else { return .rejected(.unknownUser) }
+        switch change {
+        case .deleted, .cleanedUp, .disabled(true): break
+        default: if record.isDeleted { return .rejected(.unknownUser) }
+        }
+        let former = record
+        switch change {
+        case .disabled(let disabled):
+            // Otherwise the tokens would work again when the account is enabled.
+            if disabled, !record.disabled {
+                record.dateRevocations(state.lastStamp)
+                record.revocations.revokeAll()
+            }
+            record.disabled = disabled
+            // Repeat this for a disabled account, in case a node missed the first notice.
+            if disabled { output.revoked.append(user) }
+        case .hidesLastSeen(let hides): record.hidesLastSeen = hides
+        case .hidesReceipts(let hides): record.hidesReceipts = hides
+        case .reachability(let reachability): record.reachability = reachability
+        case .profile(let change):
+            if let name = change.name { record.profile.name = name }
+            if let avatar = change.avatar { record.profile.avatar = avatar }
+            if let meta = change.meta { record.profile.meta = meta }
+            guard state.limits.allow(record.profile) else { return .rejected(.invalid) }
+        case .passwordHash(let hash, let expected):
+            guard expected == nil || expected == record.passwordHash else { return .rejected(.tokenRevoked) }
+            record.passwordHash = hash
+            record.revocations.revokeAll()
+            output.tokensRevoked.append(UserRevocations(user: user, revocations: record.revocations))
+        case .block(let other):
+            guard other != user else { return .rejected(.invalid) }
+            let place = record.blocked.lowerBound { $0 < other }
+            if place < record.blocked.count, record.blocked[place] == other { return .done }
+            guard record.blocked.count < state.limits.blockedUsers else { return .rejected(.limitExceeded) }
+            record.blocked.insert(other, at: place)
+        case .unblock(let other): record.blocked.removeAll { $0 == other }
+        case .cleanedUp: record.cleanup = nil
+        case .deleted(let cleanup):
+            record.cleanup = record.cleanup ?? cleanup
+            record.dateRevocations(state.lastStamp)
+            if !record.disabled { record.revocations.revokeAll() }
+            record.disabled = true
+            record.isDeleted = true
+            // No password matches an empty hash.
+            record.passwordHash = ""
+            record.profile = UserProfile()
+            record.blocked = []
+            record.reachability = .nobody
+            output.revoked.append(user)
+        }
+        // All devices are signed out.
+        if record.revocations.floor > former.revocations.floor {
+            state.changeDevices(of: user, into: &output) { $0.signOut() }
+        }
+        guard record != former else { return .done }
+        state[user: user].record = record
+        state.cleanups[user] = record.cleanup
+        if Person(record) != Person(former) { output.profiles.append(Person(record)) }
+        output.changes.append(.account(record))
+        return .done
     }
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.refusal(ofUnknown: user)
+        state.account(user) == nil ? .rejected(.unknownUser) : nil
     }
 }
 

@@ -6,4 +6,5 @@ enum AccountsFeature: Feature {
         AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, ContactsRead.self,
         LeftoversRead.self,
     ]
+    static let tables: [CheckedTable] = [.accounts, .names]
 }

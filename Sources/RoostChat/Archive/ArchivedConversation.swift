@@ -37,9 +37,19 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
         FieldList({ ($0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.creator, $0.members) }, Self.init)
     }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.importConversation(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard isDirect == id.isDerived else { return .rejected(.invalid) }
+        let row = ConversationRow(
+            id: id, type: type, name: name, avatar: avatar, ttl: ttl,
+            createdAt: createdAt, creator: creator, parametersHash: 0, lastSeq: 0, lastSentAt: 0)
+        let position = state.position(of: id) ?? state.add(row)
+        guard state.conversations[position].type == type else { return .rejected(.conflict) }
+        output.changes.append(.conversation(state.conversations[position].row))
+        output.changes.append(.quota(creator, state[quotaOf: creator]))
+        for member in members where !state.conversations[position].members.isCurrentOrFormer(member.user) {
+            state.admit(member, at: position, into: &output)
+        }
+        return .done
     }
 }
 

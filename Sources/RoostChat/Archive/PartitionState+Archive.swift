@@ -19,22 +19,7 @@ extension PartitionState {
             ttl: conversation.ttl, createdAt: conversation.createdAt, creator: conversation.creator, members: members)
     }
 
-    mutating func importConversation(_ given: ArchivedConversation, into output: inout ApplyOutput) -> CommandResult {
-        guard given.isDirect == given.id.isDerived else { return .rejected(.invalid) }
-        let row = ConversationRow(
-            id: given.id, type: given.type, name: given.name, avatar: given.avatar, ttl: given.ttl,
-            createdAt: given.createdAt, creator: given.creator, parametersHash: 0, lastSeq: 0, lastSentAt: 0)
-        let position = position(of: given.id) ?? add(row)
-        guard conversations[position].type == given.type else { return .rejected(.conflict) }
-        output.changes.append(.conversation(conversations[position].row))
-        output.changes.append(.quota(given.creator, self[quotaOf: given.creator]))
-        for member in given.members where !conversations[position].members.isCurrentOrFormer(member.user) {
-            admit(member, at: position, into: &output)
-        }
-        return .done
-    }
-
-    private mutating func admit(_ member: ArchivedMember, at position: Int, into output: inout ApplyOutput) {
+    mutating func admit(_ member: ArchivedMember, at position: Int, into output: inout ApplyOutput) {
         guard !member.memberships.isEmpty else { return }
         let (user, id, last) = (member.user, conversations[position].id, conversations[position].lastSeq)
         let role = member.role == .owner && conversations[position].members.hasOwner ? .admin : member.role

@@ -49,23 +49,20 @@ extension RingChange: StoredCommand {
         }
     }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.changeRing(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        guard case .changed(let next)? = state.ring?.changed(by: self) else { return .rejected(.unavailable) }
+        return next.adopt(in: &state, into: &output)
     }
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.answer(toChanging: self)
-    }
-}
-
-extension Ring: StoredCommand {
-    package static let tag = CommandTag(16, "foundRing")
-    package var home: HomePartition { .first }
-
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.foundRing(self, into: &output)
+        guard state.partition == 0 else { return .rejected(.invalid) }
+        guard let ring = state.ring else { return nil }
+        return switch ring.changed(by: self) {
+        case .same: .done
+        case .refused(let rejection): .rejected(rejection)
+        case .changed: nil
+        }
     }
 }
 

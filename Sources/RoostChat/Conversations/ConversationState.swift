@@ -19,7 +19,7 @@ package struct ConversationState: Sendable, Cacheable {
     var retention: ConversationRetention
     var members = MemberTable()
     var cursors = CursorTable()
-    var pushMarks: [UserID: [PushMark]] = [:]
+    var deviceRows = DeviceRows()
 
     package init(_ row: ConversationRow) {
         id = row.id
@@ -43,18 +43,7 @@ package struct ConversationState: Sendable, Cacheable {
         _ = cursors.advance(user: cursor.user, device: cursor.device, to: cursor.seq)
     }
 
-    /// Returns the mark as it is now.
-    @discardableResult
-    package mutating func merge(_ mark: PushMark) -> PushMark {
-        let merged = pushMark(mark.target).merged(with: mark)
-        pushMarks[mark.target.user, default: []].removeAll { $0.target == mark.target }
-        pushMarks[mark.target.user]?.append(merged)
-        return merged
-    }
-
-    func pushMark(_ target: PushTarget) -> PushMark {
-        pushMarks[target.user]?.first { $0.target == target } ?? PushMark(target)
-    }
+    package mutating func restore(_ row: any DeviceRow) { deviceRows.set(row) }
 
     /// Former members count too.
     func hasMember(among devices: [UserID: [DeviceID]]) -> Bool {
@@ -62,18 +51,18 @@ package struct ConversationState: Sendable, Cacheable {
             ? members.everyone.contains { devices[$0] != nil } : devices.keys.contains(where: members.isCurrentOrFormer)
     }
 
-    /// Removes their push marks too.
+    /// Removes their `DeviceRow`s too.
     mutating func dropCursors(of devices: [UserID: [DeviceID]]) {
         guard hasMember(among: devices) else { return }
         for (user, own) in devices {
             for device in own {
                 _ = cursors.remove(user: user, device: device)
-                pushMarks[user]?.removeAll { $0.target.device == device }
+                deviceRows.remove(user: user, device: device)
             }
         }
     }
 
-    /// Without push marks, and without the other members and their cursors.
+    /// Without `DeviceRow`s, and without the other members and their cursors.
     func view(for user: UserID) -> ConversationState {
         var view = ConversationState(row)
         if let member = members.row(of: user) { view.restore(member) }
@@ -83,7 +72,7 @@ package struct ConversationState: Sendable, Cacheable {
 
     var heapBytes: Int {
         let texts = (name?.heapBytes ?? 0) + (avatar?.heapBytes ?? 0)
-        return texts + members.heapBytes + cursors.slots.count * 80 + pushMarks.count * 320
+        return texts + members.heapBytes + cursors.slots.count * 80 + deviceRows.heapBytes
     }
 
     var row: ConversationRow {

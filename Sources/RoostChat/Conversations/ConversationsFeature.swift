@@ -7,4 +7,5 @@ enum ConversationsFeature: Feature {
         ConversationRead.self, FormerMemberRead.self, ConversationsRead.self, ConversationListRead.self,
         ConversationCountRead.self, MembersRead.self,
     ]
+    static let tables: [CheckedTable] = [.conversations, .members, .memberships, .quotas]
 }

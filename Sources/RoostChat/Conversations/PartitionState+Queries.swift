@@ -14,9 +14,6 @@ extension PartitionState {
         }
     }
 
-    /// Sorted by id.
-    package var signingKeys: [SigningKey] { keys }
-
     /// Conversations that the user is or was in.
     package func conversationCount(of user: UserID) -> Int { views(of: user).count }
 

@@ -39,10 +39,13 @@ package struct AdvanceCursorsCommand: Sendable, Equatable, StoredCommand, WireRe
     package var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.cursors }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         state.advanceCursors(cursors, into: &output)
         output.hasReceipts = true
         return .done
     }
+}
+
+extension CheckedTable {
+    package static let cursors = CheckedTable(11, "cursors", key: ["conversation", "user", "device"], values: ["seq"])
 }

@@ -2,53 +2,6 @@ internal import NIOCore
 package import RoostCore
 internal import RoostModel
 
-package struct DeviceRecord: Sendable, Equatable, WireRecord {
-    package var user: UserID
-    package var device: DeviceID
-    package var startAt: Int64
-    /// Microseconds since 1970, by the log.
-    package var createdAt: Int64
-    /// When it last appeared or had a session, as far as the log tells; microseconds since 1970, by the log.
-    package var seenAt: Int64
-    /// Known to the replicas of the user's partition only: not on the wire.
-    package var tokens: DeviceTokens
-    /// Not on the wire either.
-    package var push: PushSubscription?
-    /// `seenAt` is `createdAt` where it is not given.
-    package init(
-        user: UserID, device: DeviceID, startAt: Int64, createdAt: Int64, seenAt: Int64? = nil,
-        tokens: DeviceTokens = .init()
-    ) {
-        self.user = user
-        self.device = device
-        self.startAt = startAt
-        self.createdAt = createdAt
-        self.seenAt = seenAt ?? createdAt
-        self.tokens = tokens
-    }
-
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.user, $0.device, $0.startAt, $0.createdAt, $0.seenAt) }) {
-            Self(user: $0, device: $1, startAt: $2, createdAt: $3, seenAt: $4)
-        }
-    }
-}
-
-/// A device as it was last seen.
-package struct DeviceSighting: Sendable, Equatable, WireRecord {
-    package var user: UserID
-    package var device: DeviceID
-    /// In microseconds since 1970. `forgetDevices` keeps a device seen after this; `Int64.max` always removes it.
-    package var seenAt: Int64
-    package init(user: UserID, device: DeviceID, seenAt: Int64) {
-        self.user = user
-        self.device = device
-        self.seenAt = seenAt
-    }
-
-    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.seenAt) }, Self.init) }
-}
-
 /// Records a new device, or a new token for a known one.
 package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
@@ -71,13 +24,43 @@ package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRe
         FieldList({ ($0.user, $0.device, $0.startAt, $0.token) }, Self.init)
     }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.registerDevice(self, at: stamp, into: &output)
+    /// A known device keeps its start time and is marked as seen. At the limit, an expired device makes room.
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let refusal = earlyAnswer(in: state, at: stamp) { return refusal }
+        if let position = state.place(of: device, of: user) {
+            state.see(position, of: user, token, at: stamp, into: &output)
+            return .done
+        }
+        var record = DeviceRecord(user: user, device: device, startAt: startAt, createdAt: stamp)
+        if let token { _ = record.tokens.note(token, now: stamp / 1_000_000) }
+        if state.devices(of: user).count >= state.limits.devicesPerUser, let oldest = expired(in: state, at: stamp) {
+            state.forget(oldest, of: user, into: &output)
+        }
+        let position = state[user: user].devices.lowerBound { $0.device < device }
+        state[user: user].devices.insert(record, at: position)
+        output.changes.append(.write(record))
+        return .done
     }
 
+    /// Nil if the registration is allowed.
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.refusal(ofRegistering: self, at: now)
+        guard let account = state[user: user].record else { return .rejected(.unknownUser) }
+        if account.disabled { return .rejected(.accountDisabled) }
+        if let token, !account.revocations.permits(token, on: device) {
+            return .rejected(.tokenRevoked)
+        }
+        let devices = state[user: user].devices
+        if devices.count < state.limits.devicesPerUser || state.place(of: device, of: user) != nil { return nil }
+        return expired(in: state, at: now) == nil ? .rejected(.limitExceeded) : nil
+    }
+
+    /// The index of the least recently seen device, if it has expired.
+    private func expired(in state: PartitionState, at stamp: Int64) -> Int? {
+        let devices = state.devices(of: user)
+        guard let oldest = devices.indices.min(by: { devices[$0].seenAt < devices[$1].seenAt }),
+            stamp &- devices[oldest].seenAt > state.limits.deviceExpiry
+        else { return nil }
+        return oldest
     }
 }
 
@@ -90,9 +73,11 @@ package struct SeeDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord
     package var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.seeDevices(devices, at: stamp, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for sighting in devices {
+            guard let position = state.place(of: sighting.device, of: sighting.user) else { continue }
+            state.see(position, of: sighting.user, at: stamp, into: &output)
+        }
         return .done
     }
 }
@@ -106,9 +91,13 @@ package struct ForgetDevicesCommand: Sendable, Equatable, StoredCommand, WireRec
     package var home: HomePartition { devices.first.map { .of($0.user) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.forgetDevices(devices, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for sighting in devices {
+            guard let position = state.place(of: sighting.device, of: sighting.user),
+                state.devices(of: sighting.user)[position].seenAt <= sighting.seenAt
+            else { continue }
+            state.forget(position, of: sighting.user, into: &output)
+        }
         return .done
     }
 }
@@ -123,8 +112,7 @@ package struct DropCursorsCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         state.dropCursors(of: devices, into: &output)
         return .done
     }

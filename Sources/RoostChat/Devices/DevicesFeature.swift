@@ -5,4 +5,5 @@ enum DevicesFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         DevicesRead.self, KnownDevicesRead.self, LastSeenRead.self, SessionRead.self,
     ]
+    static let rows: [any TableRow.Type] = [DeviceRecord.self]
 }

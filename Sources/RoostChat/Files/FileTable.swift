@@ -1,27 +1,27 @@
 package import RoostModel
 
 /// The files of one partition, and how much of their daily allowance their owners have used.
-package struct FileTable: Sendable {
+package struct FileTable: TableContents {
     /// Sorted by id. Ids begin with the time, so new ones go to the end.
-    package private(set) var records: [FileRecord]
+    package private(set) var rows: [FileRecord]
     /// A token bucket per user: the time at which it is full again.
     private var chargedUntil: [UserID: Int64]
 
-    init(_ records: [FileRecord] = []) {
-        self.records = records.sorted { $0.id < $1.id }
-        chargedUntil = Dictionary(records.map { ($0.owner, $0.chargedUntil) }, uniquingKeysWith: max)
+    package init(_ rows: [FileRecord]) {
+        self.rows = rows.sorted { $0.id < $1.id }
+        chargedUntil = Dictionary(rows.map { ($0.owner, $0.chargedUntil) }, uniquingKeysWith: max)
     }
 
-    package subscript(id: FileID) -> FileRecord? { position(of: id).map { records[$0] } }
+    package subscript(id: FileID) -> FileRecord? { position(of: id).map { rows[$0] } }
 
     package func page(after id: FileID?, limit: Int) -> [FileRecord] {
-        let first = id.map { id in records.lowerBound { $0.id <= id } } ?? 0
-        return Array(records[first...].prefix(limit))
+        let first = id.map { id in rows.lowerBound { $0.id <= id } } ?? 0
+        return Array(rows[first...].prefix(limit))
     }
 
     private func position(of id: FileID) -> Int? {
-        let position = records.lowerBound { $0.id < id }
-        return position < records.count && records[position].id == id ? position : nil
+        let position = rows.lowerBound { $0.id < id }
+        return position < rows.count && rows[position].id == id ? position : nil
     }
 
     /// Why the command would be refused at `now`; nil if it would not.
@@ -58,11 +58,11 @@ package struct FileTable: Sendable {
                     id: command.file, owner: owner, size: attachment.size, index: index, createdAt: now,
                     chargedUntil: max(chargedUntil[owner] ?? 0, now) &+ cost)
                 chargedUntil[owner] = record.chargedUntil
-                records.insert(record, at: records.lowerBound { $0.id < record.id })
-                output.changes.append(.file(record))
+                rows.insert(record, at: rows.lowerBound { $0.id < record.id })
+                output.changes.append(.write(record))
             } else {
                 // No record points to this entry, so no removal would ever strip it.
-                output.changes.append(.announcementStripped(index: index))
+                output.changes.append(.entryStripped(index: index, hash: 0))
             }
         } else if refusal == nil, let position {
             take(command.step, position, at: now, into: &output)
@@ -73,7 +73,7 @@ package struct FileTable: Sendable {
     private mutating func take(
         _ step: FileCommand.Step, _ position: Int, at now: Int64, into output: inout ApplyOutput
     ) {
-        var record = records[position]
+        var record = rows[position]
         switch step {
         case .receive(let digest) where record.stage == .announced:
             (record.stage, record.digest) = (.received, digest)
@@ -87,18 +87,23 @@ package struct FileTable: Sendable {
             record.uses.removeAll(where: uses.contains)
             if record.uses.isEmpty {
                 record.stage = .removed
-                output.changes.append(.announcementStripped(index: record.index))
+                output.changes.append(.entryStripped(index: record.index, hash: 0))
             }
         // The bucket is restored from the records, so one that still counts must stay.
         case .forget where record.stage == .removed && record.chargedUntil <= now:
-            records.remove(at: position)
+            rows.remove(at: position)
             if chargedUntil[record.owner, default: 0] <= now { chargedUntil[record.owner] = nil }
-            return output.changes.append(.fileForgotten(record.id))
+            return output.changes.append(.delete(record))
         case .announce, .receive, .release, .forget: return
         }
-        records[position] = record
-        output.changes.append(.file(record))
+        rows[position] = record
+        output.changes.append(.write(record))
     }
+}
+
+extension PartitionState {
+    package var files: FileTable { resident[FileRecord.self] }
+    package var storedFiles: [FileID] { files.rows.filter { $0.stage == .stored }.map(\.id) }
 }
 
 extension FileUse {

@@ -3,4 +3,5 @@ enum FilesFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         FileRead.self, FilesRead.self, FileUsesRead.self, FileCopyRead.self, FileBlockRead.self,
     ]
+    static let rows: [any TableRow.Type] = [FileRecord.self]
 }

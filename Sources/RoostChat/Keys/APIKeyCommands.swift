@@ -40,15 +40,6 @@ package struct APIKey: Sendable, Equatable, WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.id, $0.name, $0.scope, $0.hash, $0.createdAt, $0.expiresAt) }, Self.init)
     }
-
-    /// The list as the tables have it.
-    package static func encode(list: [APIKey]) -> ByteBuffer {
-        var buffer = ByteBuffer()
-        list.encode(into: &buffer)
-        return buffer
-    }
-
-    package static func decode(list: inout ByteBuffer) throws(PeerCodecError) -> [APIKey] { try list.readWhole() }
 }
 
 extension APIKey.Scope: WireTag {}
@@ -71,8 +62,37 @@ package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRec
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ ($0.added, $0.ended, $0.graceSeconds) }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.changeAPIKeys(self, at: stamp, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard state.partition == 0 else { return .rejected(.invalid) }
+        var keys = state.apiKeys
+        if let ended {
+            guard let index = keys.firstIndex(where: { $0.id == ended }) else { return .rejected(.unknownKey) }
+            keys[index].expiresAt = min(keys[index].expiresAt ?? .max, stamp &+ Int64(graceSeconds) * 1_000_000)
+        }
+        if let added { keys.append(added) }
+        keys.removeAll { !$0.isValid(at: stamp) }
+        guard keys.count <= APIKey.capacity else { return .rejected(.limitExceeded) }
+        state.resident[APIKeyList.self].write(APIKeyList(keys: keys), into: &output)
+        return .done
     }
+}
+
+/// All of them in one row: they are few, and change rarely.
+struct APIKeyList: SortedRow, WireRecord, BinaryCodable {
+    var keys: [APIKey]
+
+    static let table = CheckedTable(7, "api_keys", key: ["partition"], values: ["list"])
+    static var fields: some WireFields<Self> { FieldList({ $0.keys }, Self.init(keys:)) }
+    var keyCells: [Cell] { [] }
+    var valueCells: [Cell] { [.blob(encoded)] }
+    func precedes(_ other: Self) -> Bool { false }
+}
+
+extension APIKeyList {
+    init(columns row: some StoredColumns) throws { self = try row.decoded(1) }
+}
+
+extension PartitionState {
+    /// Of partition 0; the oldest first.
+    package var apiKeys: [APIKey] { resident[APIKeyList.self].rows.first?.keys ?? [] }
 }

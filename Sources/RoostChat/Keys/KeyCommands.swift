@@ -30,6 +30,24 @@ extension SigningKey {
     }
 }
 
+extension SigningKey: SortedRow {
+    package static let table = CheckedTable(
+        6, "signing_keys", key: ["partition", "id"], values: ["secret", "created_at", "active_at"])
+
+    package var keyCells: [Cell] { [.text(id)] }
+    package var valueCells: [Cell] { [.blob(secret), .integer(createdAt), .integer(activeAt)] }
+    package func precedes(_ other: Self) -> Bool { id < other.id }
+
+    package init(columns row: some StoredColumns) throws {
+        try self.init(id: row.text(1), secret: row.buffer(2), createdAt: row.integer(3), activeAt: row.integer(4))
+    }
+}
+
+extension PartitionState {
+    /// Sorted by id.
+    package var signingKeys: [SigningKey] { resident[SigningKey.self].rows }
+}
+
 /// Proposing a key adds it. A later command activates it.
 extension SigningKey: StoredCommand, WireRecord {
     package static let tag = CommandTag(8, "addSigningKey")
@@ -39,13 +57,22 @@ extension SigningKey: StoredCommand, WireRecord {
         FieldList({ ($0.id, $0.secret, $0.createdAt, $0.activeAt) }, Self.init)
     }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.addSigningKey(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        var key = self
+        // The first key is active at once, because there is no other to sign with.
+        key.activeAt = state.signingKeys.isEmpty ? max(1, createdAt) : 0
+        state.resident[SigningKey.self].write(key, into: &output)
+        output.signingKeysChanged = true
+        return .done
     }
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.answer(toAdding: self)
+        guard state.partition == 0 else { return .rejected(.invalid) }
+        if let present = state.signingKeys.first(where: { $0.id == id }) {
+            return present.secret == secret ? .done : .rejected(.conflict)
+        }
+        return state.signingKeys.count >= state.limits.signingKeys ? .rejected(.limitExceeded) : nil
     }
 }
 
@@ -59,9 +86,13 @@ package struct ActivateSigningKeyCommand: Sendable, Equatable, StoredCommand, Wi
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ $0.id }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.activateSigningKey(id, at: stamp, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard var key = state.signingKeys.first(where: { $0.id == id }) else { return .rejected(.unknownKey) }
+        guard key.activeAt == 0 else { return .done }
+        key.activeAt = max(stamp, 1)
+        state.resident[SigningKey.self].write(key, into: &output)
+        output.signingKeysChanged = true
+        return .done
     }
 }
 
@@ -75,8 +106,12 @@ package struct RemoveSigningKeyCommand: Sendable, Equatable, StoredCommand, Wire
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> { FieldList({ $0.id }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.removeSigningKey(id, into: &output)
+    /// The one that signs stays: without it nobody could log in.
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let key = state.signingKeys.first(where: { $0.id == id }) else { return .rejected(.unknownKey) }
+        guard SigningKey.signing(among: state.signingKeys)?.id != id else { return .rejected(.notAllowed) }
+        state.resident[SigningKey.self].delete(key, into: &output)
+        output.signingKeysChanged = true
+        return .done
     }
 }

@@ -3,4 +3,5 @@ enum KeysFeature: Feature {
         ChangeAPIKeysCommand.self, SigningKey.self, ActivateSigningKeyCommand.self, RemoveSigningKeyCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [SigningKeysRead.self, APIKeysRead.self, KeysHeldRead.self]
+    static let rows: [any TableRow.Type] = [SigningKey.self, APIKeyList.self]
 }

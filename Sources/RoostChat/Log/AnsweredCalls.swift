@@ -14,12 +14,21 @@ package struct CallRow: Sendable, Equatable {
     package var oldest: UInt64
     package var answer: Answer
     package var index: UInt64
-    package init(caller: RaftPeer, id: UInt64, oldest: UInt64, answer: Answer, index: UInt64) {
-        self.caller = caller
-        self.id = id
-        self.oldest = oldest
-        self.answer = answer
-        self.index = index
+}
+
+extension CallRow: ResidentRow {
+    package typealias Contents = AnsweredCalls
+    package static let table = CheckedTable(
+        19, "calls", key: ["partition", "node", "store", "id"], values: ["oldest", "answer", "idx"])
+
+    package var keyCells: [Cell] { [.text(caller.node.name), .bits(caller.store.value), .bits(id)] }
+    package var valueCells: [Cell] { [.bits(oldest), .integer(answer.code), .bits(index)] }
+
+    package init(columns row: some StoredColumns) throws {
+        guard let answer = Answer(code: try row.integer(5)) else { throw PeerCodecError.invalid("a call's answer") }
+        self.init(
+            caller: RaftPeer(node: NodeID(try row.text(1)), store: StoreID(try row.bits(2))), id: try row.bits(3),
+            oldest: try row.bits(4), answer: answer, index: try row.bits(6))
     }
 }
 
@@ -35,7 +44,7 @@ extension CallRow.Answer {
     }
 
     /// Stored on disk: never reuse a number.
-    package var code: Int64 {
+    var code: Int64 {
         switch self {
         case .done: 1
         case .conversation: 2
@@ -43,7 +52,7 @@ extension CallRow.Answer {
         }
     }
 
-    package init?(code: Int64) {
+    init?(code: Int64) {
         switch code {
         case 1: self = .done
         case 2: self = .conversation
@@ -60,7 +69,7 @@ extension CallRow.Answer {
 ///
 /// It keeps `limit` answers per caller and four stores per node. A call that stays pending for longer than that fails
 /// as `unavailable` and is not applied.
-struct AnsweredCalls: Sendable {
+package struct AnsweredCalls: TableContents {
     private struct Caller {
         /// Calls below it are not applied.
         var floor: UInt64 = 0
@@ -102,12 +111,12 @@ struct AnsweredCalls: Sendable {
         let past = caller.rows.lowerBound { $0.id < caller.floor }
         let forgotten = caller.rows.prefix(max(past, caller.rows.count - max(1, limit)))
         if let last = forgotten.last { caller.floor = max(caller.floor, last.id + 1) }
-        for row in forgotten { changes.append(.callForgotten(row.caller, id: row.id)) }
+        for row in forgotten { changes.append(.delete(row)) }
         caller.rows.removeFirst(forgotten.count)
         row.oldest = caller.floor
         let place = caller.rows.lowerBound { $0.id < call.id }
         if place < caller.rows.count { caller.rows[place] = row }
-        changes.append(.call(row))
+        changes.append(.write(row))
         callers[call.caller] = caller
     }
 
@@ -115,16 +124,16 @@ struct AnsweredCalls: Sendable {
     private mutating func makeRoom(for node: NodeID, into changes: inout [StateChange]) {
         let stores = callers.filter { $0.key.node == node }.sorted { $0.value.index < $1.value.index }
         for (peer, caller) in stores.prefix(max(0, stores.count - Self.storesOfANode + 1)) {
-            for row in caller.rows { changes.append(.callForgotten(peer, id: row.id)) }
+            for row in caller.rows { changes.append(.delete(row)) }
             callers[peer] = nil
         }
     }
 
     /// By caller, then id.
-    var rows: [CallRow] { callers.keys.sorted().flatMap { callers[$0]?.rows ?? [] } }
+    package var rows: [CallRow] { callers.keys.sorted().flatMap { callers[$0]?.rows ?? [] } }
 
     /// Rows come from the tables, in any order.
-    mutating func restore(_ rows: [CallRow]) {
+    package init(_ rows: [CallRow]) {
         for row in rows {
             var caller = callers[row.caller] ?? Caller()
             callers[row.caller] = nil

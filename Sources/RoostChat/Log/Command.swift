@@ -28,7 +28,10 @@ package indirect enum Command: Sendable {
 
     package var needsIdentity: Bool { stored.map { type(of: $0).needsIdentity } ?? false }
     package var isLimited: Bool { sending?.isLimited ?? stored?.isLimited ?? false }
-    package var extendedConversation: ConversationID? { sending?.conversation ?? stored?.extendedConversation }
+    package var extendedConversation: ConversationID? {
+        if case .send(let send) = self { send.conversation } else { stored?.extendedConversation }
+    }
+
     package var loads: (conversation: ConversationID, user: UserID)? {
         if case .send(let send) = self { (send.conversation, send.sender) } else { stored?.loads }
     }

@@ -8,8 +8,7 @@ package struct LaterCommand: Sendable, Equatable, StoredCommand, WireEmpty {
     package static var since: UInt16 { PeerFrameCodec.later }
     package var home: HomePartition { .given }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         .done
     }
 }

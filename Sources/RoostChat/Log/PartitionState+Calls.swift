@@ -5,7 +5,7 @@ extension PartitionState {
     /// The stored result if this call was applied before; nil if it is new.
     func answer(toCalled identity: CallIdentity, _ command: Command) -> CommandResult? {
         if limits.planted.contains(.callsApplyTwice) { return nil }
-        switch calls.standing(of: identity, limit: limits.callsRemembered) {
+        switch resident[CallRow.self].standing(of: identity, limit: limits.callsRemembered) {
         case .new: return nil
         case .past: return .rejected(.unavailable)
         case .answered(.done): return .done
@@ -23,14 +23,14 @@ extension PartitionState {
     /// Refuses a new call early. Normally only the log may refuse, because a duplicate could be in flight. Device
     /// registrations are the exception: they can be refused often, and a late success is harmless.
     func refusal(ofCalled command: Command, at now: Int64?) -> CommandResult? {
-        guard let command = command.as(RegisterDeviceCommand.self) else { return nil }
-        return refusal(ofRegistering: command, at: now ?? lastStamp)
+        command.as(RegisterDeviceCommand.self)?.earlyAnswer(in: self, at: now ?? lastStamp)
     }
 
     mutating func noteAnswer(
         _ result: CommandResult, to identity: CallIdentity, index: UInt64, into output: inout ApplyOutput
     ) {
         guard let answer = CallRow.Answer(result), !limits.planted.contains(.callsApplyTwice) else { return }
-        calls.note(identity, answer, index: index, limit: limits.callsRemembered, into: &output.changes)
+        resident[CallRow.self].note(
+            identity, answer, index: index, limit: limits.callsRemembered, into: &output.changes)
     }
 }

@@ -20,13 +20,15 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     var extendedConversation: ConversationID? { get }
 
     /// Decides it from the state and its fields alone. `stamp` is the time of its entry.
-    func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
+    func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult
     /// The answer, if the leader can tell it without an entry. `now` is the entry's would-be stamp.
     func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult?
 
     /// The command without what must not stay in the log. It replays with the same result. Nil if there is nothing to
     /// remove. `StateChange.entryStripped` puts it in the entry's place.
     var stripped: Self? { get }
+    /// Whether its entry at `index` has been stripped, so that a copy from a replica that lags must be too.
+    func isStripped(at index: UInt64, in tables: some RowLookup) throws -> Bool
 }
 
 extension StoredCommand {
@@ -37,6 +39,7 @@ extension StoredCommand {
     package var extendedConversation: ConversationID? { nil }
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
     package var stripped: Self? { nil }
+    package func isStripped(at index: UInt64, in tables: some RowLookup) -> Bool { false }
 }
 
 /// The first byte of an encoded command, and its name in the protocol's documents and vectors. It is stored on disk:

@@ -135,19 +135,6 @@ extension RoleChange: WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.role) }, Self.init) }
 }
 
-extension ReactionChange: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.counts) }, Self.init) }
-}
-
-extension UserReactions: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.emoji) }, Self.init) }
-}
-
-extension ReactionCount: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.emoji, $0.count) }, Self.init) }
-
-}
-
 extension MessageState: WireRecord {
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.editedAt, $0.isDeleted, $0.isPinned, $0.reactions, $0.ownReactions) }, Self.init)

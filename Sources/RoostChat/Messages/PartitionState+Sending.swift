@@ -9,7 +9,7 @@ extension PartitionState {
     ) -> CommandResult {
         let hash = hash(of: command)
         if let answer = answerWithoutEvent(to: command, hash: hash, index: index, known: known, into: &output) {
-            if command.removedHash == nil { output.changes.append(.sendStripped(index: index, hash: hash)) }
+            if command.removedHash == nil { output.changes.append(.entryStripped(index: index, hash: hash)) }
             return answer
         }
         if let change = command.change {

@@ -39,7 +39,7 @@ package struct SendCommand: Sendable, Equatable {
     @OutOfLine package var change: MessageChange?
     /// The `ContentHash` of type and content, once they are stripped.
     package var removedHash: UInt64?
-    /// Set where `before_send` replaced the content, until that is removed: the `ContentHash` of what the client sent.
+    /// Set where the application replaced the content, until that is removed: the `ContentHash` of what was sent.
     package var originalHash: UInt64?
     /// Set by `roost import`: when it was first sent. Such a send has no order, and its sender need not be a member.
     package var importedTime: Int64?

@@ -5,48 +5,6 @@ internal import RoostProtocol
 extension PartitionState {
     // MARK: Subscriptions
 
-    mutating func setUpPush(_ proposed: PushSetup, into output: inout ApplyOutput) {
-        let setup = PushSetup(in: partition, key: pushSetup?.key ?? proposed.key, isOn: isPushOn || proposed.isOn)
-        guard setup != pushSetup else { return }
-        pushSetup = setup
-        output.changes.append(.pushSetup(setup))
-    }
-
-    package var isPushOn: Bool { pushSetup?.isOn == true }
-
-    mutating func subscribePush(
-        _ command: SubscribePushCommand, at stamp: Int64, into output: inout ApplyOutput
-    ) -> CommandResult {
-        let (user, device) = (command.registration.user, command.registration.device)
-        let result = registerDevice(command.registration, at: stamp, into: &output)
-        guard result == .done, let place = place(of: device, of: user) else { return result }
-        var subscription = command.subscription
-        // An app that was installed again has a new device id and the old token. It would get everything twice.
-        endPush(of: user, into: &output) { $0.device != device && $0.push?.token == subscription.token }
-        var record = devices(of: user)[place]
-        subscription.since = record.push?.since ?? stamp
-        record.push = subscription
-        self[user: user].devices[place] = record
-        output.changes.append(.device(record))
-        return .done
-    }
-
-    mutating func unsubscribePush(_ command: UnsubscribePushCommand, into output: inout ApplyOutput) {
-        endPush(of: command.user, into: &output) {
-            $0.device == command.device && (command.token == nil || command.token == $0.push?.token)
-        }
-    }
-
-    mutating func endPush(
-        of user: UserID, into output: inout ApplyOutput, where ends: (DeviceRecord) -> Bool = { _ in true }
-    ) {
-        for (place, var record) in devices(of: user).enumerated() where record.push != nil && ends(record) {
-            record.push = nil
-            self[user: user].devices[place] = record
-            output.changes.append(.device(record))
-        }
-    }
-
     /// Nil if none of the user's devices has subscribed.
     package func pushRecipient(_ user: UserID) -> PushRecipient? {
         let subscribed = devices(of: user).compactMap { record in
@@ -58,23 +16,17 @@ extension PartitionState {
 
     // MARK: Marks
 
-    mutating func advancePushMarks(_ marks: [PushMark], into output: inout ApplyOutput) {
-        for mark in marks {
-            guard let position = position(of: mark.target.conversation),
-                conversations[position].members.isCurrentOrFormer(mark.target.user)
-            else { continue }
-            output.changes.append(.pushMark(conversations[position].merge(mark)))
-        }
+    package func pushMark(_ target: PushTarget) -> PushMark {
+        pushMarks(of: target.user, in: target.conversation).first { $0.target == target } ?? PushMark(target)
     }
 
-    package func pushMark(_ target: PushTarget) -> PushMark {
-        position(of: target.conversation).map { conversations[$0].pushMark(target) } ?? PushMark(target)
+    private func pushMarks(of user: UserID, in conversation: ConversationID) -> [PushMark] {
+        position(of: conversation).map { conversations[$0].deviceRows.rows(PushMark.self, of: user) } ?? []
     }
 
     /// Whether a device of the user still shows a message of the conversation that they have read.
     package func needsClearing(_ user: UserID, in conversation: ConversationID) -> Bool {
-        let marks = position(of: conversation).flatMap { conversations[$0].pushMarks[user] } ?? []
-        return marks.contains {
+        pushMarks(of: user, in: conversation).contains {
             $0.needsClearing(read: cursor(user, .reader, conversation) ?? 0)
         }
     }
@@ -103,7 +55,7 @@ extension PartitionState {
     package func conversationsToPush(activeSince stamp: Int64) -> [ConversationID] {
         let found = conversations.values.filter { conversation in
             conversation.activeAt >= stamp
-                || conversation.pushMarks.keys.contains { needsClearing($0, in: conversation.id) }
+                || conversation.deviceRows.users.contains { needsClearing($0, in: conversation.id) }
         }
         return found.map { ConversationPlace(activeAt: $0.activeAt, conversation: $0.id) }.sorted().map(\.conversation)
     }

@@ -57,7 +57,7 @@ package struct PushDuty: Duty {
             case .message(let row) where row.target == 0: due.append((row.conversation, PushRules.delay))
             case .cursor(let cursor) where cursor.device == .reader: clear(cursor.user, in: cursor.conversation)
             // The message may have been read while its push was under way.
-            case .pushMark(let mark): clear(mark.target.user, in: mark.target.conversation)
+            case .row: if let mark = change.written(PushMark.self) { clear(mark.user, in: mark.conversation) }
             default: break
             }
         }

@@ -5,4 +5,5 @@ enum PushFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         PushSetupRead.self, PushRecipientsRead.self, ActiveDevicesRead.self, BadgesRead.self,
     ]
+    static let rows: [any TableRow.Type] = [PushSetup.self, PushMark.self]
 }

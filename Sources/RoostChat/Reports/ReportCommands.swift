@@ -20,6 +20,12 @@ package struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
         self.reportedAt = reportedAt
     }
 
+    /// Per partition. Further reports are refused until operators close some.
+    private static let maxReports = 1_000
+    private static let maxReportsOfUser = 16
+    /// UTF-8 bytes.
+    private static let reasonBytes = 1_024
+
     package static let tag = CommandTag(24, "reportMessage")
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, reporter) }
@@ -27,10 +33,44 @@ package struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
         FieldList({ ($0.conversation, $0.seq, $0.reporter, $0.reason, $0.reportedAt) }, Self.init)
     }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.reportMessage(self, at: stamp, into: &output)
+    /// Once for each user and message.
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard state.canRead(reporter, conversation, seq) else { return .rejected(.unknownMessage) }
+        guard reason.utf8.count <= Self.reasonBytes else { return .rejected(.invalid) }
+        let own = state.reports.filter { $0.reporter == reporter }
+        if own.contains(where: { $0.conversation == conversation && $0.seq == seq }) { return .done }
+        guard state.reports.count < Self.maxReports, own.count < Self.maxReportsOfUser else {
+            return .rejected(.limitExceeded)
+        }
+        var report = self
+        report.reportedAt = stamp
+        state.resident[MessageReport.self].write(report, into: &output)
+        return .done
     }
+}
+
+extension MessageReport: SortedRow {
+    package static let table = CheckedTable(
+        24, "reports", key: ["partition", "conversation", "seq", "reporter"], values: ["reason", "reported_at"])
+
+    package var keyCells: [Cell] { [.id(conversation), .bits(seq), .id(reporter)] }
+    package var valueCells: [Cell] { [.text(reason), .integer(reportedAt)] }
+
+    package init(columns row: some StoredColumns) throws {
+        try self.init(
+            conversation: ConversationID(row.uuid(1)), seq: row.bits(2), reporter: UserID(row.uuid(3)),
+            reason: row.text(4), reportedAt: row.integer(5))
+    }
+
+    /// A report never changes, so its time may come first.
+    package func precedes(_ other: Self) -> Bool {
+        (reportedAt, conversation, seq, reporter) < (other.reportedAt, other.conversation, other.seq, other.reporter)
+    }
+}
+
+extension PartitionState {
+    /// Messages that operators should look at, the oldest report first.
+    package var reports: [MessageReport] { resident[MessageReport.self].rows }
 }
 
 /// An operator has looked at all reports of a message.
@@ -48,9 +88,10 @@ package struct CloseReportsCommand: Sendable, Equatable, StoredCommand, WireReco
         FieldList({ ($0.conversation, $0.seq) }) { Self(of: $1, in: $0) }
     }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.closeReports(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for report in state.reports where report.conversation == conversation && report.seq == seq {
+            state.resident[MessageReport.self].delete(report, into: &output)
+        }
         return .done
     }
 }

@@ -3,44 +3,6 @@ package import RoostModel
 /// Retention removes the content of old messages first, and their ids later. Both steps are log entries. No decision
 /// depends on removed data, so replaying a stripped log gives the same state.
 extension PartitionState {
-    mutating func raiseFloors(_ raises: [FloorRaise], at stamp: Int64, into output: inout ApplyOutput) {
-        for raise in raises {
-            guard let position = position(of: raise.conversation) else { continue }
-            let floor = conversations[position].retention.floor
-            let seq = min(raise.seq, conversations[position].lastSeq)
-            guard seq > floor else { continue }
-            conversations[position].retention.floor = seq
-            if conversations[position].retention.markSeq == 0 {
-                conversations[position].retention.markSeq = seq
-                conversations[position].retention.markAt = stamp
-            }
-            output.changes.append(.conversation(conversations[position].row))
-            output.changes.append(.stripped(conversation: raise.conversation, SeqRange(after: floor, through: seq)))
-        }
-    }
-
-    /// The newest message of a conversation keeps its row, which tells the last seq.
-    mutating func raiseIDFloors(_ raises: [FloorRaise], at stamp: Int64, into output: inout ApplyOutput) {
-        for raise in raises {
-            guard let position = position(of: raise.conversation) else { continue }
-            var retention = conversations[position].retention
-            let before = retention.idFloor
-            let seq = min(raise.seq, retention.floor, conversations[position].lastSeq &- 1)
-            guard seq > before else { continue }
-            retention.idFloor = seq
-            if seq >= min(retention.markSeq, conversations[position].lastSeq &- 1) {
-                // Ids of messages removed since the mark start their waiting period now.
-                let more = retention.floor > retention.markSeq
-                retention.markSeq = more ? retention.floor : 0
-                retention.markAt = more ? stamp : 0
-            }
-            conversations[position].retention = retention
-            output.changes.append(.conversation(conversations[position].row))
-            output.changes.append(
-                .idsForgotten(conversation: raise.conversation, SeqRange(after: before, through: seq)))
-        }
-    }
-
     /// Nothing up to this seq is known by its id any more.
     func idFloor(of conversation: ConversationID) -> UInt64 {
         position(of: conversation).map { conversations[$0].retention.idFloor } ?? 0

@@ -23,9 +23,20 @@ package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.raiseFloors(raises, at: stamp, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for raise in raises {
+            guard let position = state.position(of: raise.conversation) else { continue }
+            let floor = state.conversations[position].retention.floor
+            let seq = min(raise.seq, state.conversations[position].lastSeq)
+            guard seq > floor else { continue }
+            state.conversations[position].retention.floor = seq
+            if state.conversations[position].retention.markSeq == 0 {
+                state.conversations[position].retention.markSeq = seq
+                state.conversations[position].retention.markAt = stamp
+            }
+            output.changes.append(.conversation(state.conversations[position].row))
+            output.changes.append(.stripped(conversation: raise.conversation, SeqRange(after: floor, through: seq)))
+        }
         return .done
     }
 }
@@ -39,9 +50,26 @@ package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRec
     package var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.raiseIDFloors(raises, at: stamp, into: &output)
+    /// The newest message of a conversation keeps its row, which tells the last seq.
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for raise in raises {
+            guard let position = state.position(of: raise.conversation) else { continue }
+            var retention = state.conversations[position].retention
+            let before = retention.idFloor
+            let seq = min(raise.seq, retention.floor, state.conversations[position].lastSeq &- 1)
+            guard seq > before else { continue }
+            retention.idFloor = seq
+            if seq >= min(retention.markSeq, state.conversations[position].lastSeq &- 1) {
+                // Ids of messages removed since the mark start their waiting period now.
+                let more = retention.floor > retention.markSeq
+                retention.markSeq = more ? retention.floor : 0
+                retention.markAt = more ? stamp : 0
+            }
+            state.conversations[position].retention = retention
+            output.changes.append(.conversation(state.conversations[position].row))
+            output.changes.append(
+                .idsForgotten(conversation: raise.conversation, SeqRange(after: before, through: seq)))
+        }
         return .done
     }
 }

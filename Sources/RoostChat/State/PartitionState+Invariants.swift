@@ -3,7 +3,8 @@ internal import RoostModel
 extension PartitionState {
     /// Returns one line per violated invariant. For tests and simulations: it walks everything in memory.
     package func checkInvariants() -> [String] {
-        var problems = sendOrders.checkInvariants() + calls.checkInvariants(limit: limits.callsRemembered)
+        var problems =
+            sendOrders.checkInvariants() + resident[CallRow.self].checkInvariants(limit: limits.callsRemembered)
         var made: [UserID: Quota] = [:]
         for (at, conversation) in conversations.values.enumerated() {
             if conversations.peek(conversation.id) != at {
@@ -34,7 +35,7 @@ extension PartitionState {
                 problems.append("\(user): devices not sorted")
             }
         }
-        if keys.count > limits.signingKeys { problems.append("too many signing keys") }
+        if signingKeys.count > limits.signingKeys { problems.append("too many signing keys") }
         for row in sendOrders.rows where row.index > appliedIndex {
             problems.append("send order of \(row.session) from index \(row.index), applied \(appliedIndex)")
         }

@@ -1,22 +1,35 @@
-internal import RoostModel
+package import RoostModel
+
+/// Everything a partition's state machine needs to continue from `appliedIndex`.
+package struct StateSnapshot: Sendable {
+    package var appliedIndex: UInt64
+    /// The newest HLC stamp in the log up to `appliedIndex`.
+    package var lastStamp: Int64
+    package var resident = ResidentTables()
+    package var sendOrders: [SendOrderRow] = []
+    package var accounts: [AccountRecord] = []
+    package var devices: [DeviceRecord] = []
+    package var conversations: [ConversationRow] = []
+    package var members: [(conversation: ConversationID, member: MemberRow)] = []
+    package var cursors: [CursorAdvance] = []
+    package var deviceRows: [any DeviceRow] = []
+    /// These two stand in for accounts and conversations that are left in the tables.
+    package var totals = StateTotals()
+    package var cleanups: [UserID: AccountCleanup] = [:]
+
+    package init(appliedIndex: UInt64 = 0, lastStamp: Int64 = 0) {
+        self.appliedIndex = appliedIndex
+        self.lastStamp = lastStamp
+    }
+}
 
 extension PartitionState {
     /// Everything in a fixed order, so that equal states have equal snapshots: by id, members and cursors by
     /// conversation first, sends by index. For tests and simulations: it reads all tables.
     package func snapshot() -> StateSnapshot {
-        var snapshot = StateSnapshot(
-            appliedIndex: appliedIndex,
-            files: files.records,
-            pushSetup: pushSetup,
-            feeds: feeds.values.sorted { $0.name < $1.name },
-            sendOrders: sendOrders.rows,
-            calls: calls.rows,
-            apiKeys: apiKeys,
-            signingKeys: keys,
-            ring: ring,
-            reports: reports,
-            hidingReceipts: hidingReceipts.sorted(),
-            lastStamp: lastStamp)
+        var snapshot = StateSnapshot(appliedIndex: appliedIndex, lastStamp: lastStamp)
+        snapshot.resident = resident
+        snapshot.sendOrders = sendOrders.rows
         snapshot.totals = StateTotals(accounts: accountCount, conversations: conversationCount, lastSentAt: lastSentAt)
         snapshot.cleanups = cleanups
         var request = source?.everything() ?? StateRequest()
@@ -40,18 +53,7 @@ extension PartitionState {
             lastSentAt = snapshot.totals.lastSentAt
             cleanups = snapshot.cleanups
         }
-        for key in snapshot.signingKeys where !keys.contains(where: { $0.id == key.id }) {
-            keys.insert(key, at: keys.lowerBound { $0.id < key.id })
-        }
-        apiKeys = snapshot.apiKeys
-        ring = snapshot.ring
-        reports = snapshot.reports.sorted(by: Self.isReportedBefore)
-        hidingReceipts = Set(snapshot.hidingReceipts)
-        files = FileTable(snapshot.files)
-        pushSetup = snapshot.pushSetup
         sendOrders.restore(snapshot.sendOrders)
-        calls.restore(snapshot.calls)
-        feeds = Dictionary(snapshot.feeds.map { ($0.name, $0) }) { first, _ in first }
     }
 
     private mutating func restoreAccounts(_ snapshot: StateSnapshot) {
@@ -84,8 +86,8 @@ extension PartitionState {
         for cursor in snapshot.cursors {
             if let position = position(of: cursor.conversation) { conversations[position].restore(cursor) }
         }
-        for mark in snapshot.pushMarks {
-            if let position = position(of: mark.target.conversation) { conversations[position].merge(mark) }
+        for row in snapshot.deviceRows {
+            if let position = position(of: row.conversation) { conversations[position].restore(row) }
         }
     }
 }
@@ -103,17 +105,15 @@ extension StateSnapshot: Equatable {
             cursors += conversation.cursors.slots.map {
                 CursorAdvance(user: $0.user, device: $0.device, conversation: conversation.id, seq: $0.seq)
             }
-            pushMarks += conversation.pushMarks.values.joined().sorted { $0.target < $1.target }
+            deviceRows += conversation.deviceRows.sorted
         }
     }
 
     package static func == (a: StateSnapshot, b: StateSnapshot) -> Bool {
-        a.appliedIndex == b.appliedIndex && a.lastStamp == b.lastStamp && a.accounts == b.accounts
-            && a.devices == b.devices && a.files == b.files && a.conversations == b.conversations
-            && a.apiKeys == b.apiKeys && a.totals == b.totals && a.cleanups == b.cleanups
-            && a.pushSetup == b.pushSetup && a.pushMarks == b.pushMarks
-            && a.members.elementsEqual(b.members, by: ==) && a.cursors == b.cursors && a.sendOrders == b.sendOrders
-            && a.calls == b.calls && a.signingKeys == b.signingKeys && a.ring == b.ring && a.feeds == b.feeds
-            && a.reports == b.reports && a.hidingReceipts == b.hidingReceipts
+        a.appliedIndex == b.appliedIndex && a.lastStamp == b.lastStamp && a.resident == b.resident
+            && a.sendOrders == b.sendOrders && a.accounts == b.accounts && a.devices == b.devices
+            && a.conversations == b.conversations && a.members.elementsEqual(b.members, by: ==)
+            && a.cursors == b.cursors && a.deviceRows.elementsEqual(b.deviceRows) { $0.equals($1) }
+            && a.totals == b.totals && a.cleanups == b.cleanups
     }
 }

@@ -45,23 +45,11 @@ package struct PartitionState {
     package internal(set) var conversationCount = 0
     /// Deleted accounts whose conversations are not cleaned up yet.
     package internal(set) var cleanups: [UserID: AccountCleanup] = [:]
-    /// Sorted by id.
-    var keys: [SigningKey] = []
-    /// Of partition 0; the oldest first.
-    package internal(set) var apiKeys: [APIKey] = []
-    /// Of partition 0; nil until it is founded.
-    package internal(set) var ring: Ring?
-    /// Of all users, whether they have conversations here or not.
-    var hidingReceipts: Set<UserID> = []
-    /// The oldest first.
-    package internal(set) var reports: [MessageReport] = []
-    package internal(set) var files = FileTable()
+    /// What features keep in memory.
+    var resident: ResidentTables
     /// When the newest message here was sent: every later one is sent later.
     package internal(set) var lastSentAt: Int64 = 0
-    package internal(set) var pushSetup: PushSetup?
     var sendOrders = SendOrderTable()
-    var calls = AnsweredCalls()
-    var feeds: [String: FeedCursor] = [:]
     var pending = PendingMessages()
 
     /// With a `source`, the snapshot's accounts and conversations are not needed.
@@ -76,6 +64,7 @@ package struct PartitionState {
         appliedIndex = snapshot.appliedIndex
         lastEventIndex = snapshot.appliedIndex
         lastStamp = snapshot.lastStamp
+        resident = snapshot.resident
         restore(snapshot)
     }
 
@@ -98,7 +87,7 @@ package struct PartitionState {
         let result =
             switch stamped.command {
             case .send(let command): send(command, index: index, stamp: stamped.stamp, known: known, into: &output)
-            case .other(let command): command.apply(to: &self, at: stamped.stamp, into: &output)
+            case .other(let command): command.apply(to: &self, stamp: stamped.stamp, into: &output)
             }
         if let call = stamped.call { noteAnswer(result, to: call, index: index, into: &output) }
         output.results.append((index, result))

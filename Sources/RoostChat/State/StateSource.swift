@@ -63,9 +63,7 @@ package struct AccountState: Sendable, Cacheable {
         ]
         let revocations = record.revocations.tokens.count + record.revocations.devices.count
         let own = texts.reduce(0) { $0 + ($1?.heapBytes ?? 0) } + record.blocked.count * 16 + revocations * 96
-        return devices.reduce(own) { sum, device in
-            sum + 320 + device.tokens.recent.count * 96 + (device.push?.encoded.readableBytes ?? 0)
-        }
+        return devices.reduce(own) { $0 + $1.heapBytes }
     }
 }
 

@@ -18,9 +18,11 @@ package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.index, $0.partition) }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.advanceFeed(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        let index = index.map { min($0, state.appliedIndex) }
+        var cursor = state.feed(name) ?? FeedCursor(name: name, index: index ?? state.appliedIndex)
+        cursor.index = max(cursor.index, index ?? 0)
+        state.resident[FeedCursor.self].write(cursor, into: &output)
         return .done
     }
 }
@@ -42,9 +44,11 @@ package struct PauseFeedCommand: Sendable, Equatable, StoredCommand, WireRecord 
     package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.reason, $0.partition) }, Self.init) }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.pauseFeed(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        var cursor = state.feed(name) ?? FeedCursor(name: name, index: state.appliedIndex)
+        cursor.pauseReason = reason
+        if reason == nil { output.resumed.append(name) }
+        state.resident[FeedCursor.self].write(cursor, into: &output)
         return .done
     }
 }

@@ -6,33 +6,22 @@ package struct FeedCursor: Sendable, Equatable {
     package var index: UInt64
     /// Nil while it runs.
     package var pauseReason: String?
-    package init(name: String, index: UInt64, pauseReason: String? = nil) {
-        self.name = name
-        self.index = index
-        self.pauseReason = pauseReason
+}
+
+extension FeedCursor: SortedRow {
+    package static let table = CheckedTable(21, "feeds", key: ["partition", "name"], values: ["idx", "pause_reason"])
+
+    package var keyCells: [Cell] { [.text(name)] }
+    package var valueCells: [Cell] { [.bits(index), .text(pauseReason)] }
+    package func precedes(_ other: Self) -> Bool { name < other.name }
+
+    package init(columns row: some StoredColumns) throws {
+        try self.init(name: row.text(1), index: row.bits(2), pauseReason: row.optionalText(3))
     }
 }
 
 extension PartitionState {
-    package func feed(_ name: String) -> FeedCursor? { feeds[name] }
-
-    mutating func advanceFeed(_ command: AdvanceFeedCommand, into output: inout ApplyOutput) {
-        let index = command.index.map { min($0, appliedIndex) }
-        var cursor = feeds[command.name] ?? FeedCursor(name: command.name, index: index ?? appliedIndex)
-        cursor.index = max(cursor.index, index ?? 0)
-        store(cursor, into: &output)
-    }
-
-    mutating func pauseFeed(_ command: PauseFeedCommand, into output: inout ApplyOutput) {
-        var cursor = feeds[command.name] ?? FeedCursor(name: command.name, index: appliedIndex)
-        cursor.pauseReason = command.reason
-        if command.reason == nil { output.resumed.append(command.name) }
-        store(cursor, into: &output)
-    }
-
-    private mutating func store(_ cursor: FeedCursor, into output: inout ApplyOutput) {
-        if feeds.updateValue(cursor, forKey: cursor.name) != cursor { output.changes.append(.feed(cursor)) }
-    }
+    package func feed(_ name: String) -> FeedCursor? { resident[FeedCursor.self].rows.first { $0.name == name } }
 
     /// The stamp of the entry that created the conversation.
     package func creationTime(of conversation: ConversationID) -> Int64? {

@@ -85,7 +85,9 @@ extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
     }
 
     func applied(_ changes: [StateChange]) {
-        for case .file(let record) in changes { host?.changed(record.id) }
+        for change in changes {
+            if let record = change.written(FileRecord.self) { host?.changed(record.id) }
+        }
     }
 
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool {

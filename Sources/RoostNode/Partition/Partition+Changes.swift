@@ -89,7 +89,7 @@ extension Partition {
             command.details = details.isEmpty ? nil : details
         case .reactions:
             if isPlanted(.reactionsAdded) { accepted = adding(accepted, to: sets) }
-            change.kind = .reactions(Self.gather(accepted, with: sets))
+            change.kind = .reactions(ReactionChange(gathering: accepted.map(\.change), with: sets))
         case .delete where !message.attachments.isEmpty:
             command.details = MessageDetails(attachments: message.attachments.map { Attachment(file: $0.file) })
         default: break
@@ -100,17 +100,6 @@ extension Partition {
         desk.began(target, last.origin, with: accepted.dropLast().map(\.origin))
         proposals.end(last.origin)
         append(encoded, .send(command), origin: last.origin)
-    }
-
-    /// Merges each user's latest reactions with the stored ones.
-    private static func gather(_ jobs: [ChangeDesk.Job], with sets: [UserReactions]) -> ReactionChange {
-        var latest: [UserID: UserReactions] = [:]
-        for job in jobs {
-            guard case .reactions(let change) = job.change.kind, let set = change.users.first else { continue }
-            latest[set.user] = set
-        }
-        let users = latest.values.sorted { $0.user < $1.user }
-        return ReactionChange(users: users, counts: ReactionCount.of(sets.filter { latest[$0.user] == nil } + users))
     }
 
     /// Answers the proposals merged into this one, then starts the message's next change.

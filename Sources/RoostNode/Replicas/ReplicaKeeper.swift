@@ -109,8 +109,9 @@ final class ReplicaKeeper: NodePart {
             restored: restored, node: node, context: context, seed: life.generator.next())
         replicas.add(partition)
         if id == 0 {
-            if !restored.state.signingKeys.isEmpty { report { $0.signing.learned(restored.state.signingKeys) } }
-            if let known = restored.state.ring { ring.learned(known) }
+            let keys = restored.state.resident[SigningKey.self].rows
+            if !keys.isEmpty { report { $0.signing.learned(keys) } }
+            if let known = restored.state.resident[Ring.self].rows.first { ring.learned(known) }
         }
         let unreachable = Set(links.nodes + partition.onCore { $0.memberNodes }).filter { !links.isUp($0) }.sorted()
         let draining = fitness.drainingPeers + (life.phase == .draining ? [me] : [])

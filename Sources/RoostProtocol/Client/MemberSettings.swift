@@ -1,6 +1,6 @@
 /// What a member has set for themselves in a conversation.
 package struct MemberSettings: Sendable, Hashable {
-    /// Nothing of it is pushed until then, microseconds since 1970; 0: it is not muted.
+    /// It causes no notification until then, microseconds since 1970; 0: it is not muted.
     package var mutedUntil: Int64
     package var isArchived: Bool
     package var isPinned: Bool

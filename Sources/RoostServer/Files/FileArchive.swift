@@ -61,7 +61,7 @@ struct FileArchive: BlobArchive {
         _ replay: LogReplay, of partitions: Int, from store: BackupStore, objects: [String: [String]], in data: String
     ) async throws {
         let directory = FileDirectory("\(data)/\(folder)", partitions: partitions, minFreeBytes: 0)
-        for file in replay.storedFiles {
+        for file in replay.state.storedFiles {
             guard let parts = objects[file.description] else { continue }
             var draft = try await directory.makeDraft(size: 0)
             for name in parts {

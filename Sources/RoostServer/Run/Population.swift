@@ -63,7 +63,7 @@ package struct Population {
             (account.user, account.username) = (users[number], "user-\(number)")
             let device = DeviceRecord(
                 user: account.user, device: DeviceID(validated: "phone"), startAt: 0, createdAt: account.createdAt)
-            return [.account(account), .device(device)]
+            return [.account(account), .write(device)]
         }
     }
 

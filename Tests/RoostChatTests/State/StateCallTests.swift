@@ -85,7 +85,7 @@ import Testing
             #expect(machine.apply(call(id, oldest: 1, change(id % 4 == 0 ? .add : .remove))) == .done)
             #expect(machine.state.checkInvariants() == [])
         }
-        #expect(machine.state.snapshot().calls.map(\.id) == [6, 8, 10])
+        #expect(machine.state.snapshot().resident[CallRow.self].rows.map(\.id) == [6, 8, 10])
         machine.restart()
         for id in [1, 2, 3, 4, 5] as [UInt64] {
             #expect(machine.apply(call(id, oldest: 1, change(.add))) == .rejected(.unavailable), "\(id)")
@@ -94,7 +94,7 @@ import Testing
         #expect(!machine.state.isMember(bob, of: group(1)))
         #expect(machine.apply(call(7, oldest: 1, change(.add))) == .done)
         #expect(machine.state.isMember(bob, of: group(1)))
-        #expect(machine.state.snapshot().calls.map(\.id) == [7, 8, 10])
+        #expect(machine.state.snapshot().resident[CallRow.self].rows.map(\.id) == [7, 8, 10])
     }
 
     @Test func ofANodeTheStoresThatCalledLastAreRemembered() {
@@ -102,7 +102,7 @@ import Testing
         for store in [3, 1, 2, 5, 3, 4] as [UInt64] {
             machine.apply(call(store == 3 ? machine.state.appliedIndex : 1, store: store, change(.add)))
         }
-        let stores = machine.state.snapshot().calls.map(\.caller.store.value)
+        let stores = machine.state.snapshot().resident[CallRow.self].rows.map(\.caller.store.value)
         #expect(stores == [2, 3, 4, 5])
         #expect(machine.state.checkInvariants() == [])
     }

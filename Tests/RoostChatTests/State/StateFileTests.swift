@@ -38,7 +38,7 @@ import Testing
         for stale in [[], [use(1, at: 10)]] { machine.apply(step(.release(stale))) }
         #expect(machine.state.files[file(1)]?.stage == .stored)
         machine.apply(step(.release([use(1, at: 20)])))
-        #expect(machine.last.changes.contains(.announcementStripped(index: 1)))
+        #expect(machine.last.changes.contains(.entryStripped(index: 1, hash: 0)))
         for late in [step(.use(use(2))), step(.store)] { #expect(machine.apply(late) == .rejected(.unknownFile)) }
     }
 
@@ -70,7 +70,7 @@ import Testing
         #expect(machine.apply(announce(4, by: 2, cost: half)) == .done)
         #expect(machine.apply(announce(3, cost: half), stamp: half) == .done)
         machine.apply(step(.forget))
-        #expect(machine.state.files.records.map(\.id) == [2, 3, 4].map(file))
+        #expect(machine.state.files.rows.map(\.id) == [2, 3, 4].map(file))
     }
 
     @Test func aStrippedAnnouncementDecidesTheSame() throws {

@@ -69,6 +69,6 @@ import Testing
         machine.apply(Command(DropCursorsCommand([DeviceSighting(user: user(1), device: device(1), seenAt: 0)])))
         #expect(
             machine.last.changes == [.cursorsDropped([target.user: [target.device]])]
-                && machine.state.snapshot().pushMarks.isEmpty)
+                && machine.state.snapshot().deviceRows.isEmpty)
     }
 }

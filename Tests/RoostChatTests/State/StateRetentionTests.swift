@@ -144,7 +144,7 @@ import Testing
         for entry in entries {
             original.apply(entry.command, stamp: entry.stamp)
             for case .message(let row) in original.last.changes { hashes[row.index] = row.contentHash }
-            for case .sendStripped(let index, let hash) in original.last.changes { hashes[index] = hash }
+            for case .entryStripped(let index, let hash) in original.last.changes { hashes[index] = hash }
             if source.chance(10) { original.flush() }
         }
         for (place, entry) in entries.enumerated() {

@@ -104,7 +104,7 @@ import Testing
         var machine = Machine()
         #expect(machine.apply(Command(RingChange.leaveAt(version: 1, "node-1"))) == .rejected(.unavailable))
         #expect(machine.apply(Command(founding)) == .done)
-        #expect(machine.last.ring == founding && machine.last.changes == [.ring(founding)])
+        #expect(machine.last.ring == founding && machine.last.changes == [.write(founding)])
         // A second founding changes nothing.
         #expect(machine.apply(Command(Ring(version: 1, members: []))) == .done)
         #expect(machine.last.ring == nil && machine.state.ring == founding)
@@ -113,7 +113,7 @@ import Testing
         #expect(machine.apply(Command(RingChange.join(member(4)))) == .done)
         #expect(machine.last.changes.isEmpty)
         #expect(machine.apply(Command(RingChange.remove("node-7"))) == .rejected(.invalid))
-        #expect(machine.state.snapshot().ring?.version == 2)
+        #expect(machine.state.snapshot().resident[Ring.self].rows.first?.version == 2)
     }
 
     /// The end of the log was lost for good, and the nodes heard what stood there.

@@ -73,7 +73,7 @@ import Testing
 
     private func isStripped(_ machine: Machine, content: String = "\"hi\"") -> Bool {
         let hash = ContentHash.of(type: "text", content: ByteBuffer(string: content))
-        return machine.last.changes.contains(.sendStripped(index: machine.state.appliedIndex, hash: hash))
+        return machine.last.changes.contains(.entryStripped(index: machine.state.appliedIndex, hash: hash))
     }
 
     /// No floor would ever reach it.
@@ -95,7 +95,7 @@ import Testing
         let refused = machine.sending(5, to: group(1), from: c)
         let again = try #require(refused.stripped(hash: 3))
         #expect(machine.apply(again) == .rejected(.notMember))
-        #expect(!machine.last.changes.contains { if case .sendStripped = $0 { true } else { false } })
+        #expect(!machine.last.changes.contains { if case .entryStripped = $0 { true } else { false } })
         #expect(machine.state.checkInvariants().isEmpty)
     }
 

@@ -1,10 +1,10 @@
 import NIOConcurrencyHelpers
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostProtocol
 
+@testable import RoostChat
 @testable import RoostNode
 
 /// A node that answers from a script and a few dictionaries.
@@ -131,9 +131,10 @@ final class FakeNode: NodeService {
 
     /// Accounts, devices and keys are decided as partitions do.
     private static func decide(_ command: Command, _ state: inout State) -> CommandResult {
-        let snapshot = StateSnapshot(
-            accounts: Array(state.accounts.values), devices: state.devices.values.flatMap(\.self),
-            apiKeys: state.apiKeys, signingKeys: state.keys)
+        var snapshot = StateSnapshot()
+        (snapshot.accounts, snapshot.devices) = (Array(state.accounts.values), state.devices.values.flatMap(\.self))
+        snapshot.resident.restore([APIKeyList(keys: state.apiKeys)])
+        snapshot.resident.restore(state.keys)
         var machine = PartitionState(partition: 0, limits: StateLimits(), restoring: snapshot)
         var output = ApplyOutput()
         machine.apply(

@@ -62,13 +62,23 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
             }, Self.init)
     }
 
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.createAccount(self, into: &output)
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        state[user: user].record = self
+        state.accountCount += 1
+        output.changes.append(.account(self))
+        return .created(at: createdAt)
     }
 
+    /// An identical record is a retry: no other request has the same salted hash and time.
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.answer(toCreating: self)
+        guard let present = state[user: user].record, !state.limits.planted.contains(.accountOverwritten) else {
+            return nil
+        }
+        let same =
+            present.username == username && present.passwordHash == passwordHash
+            && present.role == role && present.createdAt == createdAt
+        return same ? .created(at: present.createdAt) : .rejected(.conflict)
     }
 }
 
@@ -88,50 +98,8 @@ extension AccountRecord {
     }
 }
 
-package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecord {
-    package var user: UserID
-    package var revocation: TokenRevocation
-    package init(user: UserID, _ revocation: TokenRevocation) {
-        self.user = user
-        self.revocation = revocation
-    }
-
-    package static let tag = CommandTag(18, "revokeTokens")
-    package static var needsIdentity: Bool { true }
-    package var home: HomePartition { .of(user) }
-    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocation) }, Self.init) }
-
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.revokeTokens(self, at: stamp, into: &output)
-    }
-
-    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        state.refusal(ofUnknown: user)
-    }
-}
-
-/// Sent to every partition, because any may hold the user's conversations.
-package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireRecord {
-    package var partition: PartitionID
-    package var user: UserID
-    package var isHidden: Bool
-    package init(_ user: UserID, _ isHidden: Bool, in partition: PartitionID) {
-        self.partition = partition
-        self.user = user
-        self.isHidden = isHidden
-    }
-
-    package static let tag = CommandTag(26, "hideReceipts")
-    package static var needsIdentity: Bool { true }
-    package var home: HomePartition { .at(partition) }
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.partition, $0.user, $0.isHidden) }) { Self($1, $2, in: $0) }
-    }
-
-    package func apply(to state: inout PartitionState, at stamp: Int64, into output: inout ApplyOutput) -> CommandResult
-    {
-        state.hideReceipts(self, into: &output)
-        return .done
-    }
+extension CheckedTable {
+    package static let accounts = CheckedTable(
+        4, "accounts", key: ["partition", "user"], values: ["record", "needs_cleanup"])
+    package static let names = CheckedTable(23, "names", key: ["partition", "key", "user"])
 }

@@ -1,0 +1,37 @@
+internal import NIOCore
+package import RoostCore
+internal import RoostModel
+
+extension PartitionState {
+    /// Of partition 0; nil until it is founded.
+    package var ring: Ring? { resident[Ring.self].rows.first }
+}
+
+/// The initial ring, or a newer one that the log has lost. It is in the log of partition 0: who belongs to the cluster
+/// is decided where its entry is applied.
+extension Ring: StoredCommand {
+    package static let tag = CommandTag(16, "foundRing")
+    package var home: HomePartition { .first }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard state.partition == 0 else { return .rejected(.invalid) }
+        // Two leaders may have proposed it, one after the other.
+        guard version > state.ring?.version ?? 0 else { return .done }
+        return adopt(in: &state, into: &output)
+    }
+
+    func adopt(in state: inout PartitionState, into output: inout ApplyOutput) -> CommandResult {
+        state.resident[Ring.self].write(self, into: &output)
+        output.ring = self
+        return .done
+    }
+}
+
+extension Ring: SortedRow {
+    package static let table = CheckedTable(22, "ring", key: ["partition"], values: ["ring"])
+
+    package var keyCells: [Cell] { [] }
+    package var valueCells: [Cell] { [.blob(encoded)] }
+    package init(columns row: some StoredColumns) throws { self = try row.decoded(1) }
+    package func precedes(_ other: Ring) -> Bool { false }
+}

@@ -1,0 +1,164 @@
+internal import NIOCore
+package import RoostCore
+package import RoostModel
+
+package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRecord {
+    package var conversation: ConversationID
+    package var actor: UserID
+    package var users: [UserID]
+    package var action: MembershipAction
+    /// Only admins inherit a channel, and the actor may be an operator.
+    package var isRevised = true
+    package init(conversation: ConversationID, actor: UserID, users: [UserID], action: MembershipAction) {
+        self.conversation = conversation
+        self.actor = actor
+        self.users = users
+        self.action = action
+    }
+
+    /// The actor of what an operator changes. No account has this id.
+    package static var theOperator: UserID { UserID(.zero) }
+    package var isByOperator: Bool { isRevised && actor == Self.theOperator }
+
+    package static let tag = CommandTag(6, "changeMembers")
+    static let revisedTag = CommandTag(58, "changeMembers2")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
+    package var extendedConversation: ConversationID? { conversation }
+    var needsRevision: Bool { isByOperator }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.actor, $0.users, $0.action) }, Self.init)
+    }
+
+    /// All or nothing. A change that is already in effect is not an error, so retries succeed.
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let answer = earlyAnswer(in: state, at: stamp) { return answer }
+        guard let position = state.position(of: conversation) else {
+            return .rejected(.noConversation(conversation))
+        }
+        let change = effect(on: state.conversations[position])
+        guard change != MembersChange() else { return .done }
+        // Users join before the event and leave after it, so that both get it.
+        for user in change.added { state.join(user, role: .member, at: position, into: &output) }
+        state.announce(.members(change), by: actor, at: position, stamp: stamp, into: &output)
+        let isLarge = state.conversations[position].members.isLarge
+        output.news.append((conversation, isLarge ? change.users : state.conversations[position].members.receivers))
+        for user in change.removed {
+            state.conversations[position].members.leave(user, at: state.conversations[position].lastSeq)
+            state.memberChanged(user, at: position, into: &output)
+        }
+        for new in change.roles {
+            state.conversations[position].members.setRole(new.role, of: new.user)
+            state.memberChanged(new.user, at: position, into: &output)
+        }
+        return .done
+    }
+
+    /// A refusal, or `.done` for one who has left already.
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        guard let position = state.position(of: conversation) else {
+            return .rejected(.noConversation(conversation))
+        }
+        let conversation = state.conversations[position]
+        let users = users.sortedOnce
+        let leaving = action == .remove && users == [actor]
+        guard let role = isByOperator ? .owner : conversation.members.role(of: actor) else {
+            let left = leaving && conversation.members.isCurrentOrFormer(actor)
+            return left ? .done : .rejected(.notMember)
+        }
+        if conversation.isDirect { return .rejected(.notAllowed) }
+        if users.isEmpty { return .rejected(.invalid) }
+        let refusal: Rejection? =
+            switch action {
+            case .add: refusalOfAdding(users, by: role, to: conversation, in: state)
+            case .remove: leaving ? nil : refusalOfRemoving(users, by: role, from: conversation)
+            case .promote, .demote: refusalOfRole(users, by: role, in: conversation)
+            }
+        return refusal.map(CommandResult.rejected)
+    }
+
+    private func effect(on conversation: ConversationState) -> MembersChange {
+        let (users, members) = (users.sortedOnce, conversation.members)
+        func roles(from old: MemberRole..., to new: MemberRole) -> [RoleChange] {
+            users.filter { members.role(of: $0).map(old.contains) ?? false }.map { RoleChange(user: $0, role: new) }
+        }
+        var change: MembersChange =
+            switch action {
+            case .add: MembersChange(added: users.filter { !members.isCurrent($0) })
+            case .promote: MembersChange(roles: roles(from: .member, to: .admin))
+            case .demote: MembersChange(roles: roles(from: .admin, .owner, to: .member))
+            case .remove: MembersChange(removed: users.filter(members.isCurrent))
+            }
+        if let heir = heir(after: users, in: conversation) {
+            change.roles.removeAll { $0.user == heir }
+            change.roles.insert(RoleChange(user: heir, role: .owner), at: change.roles.lowerBound { $0.user < heir })
+        }
+        return change
+    }
+
+    /// Who becomes owner, if the change leaves none. Readers never inherit a channel: it has no owner then, until an
+    /// operator promotes somebody.
+    private func heir(after users: [UserID], in conversation: ConversationState) -> UserID? {
+        let members = conversation.members
+        let needsAdmin = isRevised && conversation.type == .channel
+        switch action {
+        case .remove, .demote:
+            guard users.contains(where: { members.role(of: $0) == .owner }),
+                let next = members.successor(without: Set(users))
+            else { return nil }
+            return needsAdmin && members.role(of: next) != .admin ? nil : next
+        case .add, .promote:
+            guard isByOperator, !members.hasOwner else { return nil }
+            return needsAdmin && action == .add ? nil : users.first
+        }
+    }
+
+    private func refusalOfAdding(
+        _ users: [UserID], by role: MemberRole, to conversation: ConversationState, in state: PartitionState
+    ) -> Rejection? {
+        guard role != .member else { return .notAllowed }
+        let members = conversation.members
+        let added = users.filter { !members.isCurrent($0) }
+        let unseen = added.count { !members.isCurrentOrFormer($0) }
+        if members.count + added.count > state.limits.members { return .limitExceeded }
+        if unseen > 0, !state.mayGather(unseen, in: conversation.creator) { return .limitExceeded }
+        // Reserve some memberships for the owner, so that an admin cannot lock a member out by removing and adding
+        // them.
+        let memberships = role == .owner ? state.limits.memberships : state.limits.memberships / 2
+        let interrupted = added.contains {
+            members.rangeCount(of: $0, joiningAfter: conversation.lastSeq) > memberships
+        }
+        return interrupted ? .limitExceeded : nil
+    }
+
+    /// An admin may remove members and themselves. The owner may remove anybody.
+    private func refusalOfRemoving(
+        _ users: [UserID], by role: MemberRole, from conversation: ConversationState
+    ) -> Rejection? {
+        switch role {
+        case .owner: nil
+        case .member: .notAllowed
+        case .admin:
+            users.allSatisfy { $0 == actor || (conversation.members.role(of: $0) ?? .member) == .member }
+                ? nil : .notAllowed
+        }
+    }
+
+    /// Promoting makes admins and demoting members; there is one owner, who hands over by leaving. Only an
+    /// operator can demote them.
+    private func refusalOfRole(
+        _ users: [UserID], by role: MemberRole, in conversation: ConversationState
+    ) -> Rejection? {
+        guard role == .owner else { return .notAllowed }
+        for user in users {
+            guard let present = conversation.members.role(of: user) else { return .notMember }
+            guard action == .demote, present == .owner else { continue }
+            // A group always has an owner.
+            let mayStepDown = conversation.type == .channel || heir(after: users, in: conversation) != nil
+            if !isByOperator || !mayStepDown { return .notAllowed }
+        }
+        return nil
+    }
+}

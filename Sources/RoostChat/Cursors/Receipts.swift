@@ -1,0 +1,82 @@
+package import RoostCore
+package import RoostModel
+package import RoostProtocol
+
+/// Sent to every partition, because any may hold the user's conversations.
+package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var partition: PartitionID
+    package var user: UserID
+    package var isHidden: Bool
+    package init(_ user: UserID, _ isHidden: Bool, in partition: PartitionID) {
+        self.partition = partition
+        self.user = user
+        self.isHidden = isHidden
+    }
+
+    package static let tag = CommandTag(26, "hideReceipts")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .at(partition) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.partition, $0.user, $0.isHidden) }) { Self($1, $2, in: $0) }
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if isHidden {
+            state.resident[ReceiptsHidden.self].write(ReceiptsHidden(user: user), into: &output)
+        } else {
+            state.resident[ReceiptsHidden.self].delete(ReceiptsHidden(user: user), into: &output)
+        }
+        return .done
+    }
+}
+
+/// A user who hides how far they have read, whether they have conversations here or not.
+struct ReceiptsHidden: SortedRow {
+    var user: UserID
+
+    static let table = CheckedTable(25, "receipts_hidden", key: ["partition", "user"])
+    var keyCells: [Cell] { [.id(user)] }
+    var valueCells: [Cell] { [] }
+    func precedes(_ other: Self) -> Bool { user < other.user }
+}
+
+extension ReceiptsHidden {
+    init(columns row: some StoredColumns) throws { user = UserID(try row.uuid(1)) }
+}
+
+/// Read receipts. Users who hide their own do not see other people's.
+extension PartitionState {
+    package func hidesReceipts(_ user: UserID) -> Bool {
+        resident[ReceiptsHidden.self].contains(ReceiptsHidden(user: user))
+    }
+
+    /// Of members and former members.
+    /// - Parameter viewer: nil for all who hide nothing themselves.
+    package func marks(of conversation: ConversationID, _ users: [UserID], for viewer: UserID? = nil) -> [MemberMark] {
+        guard let position = position(of: conversation) else { return [] }
+        return users.map { user in
+            var mark = conversations[position].mark(of: user)
+            if isHidden(user, from: viewer) { mark.read = 0 }
+            return mark
+        }
+    }
+
+    func shown(_ conversation: ConversationState, to viewer: UserID?) -> ConversationSnapshot {
+        var snapshot = conversation.snapshot(for: viewer)
+        snapshot.members = shown(snapshot.members, to: viewer)
+        return snapshot
+    }
+
+    func shown(_ members: [MemberSnapshot], to viewer: UserID?) -> [MemberSnapshot] {
+        guard !resident[ReceiptsHidden.self].rows.isEmpty else { return members }
+        return members.map { member in
+            var member = member
+            if isHidden(member.user, from: viewer) { member.read = 0 }
+            return member
+        }
+    }
+
+    private func isHidden(_ user: UserID, from viewer: UserID?) -> Bool {
+        user != viewer && (hidesReceipts(user) || viewer.map(hidesReceipts) ?? false)
+    }
+}

@@ -1,0 +1,76 @@
+internal import NIOCore
+package import RoostCore
+internal import RoostModel
+
+package struct DeviceRecord: Sendable, Equatable, WireRecord {
+    package var user: UserID
+    package var device: DeviceID
+    package var startAt: Int64
+    /// Microseconds since 1970, by the log.
+    package var createdAt: Int64
+    /// When it last appeared or had a session, as far as the log tells; microseconds since 1970, by the log.
+    package var seenAt: Int64
+    /// Known to the replicas of the user's partition only: not on the wire.
+    package var tokens: DeviceTokens
+    /// Not on the wire either.
+    package var push: PushSubscription?
+    /// `seenAt` is `createdAt` where it is not given.
+    package init(
+        user: UserID, device: DeviceID, startAt: Int64, createdAt: Int64, seenAt: Int64? = nil,
+        tokens: DeviceTokens = .init()
+    ) {
+        self.user = user
+        self.device = device
+        self.startAt = startAt
+        self.createdAt = createdAt
+        self.seenAt = seenAt ?? createdAt
+        self.tokens = tokens
+    }
+
+    var heapBytes: Int { 320 + tokens.recent.count * 96 + (push?.encoded.readableBytes ?? 0) }
+
+    /// Ends what must not go on without a valid token.
+    mutating func signOut() { push = nil }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.device, $0.startAt, $0.createdAt, $0.seenAt) }) {
+            Self(user: $0, device: $1, startAt: $2, createdAt: $3, seenAt: $4)
+        }
+    }
+}
+
+extension DeviceRecord: PartitionRow {
+    package static let table = CheckedTable(
+        5, "devices", key: ["partition", "user", "device"],
+        values: ["start_at", "created_at", "seen_at", "tokens", "push"])
+
+    package var keyCells: [Cell] { [.id(user), .text(device.text)] }
+    package var valueCells: [Cell] {
+        [
+            .integer(startAt), .integer(createdAt), .integer(seenAt), .blob(tokens.isEmpty ? nil : tokens.encoded),
+            .blob(push?.encoded),
+        ]
+    }
+
+    package init(columns row: some StoredColumns) throws {
+        try self.init(
+            user: UserID(row.uuid(1)), device: DeviceID(validated: row.text(2)), startAt: row.integer(3),
+            createdAt: row.integer(4), seenAt: row.integer(5), tokens: row.decodedIfPresent(6) ?? DeviceTokens())
+        push = try row.decodedIfPresent(7)
+    }
+}
+
+/// A device as it was last seen.
+package struct DeviceSighting: Sendable, Equatable, WireRecord {
+    package var user: UserID
+    package var device: DeviceID
+    /// In microseconds since 1970. `forgetDevices` keeps a device seen after this; `Int64.max` always removes it.
+    package var seenAt: Int64
+    package init(user: UserID, device: DeviceID, seenAt: Int64) {
+        self.user = user
+        self.device = device
+        self.seenAt = seenAt
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.seenAt) }, Self.init) }
+}

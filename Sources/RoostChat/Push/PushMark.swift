@@ -1,0 +1,89 @@
+internal import NIOCore
+package import RoostCore
+package import RoostModel
+
+/// A device in a conversation. It shows at most one notification.
+package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
+    package var conversation: ConversationID
+    package var user: UserID
+    package var device: DeviceID
+    package init(conversation: ConversationID, user: UserID, device: DeviceID) {
+        self.conversation = conversation
+        self.user = user
+        self.device = device
+    }
+
+    package static func < (a: Self, b: Self) -> Bool {
+        (a.conversation, a.user, a.device) < (b.conversation, b.user, b.device)
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.device) }, Self.init) }
+}
+
+/// What has been pushed to a target. The numbers are seqs and only rise, so marks may be applied twice or out of order.
+package struct PushMark: Sendable, Equatable, WireRecord {
+    package var target: PushTarget
+    /// Messages up to here were pushed or deliberately left out.
+    package var settled: UInt64
+    /// The last message that was pushed.
+    package var shown: UInt64
+    /// The last message whose notification was taken back.
+    package var cleared: UInt64
+    package init(_ target: PushTarget, settled: UInt64 = 0, shown: UInt64 = 0, cleared: UInt64 = 0) {
+        self.target = target
+        self.settled = settled
+        self.shown = shown
+        self.cleared = cleared
+    }
+
+    /// Whether the device still shows a message that the user has read.
+    package func needsClearing(read: UInt64) -> Bool { cleared < shown && shown <= read }
+
+    package func merged(with other: PushMark) -> PushMark {
+        PushMark(
+            target, settled: max(settled, other.settled), shown: max(shown, other.shown),
+            cleared: max(cleared, other.cleared))
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.target, $0.settled, $0.shown, $0.cleared) }, Self.init)
+    }
+}
+
+extension PushMark: DeviceRow {
+    package static let table = CheckedTable(
+        17, "push_marks", key: ["conversation", "user", "device"], values: ["settled", "shown", "cleared"])
+
+    package var conversation: ConversationID { target.conversation }
+    package var user: UserID { target.user }
+    package var device: DeviceID { target.device }
+    package var valueCells: [Cell] { [.bits(settled), .bits(shown), .bits(cleared)] }
+
+    package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
+        let (user, device) = (UserID(try row.uuid(1)), DeviceID(validated: try row.text(2)))
+        try self.init(
+            PushTarget(conversation: conversation, user: user, device: device), settled: row.bits(3),
+            shown: row.bits(4), cleared: row.bits(5))
+    }
+}
+
+package struct AdvancePushMarksCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var marks: [PushMark]
+    package init(_ marks: [PushMark]) { self.marks = marks }
+
+    package static let tag = CommandTag(43, "advancePushMarks")
+    package var home: HomePartition { marks.first.map { .of($0.target.conversation) } ?? .given }
+    package static var fields: some WireFields<Self> { FieldList({ $0.marks }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for mark in marks {
+            guard let position = state.position(of: mark.target.conversation),
+                state.conversations[position].members.isCurrentOrFormer(mark.target.user)
+            else { continue }
+            let merged = state.pushMark(mark.target).merged(with: mark)
+            state.conversations[position].deviceRows.set(merged)
+            output.changes.append(.write(merged))
+        }
+        return .done
+    }
+}

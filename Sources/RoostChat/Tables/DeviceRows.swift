@@ -1,0 +1,29 @@
+internal import RoostModel
+
+/// What features keep about the devices in one conversation.
+struct DeviceRows: Sendable {
+    private var byUser: [UserID: [any DeviceRow]] = [:]
+
+    /// In no order.
+    var users: some Sequence<UserID> { byUser.keys }
+    var heapBytes: Int { byUser.count * 320 }
+
+    /// By user, device and table.
+    var sorted: [any DeviceRow] {
+        byUser.values.joined().sorted {
+            ($0.user, $0.device, type(of: $0).table.number) < ($1.user, $1.device, type(of: $1).table.number)
+        }
+    }
+
+    func rows<Row: DeviceRow>(_ kind: Row.Type, of user: UserID) -> [Row] {
+        byUser[user]?.compactMap { $0 as? Row } ?? []
+    }
+
+    /// Replaces the device's row of that kind.
+    mutating func set(_ row: any DeviceRow) {
+        byUser[row.user]?.removeAll { $0.device == row.device && type(of: $0) == type(of: row) }
+        byUser[row.user, default: []].append(row)
+    }
+
+    mutating func remove(user: UserID, device: DeviceID) { byUser[user]?.removeAll { $0.device == device } }
+}

@@ -1,0 +1,84 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+
+/// A kind of row, with a table of its own. A command writes one with `StateChange.write`, and its feature lists it.
+package protocol TableRow: Sendable, Equatable {
+    static var table: CheckedTable { get }
+    /// The table's key, without the partition.
+    var keyCells: [Cell] { get }
+    var valueCells: [Cell] { get }
+}
+
+extension TableRow {
+    func equals(_ other: any TableRow) -> Bool { self == other as? Self }
+}
+
+/// A row of a table whose first column is `partition`.
+package protocol PartitionRow: TableRow {
+    init(columns row: some StoredColumns) throws
+}
+
+/// What a feature keeps about one device in one conversation, under the key `conversation, user, device`. It is loaded
+/// with the conversation, and deleted with the device.
+package protocol DeviceRow: TableRow {
+    var conversation: ConversationID { get }
+    var user: UserID { get }
+    var device: DeviceID { get }
+    init(columns row: some StoredColumns, in conversation: ConversationID) throws
+}
+
+extension DeviceRow {
+    package var keyCells: [Cell] { [.id(conversation), .id(user), .text(device.text)] }
+}
+
+/// What is written into a column.
+package enum Cell: Sendable, Hashable {
+    case integer(Int64)
+    case text(String?)
+    case uuid(UUID128)
+    /// An empty one is stored as NULL.
+    case blob(ByteBuffer?)
+
+    static func bits(_ number: UInt64) -> Cell { .integer(Int64(bitPattern: number)) }
+    static func id<Kind>(_ id: Identifier<Kind>) -> Cell { .uuid(id.uuid) }
+}
+
+/// A row whose checksum matched. Columns are numbered as in its `CheckedTable`, from 0.
+package protocol StoredColumns {
+    func integer(_ index: Int) throws -> Int64
+    func bits(_ index: Int) throws -> UInt64
+    func text(_ index: Int) throws -> String
+    func optionalText(_ index: Int) throws -> String?
+    func uuid(_ index: Int) throws -> UUID128
+    func buffer(_ index: Int) throws -> ByteBuffer
+    func decoded<Value: BinaryCodable>(_ index: Int) throws -> Value
+    func decodedIfPresent<Value: BinaryCodable>(_ index: Int) throws -> Value?
+}
+
+/// Finds rows in the tables of one partition.
+package protocol RowLookup {
+    func row<Row: PartitionRow>(_ kind: Row.Type, key: [Cell]) throws -> Row?
+}
+
+/// A row to write or to delete.
+package struct RowChange: Sendable, Equatable {
+    package let row: any TableRow
+    package let isDeletion: Bool
+
+    package var table: CheckedTable { type(of: row).table }
+
+    package static func == (a: Self, b: Self) -> Bool { a.isDeletion == b.isDeletion && a.row.equals(b.row) }
+}
+
+extension StateChange {
+    /// It replaces a row with the same key.
+    package static func write(_ row: some TableRow) -> StateChange { .row(RowChange(row: row, isDeletion: false)) }
+    package static func delete(_ row: some TableRow) -> StateChange { .row(RowChange(row: row, isDeletion: true)) }
+
+    /// Nil unless it writes a row of this kind.
+    package func written<Row: TableRow>(_ kind: Row.Type) -> Row? {
+        guard case .row(let change) = self, !change.isDeletion, type(of: change.row) == kind else { return nil }
+        return change.row as? Row
+    }
+}

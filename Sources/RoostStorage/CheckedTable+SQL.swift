@@ -1,0 +1,103 @@
+import Foundation
+import GRDB
+internal import RoostChat
+internal import RoostCore
+import RoostModel
+
+/// The tables beside the log. Their rows end with a CRC-32C of the other columns, in the order of `columns`.
+extension CheckedTable {
+    // These three are not derived from the log.
+    static let facts = CheckedTable(
+        1, "facts", key: ["id"], values: ["store", "epoch", "promised", "founded", "ring", "given_back", "joins_only"])
+    static let hardState = CheckedTable(
+        2, "hard_state", key: ["partition"], values: ["term", "vote_node", "vote_store"])
+    static let commits = CheckedTable(20, "commits", key: ["id"], values: ["number"])
+
+    static let applied = CheckedTable(3, "applied", key: ["partition"], values: ["idx", "last_stamp"])
+    static let conversationKeys = CheckedTable(8, "conversation_keys", key: ["key"], values: ["partition", "id"])
+    static let totals = CheckedTable(
+        31, "totals", key: ["partition"], values: ["accounts", "conversations", "last_sent_at"])
+
+    /// Ascending by number.
+    static let all = ([facts, hardState, commits, applied, conversationKeys, totals] + Features.tables)
+        .sorted { $0.number < $1.number }
+
+    /// The names of the tables that hold a partition's derived state under a column `partition`.
+    static let ofPartitions =
+        all.filter { $0.columns.first == "partition" && $0 != hardState }.map(\.name) + ["stale_names"]
+    /// The names of those that hold it under a column `conversation`.
+    static let ofConversations = all.filter(\.isByConversation).map(\.name)
+
+    /// Its columns and the checksum, for a SELECT.
+    func selected(as alias: String) -> String { (columns + ["crc"]).map { "\(alias).\($0)" }.joined(separator: ", ") }
+
+    func select(_ condition: String) -> String { "SELECT \(selected(as: "t")) FROM \(name) t WHERE \(condition)" }
+
+    var insert: String { Self.statements[Int(number)].insert }
+    /// The condition that selects a row by its key.
+    var matchingKey: String { columns.prefix(keyCount).map { "\($0) = ?" }.joined(separator: " AND ") }
+    var delete: String { Self.statements[Int(number)].delete }
+
+    /// By number. Built once, because the statement cache is keyed by SQL text.
+    private static let statements: [(insert: String, delete: String)] = (0...(all.last?.number ?? 0)).map { number in
+        guard let table = all.first(where: { $0.number == number }) else { return ("", "") }
+        let marks = Array(repeating: "?", count: table.columns.count + 1).joined(separator: ", ")
+        let columns = (table.columns + ["crc"]).joined(separator: ", ")
+        return (
+            "INSERT OR REPLACE INTO \(table.name) (\(columns)) VALUES (\(marks))",
+            "DELETE FROM \(table.name) WHERE \(table.matchingKey)"
+        )
+    }
+}
+
+/// A row's checksum, built column by column. It covers each column's type too.
+struct RowChecksum {
+    private var crc = CRC32C()
+
+    init(_ table: CheckedTable) { crc.add(table.number) }
+
+    var value: Int64 { Int64(crc.value) }
+
+    mutating func add(_ integer: Int64) { crc.add(UInt64(bitPattern: integer)) }
+    mutating func addNull() { crc.add(UInt64(1) << 63) }
+
+    mutating func add(text: String) {
+        var text = text
+        text.withUTF8 { add($0.count, tag: 1, UnsafeRawBufferPointer($0)) }
+    }
+
+    mutating func add(blob: UnsafeRawBufferPointer) { add(blob.count, tag: 2, blob) }
+
+    mutating func add(_ value: Row.Value) {
+        switch value {
+        case .null: addNull()
+        case .integer(let integer): add(integer)
+        case .text(let bytes): add(bytes.count, tag: 1, bytes)
+        case .blob(let bytes): add(blob: bytes)
+        // No column holds a real number, so this is damage.
+        case .real: add(0, tag: 3, .init(start: nil, count: 0))
+        }
+    }
+
+    private mutating func add(_ count: Int, tag: UInt64, _ bytes: UnsafeRawBufferPointer) {
+        crc.add(UInt64(count) | tag << 60)
+        crc.add(bytes)
+    }
+}
+
+extension Row {
+    /// Whether the checksum matches. The table's columns start at `first`.
+    func isWhole(_ table: CheckedTable, first: Int = 0) -> Bool {
+        var checksum = RowChecksum(table)
+        let end = first + table.columns.count
+        for column in first..<end { checksum.add(self[column]) }
+        guard case .integer(let crc) = self[end] else { return false }
+        return crc == checksum.value
+    }
+
+    /// Throws `.damagedState` if the checksum does not match.
+    func check(_ table: CheckedTable, of partition: PartitionID, first: Int = 0) throws(StoreError) {
+        guard !isWhole(table, first: first) else { return }
+        throw .damagedState(partition, "partition \(partition), \(table.name): a row's checksum does not match")
+    }
+}

@@ -1,0 +1,44 @@
+import RoostCore
+import RoostModel
+import Testing
+
+@testable import RoostChat
+
+@Suite struct FeatureTests {
+    @Test func noTwoCommandsShareATag() {
+        let revised = Features.commands.compactMap { ($0 as? any RevisedCommand.Type)?.revisedTag }
+        let numbers = (Features.commands.map { $0.tag } + revised).map(\.number)
+        #expect(Set(numbers).count == numbers.count)
+        #expect(numbers.allSatisfy { SendCommand.Tag(rawValue: $0) == nil })
+    }
+
+    @Test func commandsOfTwoKindsDiffer() {
+        let seen = Command(SeeDevicesCommand([]))
+        #expect(seen == Command(SeeDevicesCommand([])) && seen != Command(ForgetDevicesCommand([])))
+        #expect(seen.as(SeeDevicesCommand.self) != nil && seen.as(ForgetDevicesCommand.self) == nil)
+    }
+
+    @Test func sortedRowsWriteOnlyWhatChanges() {
+        let (a, b) = (FeedCursor(name: "a", index: 1), FeedCursor(name: "b", index: 1))
+        let moved = FeedCursor(name: "b", index: 2)
+        var rows = SortedRows([b])
+        var output = ApplyOutput()
+        for row in [b, a, moved, moved] { rows.write(row, into: &output) }
+        #expect(rows.rows == [a, moved])
+        for _ in 0..<2 { rows.delete(a, into: &output) }
+        #expect(rows.rows == [moved] && output.changes == [.write(a), .write(moved), .delete(a)])
+        #expect(StateChange.coalesced(output.changes) == [.write(moved), .delete(a)])
+        #expect(output.changes.map { $0.written(FeedCursor.self) } == [a, moved, nil])
+    }
+
+    @Test func aCopyOfResidentTablesIsItsOwn() {
+        var tables = ResidentTables()
+        var output = ApplyOutput()
+        let row = ReceiptsHidden(user: user(1))
+        tables[ReceiptsHidden.self].write(row, into: &output)
+        let copy = tables
+        tables[ReceiptsHidden.self].delete(row, into: &output)
+        #expect(copy[ReceiptsHidden.self].rows == [row] && copy != tables)
+        #expect(tables == ResidentTables())
+    }
+}
