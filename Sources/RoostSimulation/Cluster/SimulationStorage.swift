@@ -1,3 +1,4 @@
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 package import RoostStorage
