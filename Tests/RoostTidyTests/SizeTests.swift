@@ -23,7 +23,7 @@ import Testing
     }
 
     private static func storedProperties(in line: String) -> Int {
-        guard let match = line.wholeMatch(of: /    ((?:[@\w()]+ )*)(?:var|let) (\([^)]*\)|\w+)([^={]*)(.*)/),
+        guard let match = line.wholeMatch(of: /\s{4}((?:[@\w()]+ )*)(?:var|let) (\([^)]*\)|\w+)([^={]*)(.*)/),
             !match.1.contains("static"), !match.4.hasPrefix("{")
         else { return 0 }
         return match.2.split(separator: ",").count
@@ -34,7 +34,8 @@ extension SourceFile {
     /// The lines of each top-level declaration that begins with `opening`.
     fileprivate func blocks(_ opening: Regex<AnyRegexOutput>) -> [ArraySlice<String>] {
         code.indices.filter { code[$0].contains(opening) }.map { first in
-            code[first].hasSuffix("}") ? code[first...first] : code[first...(code[first...].firstIndex(of: "}") ?? first)]
+            code[first].hasSuffix("}")
+                ? code[first...first] : code[first...(code[first...].firstIndex(of: "}") ?? first)]
         }
     }
 }

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import NIOCore
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostStorage

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import Logging
+internal import RoostChat
 internal import RoostCore
 internal import RoostModel
 internal import RoostNode

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import RoostChat
 internal import RoostCore
 package import RoostModel
 package import RoostNode
