@@ -25,7 +25,7 @@ enum Connections {
     static func openWriter(path: String, log: WriteAheadLog, options: SQLiteStore.Options) throws -> DatabaseQueue {
         let writer = try open(path, readonly: false, options)
         try writer.inDatabase { db in
-            // GRDB's hook serves its observers, and there are none.
+            // GRDB's callback serves its observers, and there are none.
             sqlite3_commit_hook(db.sqliteConnection, nil, nil)
             // Only takes effect in an empty database.
             try db.execute(sql: "PRAGMA auto_vacuum = INCREMENTAL")

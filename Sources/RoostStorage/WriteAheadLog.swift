@@ -30,7 +30,7 @@ final class WriteAheadLog: Sendable {
     /// Starts an empty log. What the previous process wrote may only be in the page cache, so checkpoint it first.
     func begin(_ db: Database) throws {
         try db.execute(sql: "PRAGMA wal_checkpoint(TRUNCATE)")
-        // Automatic checkpoints ignore errors, even a failed sync, and the log would grow for ever. This hook makes the
+        // Automatic checkpoints ignore errors, even a failed sync, and the log would grow for ever. This makes the
         // commit throw instead.
         sqlite3_wal_hook(
             db.sqliteConnection,

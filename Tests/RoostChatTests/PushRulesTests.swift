@@ -1,7 +1,8 @@
 import NIOCore
-import RoostChat
 import RoostModel
 import Testing
+
+@testable import RoostChat
 
 private let ada = UserID(UUID128(high: 1, low: 1))
 private let bob = UserID(UUID128(high: 1, low: 2))

@@ -1,12 +1,12 @@
 import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostNode
 import Testing
 
+@testable import RoostChat
 @testable import RoostServer
 
 @Suite("Backups of a scripted log") final class BackupTests: Sendable {

@@ -1,9 +1,9 @@
 import NIOHTTP1
-import RoostChat
 import RoostCore
 import RoostModel
 import Testing
 
+@testable import RoostChat
 @testable import RoostServer
 
 @Suite struct FileTests {

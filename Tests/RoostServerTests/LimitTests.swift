@@ -2,11 +2,11 @@ import Logging
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
-import RoostChat
 import RoostModel
 import RoostNode
 import Testing
 
+@testable import RoostChat
 @testable import RoostServer
 
 /// What one address, one user or one who guesses may do. The fake node's clock stands still unless a test moves it.

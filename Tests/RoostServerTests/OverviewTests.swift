@@ -1,13 +1,13 @@
 import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostNode
 import RoostProtocol
 import Testing
 
+@testable import RoostChat
 @testable import RoostServer
 
 /// What the dashboard asks of the admin port.

@@ -3,12 +3,12 @@ import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
-import RoostChat
 import RoostModel
 import RoostNode
 import RoostProtocol
 import Testing
 
+@testable import RoostChat
 @testable import RoostServer
 
 @Suite(.timeLimit(.minutes(5))) struct PushTests {

@@ -3,11 +3,11 @@ import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
 import NIOPosix
-import RoostChat
 import RoostModel
 import RoostNode
 import Testing
 
+@testable import RoostChat
 @testable import RoostServer
 
 /// The limits on moving the bytes of files.

@@ -1,5 +1,4 @@
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostNode
@@ -8,6 +7,8 @@ import RoostSimulation
 import RoostStorage
 import RoostTesting
 import Testing
+
+@testable import RoostChat
 
 /// Who may read a file, and when it goes. Simulated nodes have the records of files, not their bytes.
 @Suite(.simulated) struct FileTests {

@@ -1,5 +1,4 @@
 import NIOCore
-import RoostChat
 import RoostModel
 import RoostNode
 import RoostProtocol
@@ -7,6 +6,8 @@ import RoostSimulation
 import RoostTesting
 import Synchronization
 import Testing
+
+@testable import RoostChat
 
 /// Old messages go, on all replicas alike, and nobody misses what he was owed.
 @Suite(.simulated) struct RetentionTests {

@@ -1,10 +1,11 @@
 import GRDB
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostStorage
 import Testing
+
+@testable import RoostChat
 
 /// A state that is loaded from the tables as needed behaves like one that is all in memory.
 @Suite struct CacheTests {

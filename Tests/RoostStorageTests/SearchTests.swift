@@ -1,10 +1,10 @@
 import GRDB
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import Testing
 
+@testable import RoostChat
 @testable import RoostStorage
 
 @Suite("Search")

@@ -26,7 +26,7 @@ import Testing
     @Test func theMigrationsCreateWhatIsDeclared() throws {
         let database = try DatabaseQueue()
         try Schema.prepare(database)
-        try database.read { db in
+        try database.read { (db: Database) throws in
             let sql = "SELECT t.name FROM sqlite_master t, pragma_table_info(t.name) c WHERE c.name = 'crc'"
             #expect(try String.fetchSet(db, sql: sql) == Set(CheckedTable.all.map(\.name) + ["log"]))
             for table in CheckedTable.all {

@@ -23,9 +23,7 @@ package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireReco
         case .token(let token): account.revocations.revoke(token, now: now)
         case .all: account.revocations.revokeAll()
         case .device(let device, let kept):
-            guard let position = state.place(of: device, of: user) else {
-                return .rejected(.unknownDevice)
-            }
+            guard let position = state.place(of: device, of: user) else { return .rejected(.unknownDevice) }
             account.revocations.remove(device, state.devices(of: user)[position].tokens, keeping: kept, now: now)
             state.forget(position, of: user, into: &output)
         }

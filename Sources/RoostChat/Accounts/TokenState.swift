@@ -144,10 +144,6 @@ package enum TokenRevocation: Sendable, Equatable {
 package struct UserRevocations: FrameItem, Sendable, Equatable, WireRecord {
     package var user: UserID
     package var revocations: TokenRevocations
-    package init(user: UserID, revocations: TokenRevocations) {
-        self.user = user
-        self.revocations = revocations
-    }
 
     static var tag: UInt8 { 0x48 }
     static func frame(_ items: [Self]) -> PeerFrame { .tokensRevoked(items) }

@@ -170,7 +170,7 @@ extension ReadStep {
 
 extension RaftEntry {
     /// The entry as another cluster needs it. That has nodes of its own, and must refuse this one's tokens: it does not
-    /// know which of them were revoked after the backup. An empty entry keeps the place, because feeds count entries.
+    /// know which of them were revoked after the backup. An empty entry keeps the place, for readers who count entries.
     fileprivate var portable: RaftEntry {
         switch (kind, stamped?.command) {
         case (.configuration, _), (_, .other(is Ring)), (_, .other(is RingChange)), (_, .other(is SigningKey)),

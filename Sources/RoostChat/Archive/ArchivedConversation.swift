@@ -40,8 +40,8 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         guard isDirect == id.isDerived else { return .rejected(.invalid) }
         let row = ConversationRow(
-            id: id, type: type, name: name, avatar: avatar, ttl: ttl,
-            createdAt: createdAt, creator: creator, parametersHash: 0, lastSeq: 0, lastSentAt: 0)
+            id: id, type: type, name: name, avatar: avatar, ttl: ttl, createdAt: createdAt, creator: creator,
+            parametersHash: 0, lastSeq: 0, lastSentAt: 0)
         let position = state.position(of: id) ?? state.add(row)
         guard state.conversations[position].type == type else { return .rejected(.conflict) }
         output.changes.append(.conversation(state.conversations[position].row))

@@ -35,9 +35,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     /// All or nothing. A change that is already in effect is not an error, so retries succeed.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
         if let answer = earlyAnswer(in: state, at: stamp) { return answer }
-        guard let position = state.position(of: conversation) else {
-            return .rejected(.noConversation(conversation))
-        }
+        guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
         let change = effect(on: state.conversations[position])
         guard change != MembersChange() else { return .done }
         // Users join before the event and leave after it, so that both get it.
@@ -58,9 +56,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
 
     /// A refusal, or `.done` for one who has left already.
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
-        guard let position = state.position(of: conversation) else {
-            return .rejected(.noConversation(conversation))
-        }
+        guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
         let conversation = state.conversations[position]
         let users = users.sortedOnce
         let leaving = action == .remove && users == [actor]

@@ -9,15 +9,8 @@ package struct MemberSnapshot: Sendable, Equatable, WireRecord {
     /// False for one who left or was removed.
     package var current: Bool
     /// The highest seq that any of their devices has acknowledged, and the highest that they have read.
-    package var delivered: UInt64
-    package var read: UInt64
-    package init(user: UserID, role: MemberRole, current: Bool, delivered: UInt64 = 0, read: UInt64 = 0) {
-        self.user = user
-        self.role = role
-        self.current = current
-        self.delivered = delivered
-        self.read = read
-    }
+    package var delivered: UInt64 = 0
+    package var read: UInt64 = 0
 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.role, $0.current, $0.delivered, $0.read) }, Self.init)
@@ -31,7 +24,7 @@ package struct ConversationSnapshot: Sendable, Equatable, WireRecord {
     package var name: String?
     package var avatar: String?
     /// The default lifetime of messages, in seconds. 0 keeps them.
-    package var ttl: UInt32
+    package var ttl: UInt32 = 0
     /// Microseconds since 1970.
     package var createdAt: Int64
     package var lastSeq: UInt64
@@ -40,26 +33,8 @@ package struct ConversationSnapshot: Sendable, Equatable, WireRecord {
     /// Some of them, sorted by user.
     package var members: [MemberSnapshot]
     /// The viewer's own settings.
-    package var settings: MemberSettings
+    package var settings = MemberSettings()
     package var reading: ReadingState?
-    package init(
-        id: ConversationID, type: ConversationType, name: String?, avatar: String? = nil, ttl: UInt32 = 0,
-        createdAt: Int64, lastSeq: UInt64, memberCount: UInt32, members: [MemberSnapshot],
-        settings: MemberSettings = .init(),
-        reading: ReadingState? = nil
-    ) {
-        self.id = id
-        self.type = type
-        self.name = name
-        self.avatar = avatar
-        self.ttl = ttl
-        self.createdAt = createdAt
-        self.lastSeq = lastSeq
-        self.memberCount = memberCount
-        self.members = members
-        self.settings = settings
-        self.reading = reading
-    }
 
     package static var fields: some WireFields<Self> {
         FieldList(

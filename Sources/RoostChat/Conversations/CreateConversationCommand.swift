@@ -31,8 +31,8 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
         // A direct conversation is named after its members, so that nobody can call one "Support".
         let isNamed = type == .group || type == .channel
         let row = ConversationRow(
-            id: id, type: type, name: isNamed ? name : nil, createdAt: stamp,
-            creator: creator, parametersHash: parametersHash, lastSeq: 0, lastSentAt: 0)
+            id: id, type: type, name: isNamed ? name : nil, createdAt: stamp, creator: creator,
+            parametersHash: parametersHash, lastSeq: 0, lastSentAt: 0)
         let position = state.open(row, owner: creator, others: others, into: &output)
         output.changes.append(.conversation(state.conversations[position].row))
         return .conversation(state.shown(state.conversations[position], to: creator))

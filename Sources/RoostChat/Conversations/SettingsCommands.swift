@@ -34,9 +34,7 @@ package struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, Wi
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        guard let position = state.position(of: conversation) else {
-            return .rejected(.noConversation(conversation))
-        }
+        guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
         let former = state.conversations[position].row
         guard let role = state.conversations[position].members.role(of: actor) else { return .rejected(.notMember) }
         // A direct conversation has no name of its own, and either member may set its message lifetime.

@@ -46,9 +46,7 @@ package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRe
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
         guard let account = state[user: user].record else { return .rejected(.unknownUser) }
         if account.disabled { return .rejected(.accountDisabled) }
-        if let token, !account.revocations.permits(token, on: device) {
-            return .rejected(.tokenRevoked)
-        }
+        if let token, !account.revocations.permits(token, on: device) { return .rejected(.tokenRevoked) }
         let devices = state[user: user].devices
         if devices.count < state.limits.devicesPerUser || state.place(of: device, of: user) != nil { return nil }
         return expired(in: state, at: now) == nil ? .rejected(.limitExceeded) : nil

@@ -20,25 +20,10 @@ package struct FileRecord: Sendable, Equatable, WireRecord, BinaryCodable {
     package var createdAt: Int64
     /// When the owner's allowance has recovered from this file and all before it.
     package var chargedUntil: Int64
-    package var stage: Stage
+    package var stage: Stage = .announced
     /// SHA-256 of the bytes, in hex. Empty until they are received.
-    package var digest: String
-    package var uses: [FileUse]
-
-    package init(
-        id: FileID, owner: UserID, size: UInt64, index: UInt64, createdAt: Int64, chargedUntil: Int64,
-        stage: Stage = .announced, digest: String = "", uses: [FileUse] = []
-    ) {
-        self.id = id
-        self.owner = owner
-        self.size = size
-        self.index = index
-        self.createdAt = createdAt
-        self.chargedUntil = chargedUntil
-        self.stage = stage
-        self.digest = digest
-        self.uses = uses
-    }
+    package var digest: String = ""
+    package var uses: [FileUse] = []
 
     /// The period of the allowance, in microseconds.
     package static let day: Int64 = 86_400_000_000

@@ -9,7 +9,7 @@ package struct MessageQuery: Sendable {
         /// Events for a device of this user: messages in their current state, and changes to earlier ones. Superseded
         /// changes and changes to messages in the same page are omitted.
         case events(for: UserID)
-        /// For feeds: messages as they are now, and all changes except edits whose text is gone.
+        /// For readers of the log: messages as they are now, and all changes except edits whose text is gone.
         case everything
     }
     package var partition: PartitionID

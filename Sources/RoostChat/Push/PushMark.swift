@@ -7,11 +7,6 @@ package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
     package var device: DeviceID
-    package init(conversation: ConversationID, user: UserID, device: DeviceID) {
-        self.conversation = conversation
-        self.user = user
-        self.device = device
-    }
 
     package static func < (a: Self, b: Self) -> Bool {
         (a.conversation, a.user, a.device) < (b.conversation, b.user, b.device)

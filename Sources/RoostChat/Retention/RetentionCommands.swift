@@ -6,10 +6,6 @@ package import RoostModel
 package struct FloorRaise: Sendable, Equatable, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
-    package init(conversation: ConversationID, seq: UInt64) {
-        self.conversation = conversation
-        self.seq = seq
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
 }

@@ -3,7 +3,7 @@ package import RoostCore
 package import RoostModel
 
 /// Decides what a session gets next: nothing twice, nothing out of order, and at most a window unacknowledged. It is
-/// pure; `Device` feeds it and performs its actions.
+/// pure; `Device` feeds events in and performs its actions.
 ///
 /// Messages come from the stream, which is a hint, and from the log, which is the truth. For each conversation the
 /// window tracks the last seq written or skipped (`written`) and the highest known seq (`head`). The backlog between

@@ -1,6 +1,7 @@
-import RoostChat
 import RoostModel
 import Testing
+
+@testable import RoostChat
 
 @Suite struct RetentionDutyTests {
     private let reader = DeviceRecord(user: user(2), device: device(1), startAt: 0, createdAt: 0)

@@ -1,7 +1,8 @@
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
+
+@testable import RoostChat
 
 /// Random commands in a world small enough for everything to meet everything.
 struct StateCommandSource {

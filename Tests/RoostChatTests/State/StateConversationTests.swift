@@ -1,7 +1,8 @@
 import NIOCore
-import RoostChat
 import RoostModel
 import Testing
+
+@testable import RoostChat
 
 @Suite struct StateConversationTests {
     let a = user(1)
