@@ -61,7 +61,7 @@ final class Services: Sendable {
     let authenticator: Authenticator
 
     init(
-        node: any NodeService, dataDirectory: String, core: any EventLoop, passwords: PasswordHasher,
+        node: any NodeService, dataDirectory: String, core: any EventLoop,
         outbound: any OutboundHTTP, certificates: NodeCertificates?, log: RecentLog, logger: Logger
     ) {
         (self.node, self.dataDirectory, self.core, self.outbound) = (node, dataDirectory, core, outbound)
@@ -69,6 +69,9 @@ final class Services: Sendable {
         limits = CallLimits(node: node)
         tokens = TokenAuthority(node: node)
         gate = AccountGate(node: node)
+        let security = node.configuration.security
+        let passwords = PasswordHasher(
+            logN: security.scryptLogN, threads: security.scryptThreads, maxQueued: security.maxQueuedPasswordChecks)
         accounts = Accounts(node: node, passwords: passwords, limits: limits)
         authenticator = Authenticator(node: node, tokens: tokens, accounts: gate, outbound: outbound, logger: logger)
     }

@@ -18,8 +18,11 @@ import Testing
     }
 
     @Test func onlyPlainLocalCallsGoWithoutTheAdminToken() async throws {
-        let node = FakeNode { $0.security.adminHosts = ["roost.example"] }
-        try await TestServer.run(node: node, adminTokens: [("ops", "let-me-in")], adminOnLoopback: true) { server in
+        let node = FakeNode {
+            $0.security.adminHosts = ["roost.example"]
+            $0.security.adminTokens = [.init(name: "ops", token: "let-me-in")]
+        }
+        try await TestServer.run(node: node) { server in
             func status(_ headers: [String], version: String = "1.1") async throws -> Int {
                 let connection = try await server.connectAdmin()
                 let lines = ["GET /admin/users HTTP/\(version)"] + headers + ["connection: close", "", ""]

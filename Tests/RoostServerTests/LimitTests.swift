@@ -361,7 +361,7 @@ import Testing
     @Test func whoDidWhatIsOneLine() async throws {
         let log = LogLines()
         let logger = Logger(label: "audit") { _ in log }
-        try await TestServer.run(adminTokens: [("eve", "fedcba9876543210")], logger: logger) { server in
+        try await TestServer.run(node: .withAdminToken("fedcba9876543210", of: "eve"), logger: logger) { server in
             let admin = try await server.connectAdmin()
             let user = try await server.user("alice")
             let token = "fedcba9876543210"

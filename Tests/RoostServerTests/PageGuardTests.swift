@@ -58,7 +58,7 @@ import Testing
 
     /// Where every call needs a token, that is enough: a monitor may know the node by any name.
     @Test func aTokenNeedsNoKnownName() async throws {
-        try await TestServer.run(adminTokens: [("ops", "let-me-in")]) { server in
+        try await TestServer.run(node: .withAdminToken("let-me-in", of: "ops")) { server in
             let headers = ["host: monitored.example", "authorization: Bearer let-me-in"]
             let seen = try await status("GET /metrics", headers, at: server)
             #expect(seen.status == 200)

@@ -49,8 +49,7 @@ import Testing
                 ClientAPI(routes, services, web: .program).router,
                 besides: ["get /api/ws/* \(schemes(.user))", "get /openapi.json []", "get /asyncapi.json []"],
                 with: "openapi.json")
-            let admin = AdminAPI(
-                routes, services, tokens: AdminTokens([], isOpen: true), pages: PageGuard(hosts: nil), web: .program)
+            let admin = AdminAPI(routes, services, web: .program)
             try compare(admin.router, besides: ["get /openapi.json []"], with: "admin/openapi.json")
         }
     }

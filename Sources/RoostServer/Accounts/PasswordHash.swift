@@ -20,9 +20,7 @@ struct PasswordHash: Sendable, Equatable {
         return PasswordHash(logN: logN, r: 8, p: 1, salt: salt, hash: hash)
     }
 
-    static func randomSalt() -> [UInt8] {
-        SymmetricKey(size: SymmetricKeySize(bitCount: saltBytes * 8)).withUnsafeBytes { Array($0) }
-    }
+    static func randomSalt() -> [UInt8] { randomBytes(saltBytes) }
 
     /// Compares in a time that does not depend on where the two differ.
     func matches(_ password: String) throws -> Bool {

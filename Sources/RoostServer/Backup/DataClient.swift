@@ -77,7 +77,9 @@ package final class DataClient: Sendable {
 
     private func post<Answer: Decodable>(_ target: String, _ body: some Encodable) async throws -> Answer {
         let answer = try await call("POST", target, Array(JSONEncoder().encode(body)))
-        return try JSONDecoder().decode(Answer.self, from: Data(answer))
+        let decoder = JSONDecoder()
+        decoder.keyDecodingStrategy = .convertFromSnakeCase
+        return try decoder.decode(Answer.self, from: Data(answer))
     }
 
     /// - Parameter target: below `/admin/data/`.

@@ -24,46 +24,29 @@ struct MetricsRoutes: FeaturePart {
     }
 
     private func families(lag: (last: Double, worst: Double)) async -> [MetricsView.Family] {
-        var families = await node.metrics().families
-        families += process(lag) + installation()
-        if let family = expiries() { families.append(family) }
-        return families
+        await node.metrics().families + process(lag) + installation() + expiries()
     }
 
-    private func expiries() -> MetricsView.Family? {
-        guard let all = services.certificates?.inUse, !all.isEmpty else { return nil }
-        return MetricsView.Family(
-            name: "roost_certificate_expiry_timestamp_seconds",
-            help: "When a certificate expires, in UNIX seconds.",
-            kind: .gauge,
-            samples: all.map {
-                MetricsView.Sample(
-                    labels: [("kind", $0.kind)], value: $0.leaf.expires.timeIntervalSince1970.rounded(.down))
-            })
-    }
-
-    private func family(_ name: String, _ help: String, _ kind: MetricsView.Kind, _ value: Double) -> MetricsView.Family
-    {
-        MetricsView.Family(name: name, help: help, kind: kind, samples: [MetricsView.Sample(value: value)])
+    private func expiries() -> [MetricsView.Family] {
+        let samples = (services.certificates?.inUse ?? []).map {
+            MetricsView.Sample(labels: [("kind", $0.kind)], value: $0.leaf.expires.timeIntervalSince1970.rounded(.down))
+        }
+        let help = "When a certificate expires, in UNIX seconds."
+        return samples.isEmpty ? [] : [.gauge("roost_certificate_expiry_timestamp_seconds", help, samples)]
     }
 
     private func installation() -> [MetricsView.Family] {
-        let config = node.configuration
-        var families = [
-            MetricsView.Family(
-                name: "roost_build_info", help: "1, with the version as a label.", kind: .gauge,
-                samples: [MetricsView.Sample(labels: [("version", Release.version)], value: 1)]),
-            family("roost_partitions", "Partitions of the cluster.", .gauge, Double(config.partitions)),
-        ]
+        let build = MetricsView.Sample(labels: [("version", Release.version)], value: 1)
         let backup = DataRoutes(services: services).lastBackup?.timeIntervalSince1970.rounded(.down) ?? 0
-        families.append(
-            family(
-                "roost_last_backup_timestamp_seconds", "When a backup through this node last ended, or 0.", .gauge,
-                backup))
-        if let own = config.node(node.nodeID), let disk = DiskSpace(at: own.dataDirectory) {
+        var families: [MetricsView.Family] = [
+            .gauge("roost_build_info", "1, with the version as a label.", [build]),
+            .gauge("roost_partitions", "Partitions of the cluster.", Double(node.configuration.partitions)),
+            .gauge("roost_last_backup_timestamp_seconds", "When a backup through this node last ended, or 0.", backup),
+        ]
+        if let own = node.configuration.node(node.nodeID), let disk = DiskSpace(at: own.dataDirectory) {
             families += [
-                family("roost_disk_free_bytes", "Free space on the data directory's disk.", .gauge, disk.freeBytes),
-                family("roost_disk_size_bytes", "Size of the data directory's disk.", .gauge, disk.totalBytes),
+                .gauge("roost_disk_free_bytes", "Free space on the data directory's disk.", disk.freeBytes),
+                .gauge("roost_disk_size_bytes", "Size of the data directory's disk.", disk.totalBytes),
             ]
         }
         return families
@@ -72,14 +55,16 @@ struct MetricsRoutes: FeaturePart {
     private func process(_ lag: (last: Double, worst: Double)) -> [MetricsView.Family] {
         let usage = ProcessUsage.read()
         return [
-            family("process_cpu_seconds_total", "User and system CPU time.", .counter, usage.cpuSeconds),
-            family("process_resident_memory_bytes", "Resident memory.", .gauge, usage.residentBytes),
-            family("process_open_fds", "Open file descriptors.", .gauge, usage.openFiles),
-            family("process_max_fds", "Limit of open file descriptors.", .gauge, Double(sysconf(Int32(_SC_OPEN_MAX)))),
-            family("roost_core_loop_lag_seconds", "Lateness of the core event loop, last sample.", .gauge, lag.last),
-            family(
+            MetricsView.Family(
+                name: "process_cpu_seconds_total", help: "User and system CPU time.", kind: .counter,
+                samples: [MetricsView.Sample(value: usage.cpuSeconds)]),
+            .gauge("process_resident_memory_bytes", "Resident memory.", usage.residentBytes),
+            .gauge("process_open_fds", "Open file descriptors.", usage.openFiles),
+            .gauge("process_max_fds", "Limit of open file descriptors.", Double(sysconf(Int32(_SC_OPEN_MAX)))),
+            .gauge("roost_core_loop_lag_seconds", "Lateness of the core event loop, last sample.", lag.last),
+            .gauge(
                 "roost_core_loop_lag_worst_seconds", "Worst lateness of the core event loop since the last scrape.",
-                .gauge, lag.worst),
+                lag.worst),
             .counter(
                 "roost_output_lines_dropped_total", "Lines of the log and of standard output that no reader took.",
                 Outlet.errors.droppedLines + Outlet.output.droppedLines),

@@ -30,18 +30,14 @@ struct AdminConversationRoutes: FeaturePart {
         }
         let command = ChangeMembersCommand(
             conversation: id, actor: ChangeMembersCommand.theOperator, users: users, action: action)
-        switch await node.propose(Command(command)) {
-        case .rejected(.notMember):
-            throw Problem(.forbidden, "not_member", "only members can be promoted or demoted: add them first")
-        case .rejected(.notAllowed):
-            throw Problem(
-                .forbidden, "not_allowed",
-                id.isDerived
-                    ? "the members of a direct conversation cannot be changed"
-                    : "a group needs an owner: add another member before you demote this one")
-        case .rejected(let rejection): throw Problem(rejection)
-        default: return .object { $0.field("status", "updated") }
-        }
+        let notMember = Problem(.forbidden, "not_member", "only members can be promoted or demoted: add them first")
+        let notAllowed = Problem(
+            .forbidden, "not_allowed",
+            id.isDerived
+                ? "the members of a direct conversation cannot be changed"
+                : "a group needs an owner: add another member before you demote this one")
+        try await node.apply(command, explaining: [.notMember: notMember, .notAllowed: notAllowed])
+        return .object { $0.field("status", "updated") }
     }
 
     /// An operator sees that there was a message, not what it says.

@@ -48,7 +48,7 @@ extension NodeService {
         let place = after
         let places = try await askAll { _ in ConversationListRead(of: user, after: place, limit: limit) }
         let page = Array(places.joined().sorted().prefix(Int(limit)))
-        return ConversationPlaces(places: page, next: page.count == Int(limit) ? page.last?.cursor : nil)
+        return ConversationPlaces(places: page, next: page.count == Int(limit) ? page.last?.base64URL : nil)
     }
 
     /// Renders a conversation for a session. Nil if it is unavailable right now.
@@ -68,8 +68,6 @@ extension NodeService {
 
 extension ConversationPlace {
     /// Opaque to clients.
-    fileprivate var cursor: String { Base64URL.encode(Array(encoded.readableBytesView)) }
-
     fileprivate init?(cursor: String) {
         guard cursor.utf8.count <= 64, let decoded = Base64URL.decode(cursor.utf8) else { return nil }
         var bytes = ByteBuffer(bytes: decoded)

@@ -12,12 +12,6 @@ package struct Import: Sendable {
         var partitions: UInt16
         var maxMembers: Int?
         var retentionSeconds: Int64?
-
-        private enum CodingKeys: String, CodingKey {
-            case partitions
-            case maxMembers = "max_members"
-            case retentionSeconds = "retention_seconds"
-        }
     }
 
     let client: DataClient

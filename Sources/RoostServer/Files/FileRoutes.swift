@@ -32,12 +32,9 @@ struct FileRoutes: FeaturePart {
         let share = allowance > 0 ? max(Double(attachment.size) / Double(allowance), 1 / Self.filesPerDay) : 0
         let cost = Int64(share * Double(FileRecord.day))
 
-        switch await node.propose(Command(FileCommand(file, .announce(attachment, owner: user, cost: cost)))) {
-        case .rejected(.rateLimited):
-            throw Problem.rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)
-        case .rejected(let rejection): throw Problem(rejection)
-        default: break
-        }
+        try await node.apply(
+            FileCommand(file, .announce(attachment, owner: user, cost: cost)),
+            explaining: [.rateLimited: .rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)])
         let url = try await FileTicket(purpose: .upload, file: file, user: user).url(for: request, at: node)
         return .object {
             $0.field("file_id", file.description)

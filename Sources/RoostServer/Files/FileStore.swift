@@ -88,7 +88,7 @@ final class FileStore: Sendable {
     func upload(_ record: FileRecord, next: (Int) async throws -> ByteBuffer) async throws {
         try state.withLockedValue { state in
             guard state.uploads.count(where: { $0 == record.id }) < Self.maxAttempts else {
-                throw Problem.rateLimited("this file is being uploaded already", 1_000_000_000)
+                throw Problem.rateLimited("this file is being uploaded already")
             }
             state.uploads.append(record.id)
         }
@@ -103,11 +103,9 @@ final class FileStore: Sendable {
             try await next(min(FileDirectory.blockSize, Int(record.size) - block * FileDirectory.blockSize))
         } accept: { digest in
             // Of two uploads with different bytes, only one may ever become a copy.
-            switch await node.propose(Command(FileCommand(record.id, .receive(digest: digest)))) {
-            case .rejected(.conflict): throw Problem.conflict("other bytes were already uploaded for this file")
-            case .rejected(let rejection): throw Problem(rejection)
-            default: received.digest = digest
-            }
+            let other = Problem.conflict("other bytes were already uploaded for this file")
+            try await node.apply(FileCommand(record.id, .receive(digest: digest)), explaining: [.conflict: other])
+            received.digest = digest
         }
         if let bucket {
             try await move(received, to: bucket, for: record.owner)

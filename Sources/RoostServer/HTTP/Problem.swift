@@ -60,6 +60,15 @@ extension Problem {
 
     static func conflict(_ detail: String) -> Problem { Problem(.conflict, "conflict", detail) }
 
+    static func limitExceeded(_ detail: String) -> Problem { Problem(.badRequest, "limit_exceeded", detail) }
+
+    /// - Parameter wait: nanoseconds.
+    static func rateLimited(_ detail: String, _ wait: UInt64 = 1_000_000_000) -> Problem {
+        Problem(
+            .tooManyRequests, "rate_limited", detail,
+            retryAfterSeconds: Int(clamping: (wait + 999_999_999) / 1_000_000_000))
+    }
+
     static func forbidden(_ detail: String) -> Problem { Problem(.forbidden, "forbidden", detail) }
 
     static func unavailable(_ detail: String) -> Problem {
@@ -87,7 +96,7 @@ extension Problem {
         case .idReused: self.init(.conflict, "id_reused", "the id is already used for something else")
         case .rejectedByHook: self.init(.forbidden, "rejected", "the before_send hook did not accept the message")
         case .conflict: self.init(.conflict, "conflict", "the name or id is already used with other parameters")
-        case .limitExceeded: self.init(.badRequest, "limit_exceeded", "a limit of this cluster would be exceeded")
+        case .limitExceeded: self = .limitExceeded("a limit of this cluster would be exceeded")
         case .invalid: self.init(.badRequest, "invalid_field", "the parameters contradict each other")
         case .accountDisabled: self = .unauthorized("the account is disabled")
         case .unavailable, .outOfOrder:
@@ -99,7 +108,7 @@ extension Problem {
         case .blocked: self.init(.forbidden, "not_allowed", "you have blocked this user")
         case .outdated: self.init(.conflict, "outdated", "the node's build is older than the cluster's")
         case .tokenRevoked: self = .unauthorized("the token is revoked")
-        case .rateLimited: self = .rateLimited("too much at once", 1_000_000_000)
+        case .rateLimited: self = .rateLimited("too much at once")
         }
     }
 }

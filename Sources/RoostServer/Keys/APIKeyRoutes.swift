@@ -56,10 +56,8 @@ struct APIKeyRoutes: FeaturePart {
         request.audit.set("\(key.auditName) scope=\(scope.name)")
         var command = command
         command.added = key
-        if case .rejected(let rejection) = await node.propose(Command(command)) {
-            guard rejection == .limitExceeded else { throw Problem(rejection) }
-            throw Problem.conflict("there are \(APIKey.capacity) API keys already: revoke one first")
-        }
+        let full = Problem.conflict("there are \(APIKey.capacity) API keys already: revoke one first")
+        try await node.apply(command, explaining: [.limitExceeded: full])
         return .object {
             $0.fields(of: key)
             $0.field("key", secret)

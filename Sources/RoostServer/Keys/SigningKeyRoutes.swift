@@ -37,11 +37,9 @@ struct SigningKeyRoutes: FeaturePart {
     }
 
     private func remove(_ id: String) async throws -> Response {
-        switch await node.propose(Command(RemoveSigningKeyCommand(id: id))) {
-        case .rejected(.notAllowed): throw Problem.conflict("this key is in use: rotate first")
-        case .rejected(let rejection): throw Problem(rejection)
-        default: return .object { $0.field("status", "removed") }
-        }
+        let inUse = Problem.conflict("this key is in use: rotate first")
+        try await node.apply(RemoveSigningKeyCommand(id: id), explaining: [.notAllowed: inUse])
+        return .object { $0.field("status", "removed") }
     }
 }
 

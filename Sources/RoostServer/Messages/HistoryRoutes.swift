@@ -37,14 +37,9 @@ struct HistoryRoutes: FeaturePart {
             throw Problem.invalid("add ?for=me; to delete a message for everybody, send a delete frame")
         }
         let command = SendCommand(.hide, of: seq, in: id, by: caller.user, id: MessageID(await node.makeUUID()))
-        switch await node.propose(.send(command)) {
-        case .rejected(.limitExceeded):
-            throw Problem(
-                .badRequest, "limit_exceeded",
-                "you have deleted too many single messages here; clear older ones with cleared_to")
-        case .rejected(let rejection): throw Problem(rejection)
-        default: return .object { $0.field("status", "deleted") }
-        }
+        let detail = "you have deleted too many single messages here; clear older ones with cleared_to"
+        try await node.apply(.send(command), explaining: [.limitExceeded: .limitExceeded(detail)])
+        return .object { $0.field("status", "deleted") }
     }
 
     /// The messages with these seqs. Missing ones are omitted.

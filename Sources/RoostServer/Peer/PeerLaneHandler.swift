@@ -83,9 +83,8 @@ final class PeerLaneHandler: ChannelInboundHandler {
             guard links.events != nil else { return end("this node is shutting down") }
             links.arrived(self)
         }
-        let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
-        deadline = context.eventLoop.scheduleTask(in: links.limits.handshake) {
-            bound.value.shake { handshake, _ in handshake.tookTooLong() }
+        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: links.limits.handshake) {
+            self.shake { handshake, _ in handshake.tookTooLong() }
         }
         if links.tls == nil { shake { $0.begin($1) } }
     }
@@ -250,7 +249,9 @@ final class PeerLaneHandler: ChannelInboundHandler {
             if let caller, case .refuse(let refusal)? = frames.first {
                 links.refusals.note(refusal, of: caller, at: .now())
             }
-            write(frames)
+            var buffer = ByteBuffer()
+            for frame in frames { HandshakeCodec.encode(frame, into: &buffer) }
+            send(buffer)
         case .warn(let text): links.warn(source, text)
         case .ready(let hello):
             leaveHandshake()
@@ -316,12 +317,6 @@ final class PeerLaneHandler: ChannelInboundHandler {
     func ping(_ now: NIODeadline) {
         var buffer = ByteBuffer()
         PeerFrameCodec.encode(.linkPing(LinkPing(now.uptimeNanoseconds)), into: &buffer)
-        send(buffer)
-    }
-
-    private func write(_ frames: [HandshakeFrame]) {
-        var buffer = ByteBuffer()
-        for frame in frames { HandshakeCodec.encode(frame, into: &buffer) }
         send(buffer)
     }
 

@@ -195,9 +195,8 @@ final class PeerLink {
     }
 
     private func awaitOtherLane() {
-        let bound = NIOLoopBound(self, eventLoop: links.loop)
-        halfDeadline = links.loop.scheduleTask(in: links.limits.handshake + links.limits.connect) {
-            bound.value.end("only one of the two connections was made in time")
+        halfDeadline = links.loop.assumeIsolated().scheduleTask(in: links.limits.handshake + links.limits.connect) {
+            self.end("only one of the two connections was made in time")
         }
     }
 
@@ -211,8 +210,7 @@ final class PeerLink {
         let shift = min(attempts, 10)
         attempts += 1
         let delay = min(links.limits.minBackoff * (1 << shift), links.limits.maxBackoff)
-        let bound = NIOLoopBound(self, eventLoop: links.loop)
-        redial = links.loop.scheduleTask(in: links.jittered(delay)) { bound.value.dial() }
+        redial = links.loop.assumeIsolated().scheduleTask(in: links.jittered(delay)) { self.dial() }
     }
 
     private func dial() {

@@ -41,14 +41,9 @@ final class PushRoutes: FeaturePart {
         }
         try await turnOn()
         let registration = RegisterDeviceCommand(user: caller.user, device: device, startAt: 0, token: caller.token)
-        let result = await node.propose(Command(SubscribePushCommand(registration, subscription)))
-        if case .rejected(let rejection) = result {
-            var problem = Problem(rejection)
-            if rejection == .limitExceeded {
-                problem.detail = "too many devices: remove one, or connect this one first"
-            }
-            throw problem
-        }
+        try await node.apply(
+            SubscribePushCommand(registration, subscription),
+            explaining: [.limitExceeded: .limitExceeded("too many devices: remove one, or connect this one first")])
         let isServed =
             subscription.provider == .webpush || node.configuration.hooks.contains { $0.wants("push.message") }
         return .object {

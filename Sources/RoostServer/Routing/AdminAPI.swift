@@ -9,12 +9,13 @@ struct AdminAPI: HTTPService {
     let router: Router
     private let dashboard: WebPages
 
-    /// - Parameters:
-    ///   - tokens: required for everything but the health checks.
-    ///   - pages: keeps other sites' web pages out.
-    init(_ routes: [Route], _ services: Services, tokens: AdminTokens, pages: PageGuard, web: WebSource) {
-        let node = services.node
-        let admission = AdminMiddleware(tokens: tokens, pages: pages, audit: AuditLog(node: node))
+    init(_ routes: [Route], _ services: Services, web: WebSource) {
+        let (node, security) = (services.node, services.node.configuration.security)
+        let isOpen = ConfigFile.isLoopback(security.adminHost)
+        let tokens = security.adminTokens.map { ($0.name, $0.token) } + (security.adminToken.map { [("admin", $0)] } ?? [])
+        let admission = AdminMiddleware(
+            tokens: AdminTokens(tokens, isOpen: isOpen), pages: PageGuard(node.configuration, isOpen: isOpen),
+            audit: AuditLog(node: node))
         let memory = MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody)
         router = Router(routes, behind: [.probe: [], .admin: [admission, memory]], logger: services.logger)
         dashboard = .dashboard(web)
@@ -51,12 +52,6 @@ struct AdminTokens: Sendable {
     private let digests: [(name: String, digest: [UInt8])]
     /// The port is on loopback, where programs of this machine need none.
     private let isOpen: Bool
-
-    init(_ security: ClusterConfig.Security, isOpen: Bool) {
-        var tokens = security.adminTokens.map { ($0.name, $0.token) }
-        if let token = security.adminToken { tokens.append(("admin", token)) }
-        self.init(tokens, isOpen: isOpen)
-    }
 
     init(_ tokens: [(name: String, token: String)], isOpen: Bool) {
         digests = tokens.map { ($0.name, ConstantTime.digest($0.token)) }

@@ -40,14 +40,7 @@ struct AuditLog: Sendable {
     func run(_ request: Request, by name: String, _ next: Handler) async throws -> Response {
         guard isRecorded(request, by: name) else { return try await next(request) }
         let level = request.key == nil ? .notice : Self.apiKeyLevel
-        do {
-            let response = try await next(request)
-            Self.record(request, by: name, response.status, level: level)
-            return response
-        } catch {
-            Self.record(request, by: name, (error as? Problem)?.status ?? .internalServerError, level: level)
-            throw error
-        }
+        return try await observing({ try await next(request) }) { Self.record(request, by: name, $0, level: level) }
     }
 
     static func record(

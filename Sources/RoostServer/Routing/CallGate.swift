@@ -23,7 +23,7 @@ final class CallGate: Sendable {
 
     /// - Throws: 429 where too many wait already; `CancellationError` where the client was gone before its turn.
     func run<Answer: Sendable>(for user: UserID, _ body: () async throws -> Answer) async throws -> Answer {
-        guard await enter(user) else { throw Problem.rateLimited("too many calls at once", 1_000_000_000) }
+        guard await enter(user) else { throw Problem.rateLimited("too many calls at once") }
         defer { leave(user) }
         try Task.checkCancellation()
         return try await body()

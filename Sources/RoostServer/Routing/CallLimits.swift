@@ -106,12 +106,3 @@ final class CallLimits: Sendable {
 
     private func isLimited(_ address: ClientAddress) -> Bool { includesLoopback || !address.isLoopback }
 }
-
-extension Problem {
-    /// - Parameter wait: nanoseconds.
-    static func rateLimited(_ detail: String, _ wait: UInt64) -> Problem {
-        Problem(
-            .tooManyRequests, "rate_limited", detail,
-            retryAfterSeconds: Int(clamping: (wait + 999_999_999) / 1_000_000_000))
-    }
-}

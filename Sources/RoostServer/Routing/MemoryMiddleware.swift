@@ -61,13 +61,11 @@ final class CallMemory: Sendable {
     /// - Throws: 429 where the user has their share already.
     func take(_ bytes: Int, for user: UserID) throws(Problem) -> Share? {
         guard bytes > Self.free else { return nil }
-        guard budget.withLockedValue({ $0.take(bytes, for: user) }) else { throw Self.full }
+        guard budget.withLockedValue({ $0.take(bytes, for: user) }) else {
+            throw .rateLimited("too much at once: read the answers to other calls first")
+        }
         return Share(self, bytes, user)
     }
-
-    private static let full = Problem(
-        .tooManyRequests, "rate_limited", "too much at once: read the answers to other calls first",
-        retryAfterSeconds: 1)
 }
 
 /// What a call holds until its answer is written.

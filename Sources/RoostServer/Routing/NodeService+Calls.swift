@@ -41,16 +41,19 @@ extension NodeService {
     }
 
     /// Proposes a command and waits for its result. Throws as `ask` does.
+    /// - Parameter explaining: what some refusals mean for this command.
     @discardableResult
-    func apply(_ command: Command) async throws(Problem) -> CommandResult {
+    func apply(_ command: Command, explaining: [Rejection: Problem] = [:]) async throws(Problem) -> CommandResult {
         let result = await propose(command)
-        if case .rejected(let rejection) = result { throw Problem(rejection) }
+        if case .rejected(let rejection) = result { throw explaining[rejection] ?? Problem(rejection) }
         return result
     }
 
     @discardableResult
-    func apply(_ command: some StoredCommand) async throws(Problem) -> CommandResult {
-        try await apply(Command(command))
+    func apply(
+        _ command: some StoredCommand, explaining: [Rejection: Problem] = [:]
+    ) async throws(Problem) -> CommandResult {
+        try await apply(Command(command), explaining: explaining)
     }
 }
 

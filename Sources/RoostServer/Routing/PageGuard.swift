@@ -8,10 +8,8 @@ struct PageGuard: Sendable {
     private let hosts: Set<HostName>?
 
     init(_ config: ClusterConfig, isOpen: Bool) {
-        self.init(hosts: isOpen ? config.security.adminHosts + config.nodes.map(\.host) : nil)
+        hosts = isOpen ? Set((config.security.adminHosts + config.nodes.map(\.host)).map { HostName($0) }) : nil
     }
-
-    init(hosts: [String]?) { self.hosts = hosts.map { Set($0.map { HostName($0) }) } }
 
     /// - Throws: 421, 403 or 415 for a request that another site's page could have caused.
     func check(_ head: HTTPRequestHead) throws(Problem) {

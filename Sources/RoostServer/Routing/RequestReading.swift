@@ -77,23 +77,17 @@ extension Request {
 /// Users as written in a list, by id or username; each once, sorted.
 func users(_ texts: [String], _ name: String, atMost limit: Int) throws(Problem) -> [UserID] {
     guard texts.count <= limit else { throw .invalid("\(name) may hold at most \(limit) users") }
-    var found: Set<UserID> = []
-    for text in texts {
-        guard let user = UsernameRules.userID(named: text) else {
-            throw .invalid("\(name) holds something that is neither a user's id nor a username")
-        }
-        found.insert(user)
+    let users = texts.compactMap(UsernameRules.userID(named:))
+    guard users.count == texts.count else {
+        throw .invalid("\(name) holds something that is neither a user's id nor a username")
     }
-    return found.sorted()
+    return Set(users).sorted()
 }
 
 /// Ids as written in a list, each once, sorted.
 func ids<Kind>(_ texts: [String], _ name: String, atMost limit: Int) throws(Problem) -> [Identifier<Kind>] {
     guard texts.count <= limit else { throw .invalid("\(name) may hold at most \(limit) ids") }
-    var found: Set<Identifier<Kind>> = []
-    for text in texts {
-        guard let id = Identifier<Kind>(text) else { throw .invalid("\(name) contains something that is not a UUID") }
-        found.insert(id)
-    }
-    return found.sorted()
+    let ids = texts.compactMap { Identifier<Kind>($0) }
+    guard ids.count == texts.count else { throw .invalid("\(name) contains something that is not a UUID") }
+    return Set(ids).sorted()
 }

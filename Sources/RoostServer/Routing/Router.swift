@@ -92,3 +92,15 @@ struct Router: HTTPService {
         throw Problem(.notFound, "not_found", "there is nothing at this path")
     }
 }
+
+/// Runs `next`, and tells the status of its answer or of its failure.
+func observing(_ next: () async throws -> Response, tell: (HTTPResponseStatus) -> Void) async throws -> Response {
+    do {
+        let response = try await next()
+        tell(response.status)
+        return response
+    } catch {
+        tell((error as? Problem)?.status ?? .internalServerError)
+        throw error
+    }
+}

@@ -17,21 +17,15 @@ struct TraceMiddleware: Middleware {
             budget.withLockedValue({ $0.admits(caller, now: node.now()) })
         else { return try await next(request) }
         let began = node.now()
-        func log(_ status: HTTPResponseStatus) {
+        return try await observing {
+            try await TraceParent.$current.withValue(parent) { try await next(request) }
+        } tell: { status in
             let details: Logger.Metadata = [
                 "method": "\(request.method.rawValue)", "status": "\(status.code)",
                 "path": "\(String(decoding: request.path.utf8.prefix(200), as: UTF8.self))",
                 "ms": "\((node.now() - began) / 1_000_000)",
             ]
             parent.log("answered", details, to: request.logger)
-        }
-        do {
-            let response = try await TraceParent.$current.withValue(parent) { try await next(request) }
-            log(response.status)
-            return response
-        } catch {
-            log((error as? Problem)?.status ?? .internalServerError)
-            throw error
         }
     }
 }

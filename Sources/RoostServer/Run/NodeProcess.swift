@@ -128,22 +128,15 @@ struct NodeProcess: Sendable {
         } catch {
             throw .binding(own.boundHost, own.peerPort, key: "peer_port", error)
         }
-        let security = config.security
-        let passwords = PasswordHasher(
-            logN: security.scryptLogN, threads: security.scryptThreads, maxQueued: security.maxQueuedPasswordChecks)
         let services = Services(
-            node: node, dataDirectory: own.dataDirectory, core: loop, passwords: passwords, outbound: OutboundClient(),
+            node: node, dataDirectory: own.dataDirectory, core: loop, outbound: OutboundClient(),
             certificates: certificates, log: recentLog, logger: logger)
         services.monitor.start(on: loop)
         certificates.start(on: loop)
         let parts = try ServerFeature.parts(with: services)
         let routes = RouteTable(parts).routes
-        let isOpen = ConfigFile.isLoopback(security.adminHost)
         let admin = try await listen(
-            on: adminPort(own, config, certificates), key: "admin_port", loop,
-            AdminAPI(
-                routes, services, tokens: AdminTokens(security, isOpen: isOpen),
-                pages: PageGuard(config, isOpen: isOpen), web: web))
+            on: adminPort(own, config, certificates), key: "admin_port", loop, AdminAPI(routes, services, web: web))
         for part in parts { await part.start(at: node) }
         let client = try await listen(
             on: clientPort(own, config, certificates, logger), key: "client_port", loop,

@@ -116,10 +116,9 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
             if hasRead, wait > Self.maxDebtAtEnd { context.close(promise: nil) }
             return updateReading()
         }
-        let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
-        resting = context.eventLoop.scheduleTask(in: wait) {
-            bound.value.resting = nil
-            bound.value.updateReading()
+        resting = context.eventLoop.assumeIsolated().scheduleTask(in: wait) {
+            self.resting = nil
+            self.updateReading()
         }
         updateReading()
     }
@@ -245,9 +244,8 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
             context.flush()
             context.close(mode: .output, promise: nil)
         }
-        let bound = NIOLoopBound(context, eventLoop: context.eventLoop)
-        deadline = context.eventLoop.scheduleTask(in: isBroken ? Self.brokenDeadline : Self.closeDeadline) {
-            bound.value.close(promise: nil)
+        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: isBroken ? Self.brokenDeadline : Self.closeDeadline) {
+            context.close(promise: nil)
         }
     }
 

@@ -29,7 +29,7 @@ struct EventRoutes: FeaturePart {
         table.get("/api/events", .apiKey, .waiting(seconds: Self.maxWaitSeconds)) { request in
             let key = "\(try request.apiKey(.read).id)"
             guard calls.withLockedValue({ $0.take(1, for: key) }) else {
-                throw Problem.rateLimited("too many calls of /api/events at once", 1_000_000_000)
+                throw Problem.rateLimited("too many calls of /api/events at once")
             }
             defer { calls.withLockedValue { $0.giveBack(1, of: key) } }
             return try await answer(request)

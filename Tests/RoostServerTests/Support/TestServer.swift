@@ -23,8 +23,7 @@ struct TestServer {
 
     /// - Parameter separateCore: the sessions' event loop is another than the sockets'.
     static func run(
-        node: FakeNode = FakeNode(), separateCore: Bool = false, adminTokens: [(name: String, token: String)] = [],
-        adminOnLoopback: Bool = false, limits: HTTPLimits = .patient(), maxConnections: Int = 100,
+        node: FakeNode = FakeNode(), separateCore: Bool = false, limits: HTTPLimits = .patient(), maxConnections: Int = 100,
         refusals: Int = 64, tls: ListenerTLS? = nil, web: WebSource = .program,
         outbound: any OutboundHTTP = OutboundClient(),
         logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
@@ -37,11 +36,9 @@ struct TestServer {
         var connections = ConnectionLimits(node.configuration.limits)
         connections.total = maxConnections
         connections.refusals = refusals
-        let passwords = PasswordHasher(
-            logN: 4, threads: 1, maxQueued: node.configuration.security.maxQueuedPasswordChecks)
         let log = RecentLog()
         let services = Services(
-            node: node, dataDirectory: "/nonexistent", core: core, passwords: passwords, outbound: outbound,
+            node: node, dataDirectory: "/nonexistent", core: core, outbound: outbound,
             certificates: nil, log: log, logger: log.attached(to: logger))
         let routes = RouteTable(try ServerFeature.parts(with: services)).routes
         let security = node.configuration.security
@@ -51,14 +48,11 @@ struct TestServer {
                 proxies: TrustedProxies(security.trustedProxies) ?? TrustedProxies(),
                 origins: CrossOrigin(security.allowedOrigins), tls: tls),
             on: loop, service: ClientAPI(routes, services, web: web))
-        let isOpen = adminOnLoopback || adminTokens.isEmpty
         var adminConnections = ConnectionLimits(admin: node.configuration.limits)
         adminConnections.total = 16
         let admin = try await HTTPListener(
             HTTPPort(host: "127.0.0.1", number: 0, limits: limits, connections: adminConnections), on: loop,
-            service: AdminAPI(
-                routes, services, tokens: AdminTokens(adminTokens, isOpen: isOpen),
-                pages: PageGuard(node.configuration, isOpen: isOpen), web: web))
+            service: AdminAPI(routes, services, web: web))
         let server = TestServer(
             node: node, group: group, core: core, services: services, client: client, admin: admin)
         do {
@@ -116,4 +110,14 @@ extension HTTPLimits {
 enum TestProcess {
     private static let prepared: Void = ProcessSetup.apply()
     static func prepare() { prepared }
+}
+
+extension FakeNode {
+    /// With an admin port that is set up for other machines, and so needs a token.
+    static func withAdminToken(_ token: String, of name: String) -> FakeNode {
+        FakeNode {
+            $0.security.adminHost = "0.0.0.0"
+            $0.security.adminTokens = [.init(name: name, token: token)]
+        }
+    }
 }
