@@ -96,9 +96,7 @@ struct AccountRoutes: FeaturePart {
     /// The id of an earlier token for this account, if the caller presents one.
     private func formerToken(in request: Request, of user: UserID?) async -> UUID128? {
         guard let token = request.bearerToken, let caller = try? await services.tokens.verify(token, evenExpired: true)
-        else {
-            return nil
-        }
+        else { return nil }
         return caller.user == user ? caller.token.id : nil
     }
 }

@@ -3,7 +3,6 @@ internal import NIOConcurrencyHelpers
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCore
-internal import RoostModel
 
 /// Hashes and verifies passwords on its own threads, because each takes tens of milliseconds and must not delay
 /// messages. The queue is bounded and fair, so a flood only slows down its sender.

@@ -1,7 +1,4 @@
-internal import NIOCore
 internal import RoostChat
-internal import RoostModel
-internal import RoostNode
 internal import RoostProtocol
 
 /// Token renewal, password changes and account deletion.

@@ -40,9 +40,7 @@ actor TokenAuthority {
     /// - Parameters:
     ///   - account: read from the leader, so that its generation is current.
     ///   - device: restricts the token to one device.
-    func issue(
-        to account: AccountRecord, role: AccountRole, device: DeviceID? = nil
-    ) async throws -> Issued {
+    func issue(to account: AccountRecord, role: AccountRole, device: DeviceID? = nil) async throws -> Issued {
         await sync(always: true)
         if known.isEmpty { _ = await refresh() }
         guard let key = signingKey() else { throw Problem.unavailable("the cluster has no signing key yet") }

@@ -1,6 +1,5 @@
 internal import RoostChat
 internal import RoostModel
-internal import RoostNode
 internal import RoostProtocol
 internal import RoostStorage
 

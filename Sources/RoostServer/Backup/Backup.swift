@@ -2,7 +2,6 @@ internal import Foundation
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostProtocol
 
 /// `roost backup`: copies the committed logs and the attachments of a running cluster. Decision 18 explains the order.

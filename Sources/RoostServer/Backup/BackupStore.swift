@@ -1,7 +1,6 @@
 internal import Crypto
 internal import Foundation
 internal import NIOCore
-internal import RoostModel
 internal import RoostNode
 
 /// What one backup adds to those before it. Objects are named by their SHA-256.

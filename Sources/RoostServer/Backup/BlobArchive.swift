@@ -7,9 +7,6 @@ internal import RoostStorage
 protocol BlobArchive: Sendable {
     /// Its place in a data directory. An operator may prepare that, as a link to another disk.
     var folder: String { get }
-    /// Whether `/admin/data` must pass this on.
-    func needs(_ read: ReadRequest) -> Bool
-    func needs(_ command: Command) -> Bool
 
     /// Adds those that `copies` lacks.
     func backUp(_ partitions: [PartitionID], from: DataClient, to: BackupStore, into copies: inout BlobCopies)
@@ -22,6 +19,8 @@ protocol BlobArchive: Sendable {
         async throws
 
     func export(of message: Message, from client: DataClient, to directory: String) async throws
+    /// Whether `import` makes such a command, so that `/admin/data` must take it.
+    func imports(_ command: Command) -> Bool
     /// Before the message itself.
     func `import`(of send: SendCommand, line: Int, in job: Import) async throws
 }

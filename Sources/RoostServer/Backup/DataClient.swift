@@ -3,7 +3,6 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 
 /// The calling side of `DataRoutes`. It keeps to a rate, and tries the next node when one fails.
 package final class DataClient: Sendable {

@@ -1,9 +1,7 @@
 internal import Foundation
 internal import NIOCore
-internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
@@ -77,7 +75,7 @@ extension Command {
     fileprivate var isImport: Bool {
         switch self {
         case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation): true
-        default: sending?.importedTime != nil || ServerFeature.archives.contains { $0.needs(self) }
+        default: sending?.importedTime != nil || ServerFeature.archives.contains { $0.imports(self) }
         }
     }
 }

@@ -2,7 +2,6 @@ internal import Foundation
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 package import RoostNode
 internal import RoostStorage
 

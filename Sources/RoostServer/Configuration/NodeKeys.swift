@@ -1,6 +1,5 @@
 internal import Foundation
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// Reads `nodes`.

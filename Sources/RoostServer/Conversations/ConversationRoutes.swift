@@ -1,6 +1,4 @@
-internal import NIOCore
 internal import RoostChat
-internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

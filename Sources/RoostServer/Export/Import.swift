@@ -1,8 +1,6 @@
-internal import Foundation
 internal import NIOConcurrencyHelpers
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 
 /// `roost import`: adds what a running cluster lacks. The same file always leads to the same commands, and each of them
 /// takes effect once, so an import can be repeated.

@@ -12,8 +12,6 @@ struct FileArchive: BlobArchive {
     private static let maxUnreadable = 16
 
     var folder: String { FileDirectory.name }
-    func needs(_ read: ReadRequest) -> Bool { if read.read is FilesRead { true } else { false } }
-    func needs(_ command: Command) -> Bool { command.as(FileCommand.self) != nil }
 
     // MARK: Backups
 
@@ -91,6 +89,8 @@ struct FileArchive: BlobArchive {
             }
         }
     }
+
+    func imports(_ command: Command) -> Bool { command.as(FileCommand.self) != nil }
 
     func `import`(of send: SendCommand, line: Int, in job: Import) async throws {
         for attachment in send.details?.attachments ?? [] {

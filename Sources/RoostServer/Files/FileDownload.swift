@@ -1,7 +1,6 @@
 internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import RoostModel
 
 /// The parts of one download after its first. From a bucket it reads ahead while there is memory for that, because each
 /// request may wait 200 ms for its first byte.

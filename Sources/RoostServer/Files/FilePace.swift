@@ -1,4 +1,3 @@
-internal import NIOCore
 internal import RoostCore
 internal import RoostModel
 

@@ -3,7 +3,6 @@ internal import Foundation
 internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
 internal import RoostModel

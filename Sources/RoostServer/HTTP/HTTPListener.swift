@@ -1,10 +1,8 @@
-internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCore
-internal import RoostHTTP
 
 /// An address to listen on, and the rules for its connections.
 struct HTTPPort: Sendable {

@@ -1,4 +1,3 @@
-internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostProtocol
@@ -14,9 +13,7 @@ struct Problem: Error, Sendable, Equatable {
     /// Further headers.
     private var headers = HTTPHeaders()
 
-    init(
-        _ status: HTTPResponseStatus, _ code: String, _ detail: String, retryAfterSeconds: Int? = nil
-    ) {
+    init(_ status: HTTPResponseStatus, _ code: String, _ detail: String, retryAfterSeconds: Int? = nil) {
         self.status = status
         self.code = code
         self.detail = detail

@@ -1,5 +1,3 @@
-internal import NIOCore
-internal import NIOHTTP1
 internal import RoostChat
 internal import RoostModel
 internal import RoostNode

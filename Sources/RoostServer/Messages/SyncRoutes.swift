@@ -1,4 +1,3 @@
-internal import NIOCore
 internal import RoostChat
 internal import RoostCore
 internal import RoostModel
@@ -85,9 +84,7 @@ struct SyncRoutes: FeaturePart {
     }
 
     /// Returns the partitions that may have new messages, and advances the cursor past the others.
-    private func changedPartitions(
-        _ wanted: SyncRequest, _ cursor: inout SyncCursor
-    ) async throws -> [PartitionID] {
+    private func changedPartitions(_ wanted: SyncRequest, _ cursor: inout SyncCursor) async throws -> [PartitionID] {
         let start = cursor
         let replies = try await node.askAll { partition in
             var question = request(wanted, of: partition, start)

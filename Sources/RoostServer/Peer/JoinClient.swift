@@ -2,7 +2,6 @@ internal import NIOCore
 internal import NIOPosix
 internal import NIOTLS
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// Asks a cluster to admit this blank node, over one connection to a member's peer port.

@@ -3,7 +3,6 @@ internal import NIOCore
 internal import NIOPosix
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// The links to the other nodes over TCP, two connections ("lanes") to each. Everything happens on the core event

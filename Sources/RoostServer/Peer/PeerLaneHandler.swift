@@ -3,7 +3,6 @@ internal import NIOCore
 internal import NIOTLS
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// One connection between two nodes: first the handshake, within a deadline and a few hundred bytes, then frames.

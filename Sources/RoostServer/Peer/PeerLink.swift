@@ -4,7 +4,6 @@ internal import NIOCore
 internal import NIOPosix
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// The link to one node. It is up while both lanes are connected to the same process, and ends if either does.

@@ -2,7 +2,6 @@ internal import Logging
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// The table of links, and what they share. Lives on the core event loop.
@@ -27,9 +26,7 @@ final class PeerLinks {
     private var strangers: WaitingRoom
     private var handshakes: WaitingRoom
 
-    init(
-        loop: any EventLoop, limits: PeerLimits, secret: ClusterSecret?, tls: PeerTLS?, seed: UInt64, logger: Logger
-    ) {
+    init(loop: any EventLoop, limits: PeerLimits, secret: ClusterSecret?, tls: PeerTLS?, seed: UInt64, logger: Logger) {
         self.secret = secret
         self.tls = tls
         self.loop = loop

@@ -1,6 +1,5 @@
 internal import NIOCore
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// The nodes that keep asking for a link although they are no members, so that an operator can be told of them.

@@ -2,7 +2,6 @@ internal import Foundation
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 internal import Synchronization

@@ -43,10 +43,7 @@ struct AuditLog: Sendable {
         return try await observing({ try await next(request) }) { Self.record(request, by: name, $0, level: level) }
     }
 
-    static func record(
-        _ request: Request, by name: String, _ status: HTTPResponseStatus,
-        level: Logger.Level
-    ) {
+    static func record(_ request: Request, by name: String, _ status: HTTPResponseStatus, level: Logger.Level) {
         var metadata: Logger.Metadata = [
             "by": "\(name)", "from": "\(request.address.text)", "method": "\(request.method.rawValue)",
             "path": "\(request.path)", "status": "\(status.code)",

@@ -17,9 +17,7 @@ struct AuthMiddleware: Middleware {
         return try await apiKeys.handle(request) { try await admit(token, $0, next) }
     }
 
-    private func admit(_ token: String, _ request: Request, _ next: Handler) async throws
-        -> Response
-    {
+    private func admit(_ token: String, _ request: Request, _ next: Handler) async throws -> Response {
         let caller = try await node.withinHTTPTimeout {
             try await authenticator.caller(token, as: request.head.actingAs, needing: request.isRead ? .read : .write)
         }

@@ -1,6 +1,5 @@
 internal import NIOConcurrencyHelpers
 internal import RoostCore
-internal import RoostModel
 
 /// Limits how many calls of one user run at once; the rest wait. An abandoned call keeps its slot until its current
 /// step ends, so hanging up does not bypass the limit.

@@ -1,8 +1,5 @@
 internal import NIOConcurrencyHelpers
-internal import NIOCore
-internal import NIOHTTP1
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// The key for counting wrong passwords: an account, plus an address or a device that has logged in before.

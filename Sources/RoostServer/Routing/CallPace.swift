@@ -1,6 +1,5 @@
 internal import NIOCore
 internal import RoostCore
-internal import RoostModel
 
 /// Spreads out a user's burst of calls. The rate limit lets ten seconds' worth come at once, and running those back to
 /// back would delay everybody's messages. Nothing is refused here.

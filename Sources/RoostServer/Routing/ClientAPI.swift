@@ -1,5 +1,3 @@
-internal import Logging
-internal import NIOCore
 internal import NIOHTTP1
 internal import RoostNode
 

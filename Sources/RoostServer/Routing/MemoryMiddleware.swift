@@ -1,8 +1,6 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import NIOHTTP1
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// Reads the body once earlier middleware has accepted the head, and limits the memory of each user's bodies and

@@ -1,6 +1,5 @@
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 extension NodeService {

@@ -1,7 +1,6 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostCore
-internal import RoostModel
 
 /// A token bucket for each user, for use from any thread. Waits are in nanoseconds; nil means none.
 struct UserBuckets: Sendable {

@@ -3,7 +3,6 @@ internal import Logging
 internal import NIOPosix
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostStorage
 

@@ -3,7 +3,6 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostStorage
 

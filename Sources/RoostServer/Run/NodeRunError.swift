@@ -2,8 +2,6 @@ internal import Foundation
 internal import NIOCore
 internal import RoostChat
 internal import RoostModel
-internal import RoostNode
-internal import RoostStorage
 
 /// Why a node could not start or continue: one line for the operator, and the process's exit code (sysexits.h).
 package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible {

@@ -1,10 +1,7 @@
 internal import Foundation
 package import Logging
-internal import NIOCore
-internal import NIOPosix
 package import RoostModel
 package import RoostNode
-internal import RoostStorage
 internal import Synchronization
 
 /// One node as a process: opens its data, listens, serves until SIGTERM or SIGINT, drains.

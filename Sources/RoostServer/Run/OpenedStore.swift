@@ -2,7 +2,6 @@ internal import Foundation
 internal import Logging
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostStorage
 

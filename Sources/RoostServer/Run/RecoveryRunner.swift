@@ -173,9 +173,7 @@ extension NodeRunError {
     }
 
     /// - Parameter directories: of the survivors here.
-    fileprivate static func refusing(
-        _ refusal: UnsafeRecovery.Refusal, among directories: [String]
-    ) -> NodeRunError {
+    fileprivate static func refusing(_ refusal: UnsafeRecovery.Refusal, among directories: [String]) -> NodeRunError {
         switch refusal {
         case .blank: NodeRunError(.usage, "--from: no node is named")
         case .twice(let id): .twice(id)

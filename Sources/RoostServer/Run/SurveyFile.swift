@@ -1,7 +1,6 @@
 internal import Foundation
 internal import NIOCore
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// A survey as a file, to be carried to the other survivors' machines. JSON, so that an operator can look into it.

@@ -38,9 +38,7 @@ package final class NodeCertificates: Sendable {
     }
 
     /// - Throws: a line that says what is missing, and which command makes it.
-    package init(
-        config: ClusterConfig, own: ClusterConfig.Node, logger: Logger
-    ) throws(CertificateError) {
+    package init(config: ClusterConfig, own: ClusterConfig.Node, logger: Logger) throws(CertificateError) {
         let security = config.security
         self.logger = logger
         cluster = config.cluster

@@ -1,6 +1,5 @@
 internal import NIOCore
 internal import RoostCore
-internal import RoostModel
 
 /// Limits how fast a user's sockets are read, because even useless frames cost time. Nothing is refused: reading just
 /// pauses.

@@ -1,10 +1,8 @@
-internal import Foundation
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 

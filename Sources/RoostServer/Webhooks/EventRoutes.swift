@@ -1,9 +1,7 @@
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 

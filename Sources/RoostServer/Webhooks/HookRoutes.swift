@@ -1,7 +1,6 @@
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 

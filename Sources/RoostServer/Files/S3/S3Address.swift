@@ -1,5 +1,4 @@
 internal import Foundation
-internal import RoostModel
 internal import RoostNode
 
 /// Where the requests for a bucket go.
