@@ -103,6 +103,22 @@ import Testing
         #expect(complaint { try adminToken(value, ["ROOST_ADMIN_TOKEN": Self.token]) }.contains("write ${NAME}"))
     }
 
+    @Test(arguments: [
+        (#""security": {"admin_tokens": {"eve": "PLACE"}}"#, "security.admin_tokens.eve"),
+        (#""hooks": [{"url": "https://a.example", "secret": ["PLACE"]}]"#, "hooks[0].secret[0]"),
+        (#""before_send": {"url": "https://a.example", "secret": "PLACE"}"#, "before_send.secret"),
+        (#""files": {"s3": {"bucket": "b", "access_key": "a", "secret_key": "PLACE"}}"#, "files.s3.secret_key"),
+        (
+            #""auth": {"issuers": [{"name": "a", "issuer": "b", "audience": "c", "secret": "PLACE"}]}"#,
+            "auth.issuers[0].secret"
+        ),
+    ])
+    func thePlaceOfASecretIsNoSecret(_ part: String, _ key: String) throws {
+        let rest = ", " + part.replacing("PLACE", with: "/run/secrets/a-name-that-is-long-enough")
+        #expect(complaint { try parse(rest) }.hasPrefix("\(key): is a placeholder"))
+        #expect(try parse(rest, for: .caller) == parse(), "a command does without that part")
+    }
+
     @Test func noFolderIsNamedAfterAVariable() throws {
         let node = ["data_dir": "\"$HOME/data\""]
         #expect(complaint { try parse(node: node) }.contains("a variable in it was not expanded"))

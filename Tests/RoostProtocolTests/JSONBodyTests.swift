@@ -18,6 +18,26 @@ import Testing
         #expect(throws: FrameError.self) { try JSONBody(ByteBuffer(string: text)).duplicate }
     }
 
+    @Test func aFieldOfAnotherTypeReadsAsNil() throws {
+        let body = try JSONBody(ByteBuffer(string: #"{"a":"x","b":null}"#))
+        #expect(body["a"] as String? == "x" && body["a"] as Bool? == nil && body["b"] as String? == nil)
+        #expect(body.has("b") && !body.has("c"))
+    }
+
+    @Test(
+        arguments: [
+            (#"{"a":[{"b":1},{"b":2}]}"#, nil), (#"{"a":[{"b":1,"b":2}]}"#, #"duplicate key "b""#),
+            ("[1e999]", "the number is too large"),
+            (String(repeating: "[", count: 18) + String(repeating: "]", count: 18), "nested too deeply"),
+        ] as [(String, String?)])
+    func whatParsersReadDifferentlyIsAmbiguous(_ text: String, _ reason: String?) {
+        let found = Array(text.utf8).withUnsafeBytes { bytes -> String? in
+            do throws(JSONError) { _ = try JSONNode.unambiguousRoot(of: bytes) } catch { return error.reason }
+            return nil
+        }
+        #expect(found == reason)
+    }
+
     @Test func bytesThatAreNotUTF8AreRefused() {
         #expect(throws: FrameError.self) { try JSONBody(ByteBuffer(bytes: [0x7b, 0xff, 0x7d])).duplicate }
     }

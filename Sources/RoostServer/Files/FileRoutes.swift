@@ -33,7 +33,8 @@ struct FileRoutes: FeaturePart {
 
         try await node.apply(
             FileCommand(file, .announce(attachment, owner: user, cost: cost)),
-            explaining: [.rateLimited: .rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)])
+            explaining: [.rateLimited: .rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)]
+        )
         let url = try await FileTicket(purpose: .upload, file: file, user: user).url(for: request, at: node)
         return .object {
             $0.field("file_id", file.description)

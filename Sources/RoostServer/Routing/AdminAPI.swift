@@ -10,7 +10,8 @@ struct AdminAPI: HTTPService {
     init(_ routes: [Route], _ services: Services, web: WebSource) {
         let (node, security) = (services.node, services.node.configuration.security)
         let isOpen = ConfigFile.isLoopback(security.adminHost)
-        let tokens = security.adminTokens.map { ($0.name, $0.token) } + (security.adminToken.map { [("admin", $0)] } ?? [])
+        let tokens =
+            security.adminTokens.map { ($0.name, $0.token) } + (security.adminToken.map { [("admin", $0)] } ?? [])
         let admission = AdminMiddleware(
             tokens: AdminTokens(tokens, isOpen: isOpen), pages: PageGuard(node.configuration, isOpen: isOpen),
             audit: AuditLog(node: node))

@@ -244,7 +244,9 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
             context.flush()
             context.close(mode: .output, promise: nil)
         }
-        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: isBroken ? Self.brokenDeadline : Self.closeDeadline) {
+        deadline = context.eventLoop.assumeIsolated().scheduleTask(
+            in: isBroken ? Self.brokenDeadline : Self.closeDeadline
+        ) {
             context.close(promise: nil)
         }
     }

@@ -23,7 +23,8 @@ struct TestServer {
 
     /// - Parameter separateCore: the sessions' event loop is another than the sockets'.
     static func run(
-        node: FakeNode = FakeNode(), separateCore: Bool = false, limits: HTTPLimits = .patient(), maxConnections: Int = 100,
+        node: FakeNode = FakeNode(), separateCore: Bool = false, limits: HTTPLimits = .patient(),
+        maxConnections: Int = 100,
         refusals: Int = 64, tls: ListenerTLS? = nil, web: WebSource = .program,
         outbound: any OutboundHTTP = OutboundClient(),
         logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
