@@ -14,8 +14,8 @@ extension Feature {
     static var tables: [CheckedTable] { [] }
 }
 
-/// What leaders' duties read from the tables of their partition.
-package protocol DutyTables: DeviceTables, ExpiryTables, FeedTables, PushTables, RetentionTables {}
+/// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
+package protocol FeatureStores: PushStore {}
 
 package enum Features {
     static let all: [any Feature.Type] = [

@@ -105,13 +105,6 @@ package protocol NodeStore: ChatStore, KnownMessages {
     func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T
     /// For the core executor: like `knownMessage`, it never waits for another read.
     func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows
-    /// Up to `limit` messages that have expired by `time`, and the earliest expiry time.
-    func expiring(
-        partition: PartitionID, by time: Int64, newestFirst: Bool, limit: Int
-    ) throws(StoreError) -> ExpiringMessages
-    /// The highest seq whose entry is at or below `index`; 0 if there is none.
-    func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError)
-        -> UInt64
     /// The `storedHash` of every message id that the tables have of a conversation.
     func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter
     /// A partition with accounts whose names are filed by the rules of an older version.
@@ -142,18 +135,21 @@ extension NodeStore {
         try readState(of: partition) { try $0.accounts(after: user, limit: limit) }
     }
 
+    package func devices(partition: PartitionID, after last: DeviceSighting?, limit: Int) throws(StoreError)
+        -> [DeviceSighting]
+    {
+        try readState(of: partition) { try $0.devices(after: last, limit: limit) }
+    }
+
+    package func conversations(partition: PartitionID, after id: ConversationID?, limit: Int) throws(StoreError)
+        -> (rows: [ConversationRow], next: ConversationID?)
+    {
+        try readState(of: partition) { try $0.conversations(after: id, limit: limit) }
+    }
+
     package func writers(partition: PartitionID, in conversations: [ConversationID], among users: Set<UserID>)
         throws(StoreError) -> Set<UserID>
     {
         try readState(of: partition) { try $0.writers(in: conversations, among: users) }
     }
-
-    package func close() throws(StoreError) {}
-    package var bytesGivenBack: UInt64 { 0 }
-    package func partitionWithStaleNames() throws(StoreError) -> PartitionID? { nil }
-    /// One without an index finds nothing.
-    package func search(_ query: SearchQuery) throws(StoreError) -> SearchPage { SearchPage() }
-    package func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int { 0 }
-    package func tidy() throws(StoreError) -> Bool { false }
-    package func tidyIndex(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Bool { false }
 }

@@ -2,12 +2,13 @@ import NIOCore
 import RoostChat
 import RoostCore
 import RoostModel
-import RoostNode
 import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting
 import Testing
+
+@testable import RoostNode
 
 @Suite(.simulated) struct WebhookTests {
     /// A cluster with a hook, its endpoint, and a group with a device that writes to it.
@@ -54,6 +55,23 @@ import Testing
             for life in world.cluster.running.values { life.clock.wallOffset += hours * 3_600_000_000 }
             world.run(8_000)
         }
+    }
+
+    /// The same replica leads both terms, as it may after an election.
+    @Test func anAnswerToAFormerTermPausesNothing() throws {
+        let scene = try Scene()
+        let (world, partition) = (scene.world, scene.world.cluster.partition(of: scene.group))
+        world.cluster.features.webhooks.latency = 2_000_000_000...2_000_000_000
+        scene.status = 410
+        scene.send(["one"])
+        #expect(world.run(1_000) { !scene.calls.isEmpty })
+        scene.status = 200
+        let leader = try #require(world.cluster.leader(of: partition))
+        _ = world.cluster.onNode(leader) { $0.replicas[partition]?.onCore { $0.renewDuties() } }
+        world.run(5_000)
+        scene.send(["two"])
+        world.run(5_000)
+        #expect(scene.texts == ["one", "two"])
     }
 
     @Test func everyKindOfEventArrivesAndCanBePulled() throws {

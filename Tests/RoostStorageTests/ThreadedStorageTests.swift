@@ -75,6 +75,13 @@ private final class GatedStore: NodeStore {
     func knownMessage(
         partition: PartitionID, conversation: ConversationID, sender: UserID, id: MessageID
     ) -> MessageRow? { nil }
+    func close() throws(StoreError) {}
+    var bytesGivenBack: UInt64 { 0 }
+    func partitionWithStaleNames() throws(StoreError) -> PartitionID? { nil }
+    func search(_ query: SearchQuery) throws(StoreError) -> SearchPage { SearchPage() }
+    func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int { 0 }
+    func tidy() throws(StoreError) -> Bool { false }
+    func tidyIndex(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Bool { false }
 }
 
 /// A thread that runs what is posted, as an event loop does.

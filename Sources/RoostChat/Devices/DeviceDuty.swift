@@ -1,10 +1,5 @@
 internal import RoostModel
 
-package protocol DeviceTables {
-    /// Sorted by user and device.
-    func devices(after last: DeviceSighting?, limit: Int) throws -> [DeviceSighting]
-}
-
 extension StateLimits {
     /// How long a recorded sighting of a device stays fresh, in microseconds.
     package var sightingInterval: Int64 { min(86_400_000_000, deviceExpiry / 4) }
@@ -45,8 +40,8 @@ package struct DeviceDuty: Duty {
             guard state.accountCount > 0 else { return }
             // Lagging tables are safe: a device that was seen since is not forgotten.
             effects.append(
-                .read(.lagging, failed: nil) { [place] in
-                    .page(try $0.devices(after: place, limit: Self.devicesASweep))
+                .lookUp(.asTheyAre, failed: nil) { [place, partition = state.partition] in
+                    .page(try $0.devices(partition: partition, after: place, limit: Self.devicesASweep))
                 })
         case .answered(.page(let page)):
             place = page.count < Self.devicesASweep ? nil : page.last

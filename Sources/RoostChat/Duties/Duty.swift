@@ -35,13 +35,6 @@ package enum DutyEvent<Answer: Sendable> {
 }
 
 package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
-    package enum Freshness: Sendable {
-        /// The tables may be a little behind the state.
-        case lagging
-        /// The read waits until they have caught up.
-        case current
-    }
-
     /// Answered whatever the outcome. Without a partition, it goes to that of the command.
     case propose(Command, to: PartitionID? = nil, then: Answer? = nil)
     /// Into this leader's log, ahead of all that is proposed later. Ignored while the duty's last one is under way.
@@ -50,8 +43,8 @@ package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
     case call(ReadRequest, to: PartitionID?, then: @Sendable (ReadAnswer) -> Answer)
     /// Answered once leadership is proven, and all that former leaders committed is applied.
     case proveLeadership(then: Answer, failed: Answer)
-    /// `job` runs on a reader thread.
-    case read(Freshness, failed: Answer?, job: @Sendable (any DutyTables) throws -> Answer)
+    /// Takes the steps of a read at this replica.
+    case read(ReadStep<Answer>, failed: Answer?)
     /// Whether each of these devices is connected anywhere.
     case findOnline([DeviceSighting], then: @Sendable ([Bool]) -> Answer)
     case wake(afterMilliseconds: Int, Answer)
@@ -63,6 +56,13 @@ package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
         then answer: @escaping @Sendable (Result<Read.Answer, Rejection>) -> Answer
     ) -> Self {
         .call(read.request, to: partition) { answer(read.result($0)) }
+    }
+
+    /// `job` runs on a reader thread.
+    static func lookUp(
+        _ freshness: Freshness, failed: Answer?, _ job: @escaping @Sendable (any ChatStore) throws -> Answer
+    ) -> Self {
+        .read(.lookUp(for: nil, freshness, job), failed: failed)
     }
 }
 

@@ -3,16 +3,11 @@ internal import RoostModel
 /// Walks through the partition's files, in search of those that nobody needs any more. A review of a file releases the
 /// uses whose message is gone or never came, and with the last of them the file.
 package struct FileDuty: Duty {
-    package struct Review: Sendable {
-        fileprivate var inquiry: UseInquiry
-        fileprivate let began: Int64
-        fileprivate let isOfSweep: Bool
-    }
-
     package enum Answer: Sendable {
         /// Of a file that a deleted message named. Empty if it is gone, or its partition did not answer.
         case records([FileRecord])
-        case asked(Review)
+        /// Asked at `time` or later.
+        case inquired(UseInquiry, time: Int64, isOfSweep: Bool)
         case released
     }
 
@@ -61,7 +56,12 @@ package struct FileDuty: Duty {
             if records.isEmpty { restsUntil = now.monotonic + rest }
             review(records, isOfSweep: true, state, now: now, into: &effects)
         case .answered(.records(let records)): review(records, isOfSweep: false, state, now: now, into: &effects)
-        case .answered(.asked(let review)): advance(review, state, into: &effects)
+        case .answered(.inquired(let inquiry, let time, let isOfSweep)):
+            if let command = release(after: inquiry, at: time, state) {
+                effects.append(.propose(Command(command), then: isOfSweep ? .released : nil))
+            } else if isOfSweep {
+                pending -= 1
+            }
         case .answered(.released): pending -= 1
         }
     }
@@ -73,31 +73,18 @@ package struct FileDuty: Duty {
         for record in records where record.stage != .removed {
             if isOfSweep { pending += 1 }
             let inquiry = UseInquiry(record, for: nil, partitions: state.limits.partitions)
-            advance(Review(inquiry: inquiry, began: now, isOfSweep: isOfSweep), state, into: &effects)
+            let steps = inquiry.completed().then { .answer(Answer.inquired($0, time: now, isOfSweep: isOfSweep)) }
+            effects.append(.read(steps, failed: nil))
         }
     }
 
-    private mutating func advance(_ review: Review, _ state: PartitionState, into effects: inout Effects) {
-        if let read = review.inquiry.question {
-            return effects.append(
-                .ask(read) { answer in
-                    var review = review
-                    review.inquiry = review.inquiry.answered(answer)
-                    return .asked(review)
-                })
-        }
-        let (record, now) = (review.inquiry.record, review.began)
-        let isUnused = record.uses.isEmpty && record.createdAt < now - patience
+    private func release(after inquiry: UseInquiry, at now: Int64, _ state: PartitionState) -> FileCommand? {
+        let isUnused = inquiry.record.uses.isEmpty && inquiry.record.createdAt < now - patience
         let lastChance =
             state.limits.planted.contains(.unsentFilesReleased) ? now : now - max(patience, Self.longestSend)
-        let ended = review.inquiry.found.filter {
+        let ended = inquiry.found.filter {
             $0.standing == .gone || $0.standing == .unsent && $0.use.claimedAt < lastChance
         }
-        if isUnused || !ended.isEmpty {
-            let command = FileCommand(record.id, .release(ended.map(\.use)))
-            effects.append(.propose(Command(command), then: review.isOfSweep ? .released : nil))
-        } else if review.isOfSweep {
-            pending -= 1
-        }
+        return isUnused || !ended.isEmpty ? FileCommand(inquiry.record.id, .release(ended.map(\.use))) : nil
     }
 }

@@ -18,11 +18,6 @@ package struct ExpiringMessages: Sendable {
     package init() {}
 }
 
-package protocol ExpiryTables {
-    /// Up to `limit` messages that have expired by `time`, and the earliest expiry time.
-    func expiring(by time: Int64, newestFirst: Bool, limit: Int) throws -> ExpiringMessages
-}
-
 /// Expired messages are unreadable at once. Soon after, the leader deletes them as their sender would, which removes
 /// the content from every disk and notifies clients.
 package struct ExpiryDuty: Duty {
@@ -59,8 +54,10 @@ package struct ExpiryDuty: Duty {
             // Alternate between both ends, so that one user's many messages do not delay everybody else's.
             takesNewest.toggle()
             effects.append(
-                .read(.current, failed: .unreadable) { [takesNewest] in
-                    .found(try $0.expiring(by: time, newestFirst: takesNewest, limit: Self.messagesASweep))
+                .lookUp(.everything, failed: .unreadable) { [takesNewest, partition = state.partition] store in
+                    let found = try store.expiring(
+                        partition: partition, by: time, newestFirst: takesNewest, limit: Self.messagesASweep)
+                    return .found(found)
                 })
         case .answered(.unreadable): (pending, next) = (0, 0)
         case .answered(.found(let found)):

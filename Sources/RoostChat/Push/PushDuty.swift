@@ -1,10 +1,11 @@
+package import RoostCore
 package import RoostModel
 
-package protocol PushTables {
+package protocol PushStore {
     /// Of a page of conversations, those with a message since `stamp` or a notification to take back.
     func conversationsToPush(
-        activeSince stamp: Int64, after id: ConversationID?, limit: Int
-    ) throws -> (ids: [ConversationID], next: ConversationID?)
+        partition: PartitionID, activeSince stamp: Int64, after id: ConversationID?, limit: Int
+    ) throws(StoreError) -> (ids: [ConversationID], next: ConversationID?)
 }
 
 /// Tells the node in which of the partition's conversations a push may be owed, and when to look.
@@ -29,17 +30,24 @@ package struct PushDuty: Duty {
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { state.isPushOn }
 
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
-        let since = now.cluster - PushRules.lifetime
+        let (partition, since) = (state.partition, now.cluster - PushRules.lifetime)
+        func readPage(after place: ConversationID?) -> Effects.Element {
+            .lookUp(.asTheyAre, failed: .failed(after: place)) { store in
+                let page = try store.conversationsToPush(
+                    partition: partition, activeSince: since, after: place, limit: Self.conversationsAPage)
+                return .page(page.ids, next: page.next)
+            }
+        }
         switch event {
         case .elected:
             guard state.isPushOn, !state.limits.planted.contains(.pushesNotResumed) else { return }
             // The most recent conversations are cached, and so are all that the tables lack.
-            effects += [resume(state.conversationsToPush(activeSince: since)), readPage(after: nil, since: since)]
+            effects += [resume(state.conversationsToPush(activeSince: since)), readPage(after: nil)]
         case .applied(let output):
             let due = due(after: output.changes, state)
             if !due.isEmpty { effects.append(.hand(due)) }
         case .tick: break
-        case .answered(.readPage(let place)): effects.append(readPage(after: place, since: since))
+        case .answered(.readPage(let place)): effects.append(readPage(after: place))
         case .answered(.failed(let place)): effects.append(.wake(afterMilliseconds: 1_000, .readPage(after: place)))
         case .answered(.page(let ids, let next)):
             effects.append(resume(ids))
@@ -67,12 +75,5 @@ package struct PushDuty: Duty {
     /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through between.
     private func resume(_ conversations: [ConversationID]) -> Effects.Element {
         .hand(conversations.enumerated().map { ($1, Self.takeoverDelay + Int64($0) * 5_000) })
-    }
-
-    private func readPage(after place: ConversationID?, since: Int64) -> Effects.Element {
-        .read(.lagging, failed: .failed(after: place)) { tables in
-            let page = try tables.conversationsToPush(activeSince: since, after: place, limit: Self.conversationsAPage)
-            return .page(page.ids, next: page.next)
-        }
     }
 }

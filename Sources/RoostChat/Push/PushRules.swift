@@ -123,3 +123,22 @@ extension PartitionState {
         }
     }
 }
+
+extension ReplicaView {
+    private static let tailMessages = 256
+    private static let tailBytes = 256 << 10
+
+    package func pushTail(of conversation: ConversationID, after seq: UInt64) -> ReadStep<PushRules.Tail> {
+        let head = state.lastSeq(of: conversation) ?? 0
+        guard seq < head else { return .answer(PushRules.Tail([], after: head, head: head)) }
+        let query = MessageQuery(
+            partition: partition, conversation: conversation, wanted: .messages(for: nil), at: time, after: seq,
+            before: head + 1, descending: true, limit: Self.tailMessages, maxBytes: Self.tailBytes)
+        return .lookUp(for: nil, .messages(in: [conversation])) { store in
+            let page = try store.page(query)
+            let messages = page.messages.map(\.message)
+            return PushRules.Tail(
+                messages, after: page.isWhole ? seq : messages.last.map { $0.seq - 1 } ?? head, head: head)
+        }
+    }
+}

@@ -16,7 +16,7 @@ package struct ReplicaView {
     let persistedIndex: UInt64
     let searches: Bool
     /// Empty unless this replica leads.
-    let duties: [any Duty]
+    let duties: [any AnyAssignment]
 
     var partition: PartitionID { state.partition }
     var isLeader: Bool { generation != nil }
@@ -24,7 +24,7 @@ package struct ReplicaView {
     package init(
         state: PartitionState, known: any KnownMessages, node: NodeID, time: Int64, generation: Generation?,
         isGone: Bool, group: RaftConfiguration, persistedIndex: UInt64, searches: Bool,
-        duties: [any Duty]
+        duties: [any AnyAssignment]
     ) {
         (self.state, self.known, self.node, self.time, self.generation) = (state, known, node, time, generation)
         (self.isGone, self.group, self.persistedIndex, self.searches) = (isGone, group, persistedIndex, searches)

@@ -1,15 +1,6 @@
 internal import RoostCore
 package import RoostModel
 
-package protocol RetentionTables {
-    /// Sorted by id. `next` is nil on the last page.
-    func conversations(after id: ConversationID?, limit: Int) throws -> (rows: [ConversationRow], next: ConversationID?)
-    /// The highest seq whose message was sent before `stamp`; 0 if there is none.
-    func lastSeq(of conversation: ConversationID, sentBefore stamp: Int64) throws -> UInt64
-    /// The highest seq whose entry is at or below `index`; 0 if there is none.
-    func lastSeq(of conversation: ConversationID, throughIndex index: UInt64) throws -> UInt64
-}
-
 /// What retention must spare: entries above `index`, unless they are older than `since`.
 package struct RetentionHold: Sendable {
     var index: UInt64
@@ -77,8 +68,9 @@ package struct RetentionDuty: Duty {
             else { return }
             (sweep, sweeps) = (Sweep(), sweeps + 1)
             effects.append(
-                .read(.lagging, failed: .unreadable) { [place] tables in
-                    let page = try tables.conversations(after: place, limit: Self.conversationsASweep)
+                .lookUp(.asTheyAre, failed: .unreadable) { [place, partition = state.partition] store in
+                    let page = try store.conversations(
+                        partition: partition, after: place, limit: Self.conversationsASweep)
                     return .page(page.rows, next: page.next, now: now)
                 })
         case .answered(.page(let rows, let next, let now)):
@@ -108,13 +100,15 @@ package struct RetentionDuty: Duty {
         let holds = holders.compactMap { $0.hold(in: state, at: now) }.filter { $0.since < cutoff }
         // Lagging tables are safe: they only make the sweep remove less.
         effects.append(
-            .read(.lagging, failed: .unreadable) { tables in
+            .lookUp(.asTheyAre, failed: .unreadable) { [partition = state.partition] store in
                 var found: [FloorRaise] = []
                 for row in candidates {
-                    var seq = try tables.lastSeq(of: row.id, sentBefore: cutoff)
+                    var seq = try store.lastSeq(partition: partition, conversation: row.id, sentBefore: cutoff)
                     for hold in holds {
-                        let read = try tables.lastSeq(of: row.id, throughIndex: hold.index)
-                        seq = min(seq, max(read, try tables.lastSeq(of: row.id, sentBefore: hold.since)))
+                        let read = try store.lastSeq(
+                            partition: partition, conversation: row.id, throughIndex: hold.index)
+                        let old = try store.lastSeq(partition: partition, conversation: row.id, sentBefore: hold.since)
+                        seq = min(seq, max(read, old))
                     }
                     if seq > row.retention.floor { found.append(FloorRaise(conversation: row.id, seq: seq)) }
                 }

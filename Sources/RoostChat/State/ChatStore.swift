@@ -2,7 +2,7 @@ package import RoostCore
 package import RoostModel
 
 /// What reads and duties can look up in a node's database. The calls block, so they run on a reader thread.
-package protocol ChatStore: Sendable {
+package protocol ChatStore: FeatureStores, Sendable {
     /// Entries `from ... through` in order. Stops before a damaged one, or before exceeding `maxBytes` once it has one.
     func entries(
         partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
@@ -29,6 +29,13 @@ package protocol ChatStore: Sendable {
     /// The highest seq whose message was sent before `stamp`; 0 if there is none.
     func lastSeq(partition: PartitionID, conversation: ConversationID, sentBefore stamp: Int64) throws(StoreError)
         -> UInt64
+    /// The highest seq whose entry is at or below `index`; 0 if there is none.
+    func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError)
+        -> UInt64
+    /// Up to `limit` messages that have expired by `time`, and the earliest expiry time.
+    func expiring(
+        partition: PartitionID, by time: Int64, newestFirst: Bool, limit: Int
+    ) throws(StoreError) -> ExpiringMessages
     /// The first page of events in a range of applied entries. `time` is as in `MessageQuery`.
     func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
     /// Users in whose username or name these words begin, those with them in a row first. May lag the state.
@@ -39,6 +46,11 @@ package protocol ChatStore: Sendable {
     func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int
     /// By id.
     func accounts(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [AccountRecord]
+    /// By user and device.
+    func devices(partition: PartitionID, after last: DeviceSighting?, limit: Int) throws(StoreError) -> [DeviceSighting]
+    /// By id. `next` is nil on the last page.
+    func conversations(partition: PartitionID, after id: ConversationID?, limit: Int) throws(StoreError)
+        -> (rows: [ConversationRow], next: ConversationID?)
     /// Those among `users` who have written in one of the conversations.
     func writers(partition: PartitionID, in conversations: [ConversationID], among users: Set<UserID>)
         throws(StoreError) -> Set<UserID>

@@ -1,10 +1,5 @@
 internal import RoostModel
 
-package protocol FeedTables {
-    /// The first page of events in a range of applied entries. Messages that have expired by `time` appear as deleted.
-    func events(after: UInt64, through: UInt64, at time: Int64) throws -> EventPage
-}
-
 /// A feed brings a partition's events to a webhook: at least once, in order, one batch at a time. It keeps its cursor in
 /// the log, so the next leader continues there.
 package struct FeedDuty: Duty {
@@ -63,10 +58,11 @@ package struct FeedDuty: Duty {
             }
             beginBatch(state, now: now, into: &effects)
         case .answered(.proven(let range)):
-            let last = min(range.upperBound, state.appliedIndex)
+            let (partition, last) = (state.partition, min(range.upperBound, state.appliedIndex))
             effects.append(
-                .read(.current, failed: .unreadable) { tables in
-                    let page = try tables.events(after: range.lowerBound - 1, through: last, at: now.cluster)
+                .lookUp(.everything, failed: .unreadable) { store in
+                    let page = try store.events(
+                        partition: partition, after: range.lowerBound - 1, through: last, at: now.cluster)
                     return range.contains(page.through) ? .page(page) : .unreadable
                 })
         case .answered(.unreadable): progress.wait(until: now.monotonic + 500_000_000)

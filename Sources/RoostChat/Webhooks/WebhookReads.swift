@@ -164,5 +164,5 @@ package struct SendPreview: Sendable, Equatable, WireRecord {
 
 extension ReplicaView {
     /// Empty unless this replica leads.
-    package var feedStatuses: [FeedStatus] { duties.compactMap { ($0 as? FeedDuty)?.status(in: state) } }
+    package var feedStatuses: [FeedStatus] { duties.compactMap { ($0.duty as? FeedDuty)?.status(in: state) } }
 }

@@ -34,7 +34,7 @@ extension Partition {
         let partition = id
         let wantsReactions = first.isReaction
         fromStore(
-            for: first.command.sender, of: [target.conversation],
+            for: first.command.sender, .messages(in: [target.conversation]),
             { (store: any NodeStore) throws(StoreError) -> (Message?, [UserReactions]) in
                 let page = try store.page(
                     MessageQuery(

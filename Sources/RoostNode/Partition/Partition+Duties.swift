@@ -1,9 +1,8 @@
 import RoostChat
 internal import RoostCore
 import RoostModel
-import RoostStorage
 
-/// Feeds events to the leader's duties and performs their effects.
+/// Tells the leader's duties what happens, and performs their effects.
 extension Partition {
     /// Called on every change of role: no duty outlives its term.
     func renewDuties() {
@@ -59,12 +58,7 @@ extension Partition {
         case .call(let request, let partition, let then):
             node.onCore { _ = $0.leaders.call(.read(request), partition: partition) { answer(then($0.answer)) } }
         case .proveLeadership(let then, let failed): ask(.proof { isProven in answer(isProven ? then : failed) })
-        case .read(let freshness, let failed, let job):
-            let read = PartitionTables.reading(id, job)
-            switch freshness {
-            case .lagging: readStore(for: nil, read, failed: { _ in answer(failed) }) { answer($1) }
-            case .current: fromStore(for: nil, of: nil, read, failed: { _ in answer(failed) }) { answer($1) }
-            }
+        case .read(let step, let failed): perform(step) { answer((try? $1?.get()) ?? failed) }
         case .findOnline(let devices, let then):
             answer(then(node.onCore { node in devices.map { node.gossip.isOnline($0.user, $0.device) } }))
         case .wake(let milliseconds, let then): schedule(afterMilliseconds: milliseconds) { _ in answer(then) }

@@ -13,8 +13,8 @@ extension Partition {
             return
         }
         // A duplicate of a proposal in progress, which will be answered.
-        guard !proposals.contains(key) else { return }
-        if let known = refusals[key] { return reply(known, to: key) }
+        guard !inPlace(&proposals, { $0.contains(key) }) else { return }
+        if let known = inPlace(&proposals, { $0.refusal(of: key) }) { return reply(known, to: key) }
         var body = proposal.command
         guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
         let command = proposed.command
@@ -137,7 +137,7 @@ extension Partition {
     func reply(_ result: CommandResult, to origin: ProposalOrigin) {
         proposals.end(origin)
         changeEnded(origin) { reply(result, to: $0) }
-        refusals.note(result, to: origin)
+        proposals.noteAnswer(result, to: origin)
         node.onCore { $0.links.send(result: ProposalResult(id: origin.id, outcome: .applied(result)), to: origin.node) }
     }
 }

@@ -63,11 +63,11 @@ extension Partition {
                 $0.load(request: request, from: from, through: through, maxBytes: maxBytes, paced: false)
             }
         case .readReady(let read, let index):
-            provenReads.append((index, read))
+            reads.noteProof(read, asOf: index)
             serveReads()
             hurryEntry()
         case .readFailed(let read):
-            failRead(read)
+            if let read = reads.take(read) { fail(read) }
         case .roleChanged(let role, let term, let leader):
             roleChanged(role, term: term, leader: leader)
         case .membershipChanged:
@@ -84,7 +84,8 @@ extension Partition {
 
     /// Forces a lazy sync if a read waits for an entry that the other replicas have already committed.
     private func hurryEntry() {
-        guard let first = provenReads.first, first.index > state.appliedIndex, waitingEntry > state.appliedIndex
+        guard let index = inPlace(&reads, { $0.awaitedIndex }), index > state.appliedIndex,
+            waitingEntry > state.appliedIndex
         else { return }
         waitingEntry = 0
         hurryWriter()

@@ -5,17 +5,6 @@ import RoostModel
 import RoostProtocol
 import RoostStorage
 
-/// What waits for a proof of leadership.
-enum PendingRead: Sendable {
-    case call(ReadCall, from: NodeID)
-    /// A proposal that the applied state would refuse.
-    case refusal(Proposal, ProposalOrigin)
-    case changes(ChangeDesk.Target, [ChangeDesk.Job])
-    /// Only the proof is wanted, or the word that it has failed.
-    case proof(@Sendable (_ isProven: Bool) -> Void)
-    case open(OpenRequest, from: NodeID)
-}
-
 /// Identifies a read: the node that asked, and its id there.
 struct ReadOrigin: Hashable, Sendable {
     var node: NodeID
@@ -23,7 +12,6 @@ struct ReadOrigin: Hashable, Sendable {
 }
 
 extension Partition {
-
     func read(_ call: ReadCall, from origin: NodeID) {
         switch call.request.audience(replicaView) {
         case .anyReplica: serve(call, from: origin)
@@ -38,15 +26,9 @@ extension Partition {
         node.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .notLeader(hint)), to: origin) }
     }
 
-    func ask(_ read: PendingRead) {
-        let request = nextRead
-        nextRead += 1
-        reads[request] = read
-        receive(.readIndex(id: request))
-    }
+    func ask(_ read: PendingRead) { receive(.readIndex(id: reads.add(read))) }
 
-    func failRead(_ request: UInt64) {
-        guard let read = reads.removeValue(forKey: request) else { return }
+    func fail(_ read: PendingRead) {
         switch read {
         case .call(let call, let origin):
             refuse(call, from: origin)
@@ -60,9 +42,7 @@ extension Partition {
 
     /// Serves the reads whose index is applied.
     func serveReads() {
-        while !isAbandoned, let first = provenReads.first, first.index <= state.appliedIndex {
-            provenReads.removeFirst()
-            guard let read = reads.removeValue(forKey: first.id) else { continue }
+        while !isAbandoned, let read = reads.takeProven(applied: state.appliedIndex) {
             switch read {
             case .call(let call, let origin): serve(call, from: origin)
             case .refusal(let proposal, let origin): decideRefusal(proposal, origin)
@@ -76,7 +56,7 @@ extension Partition {
     private func decideRefusal(_ proposal: Proposal, _ origin: ProposalOrigin) {
         // A duplicate may have entered the log, or been refused, in the meantime.
         guard !proposals.contains(origin) else { return }
-        if let known = refusals[origin] { return reply(known, to: origin) }
+        if let known = proposals.refusal(of: origin) { return reply(known, to: origin) }
         var body = proposal.command
         guard isLeader, let proposed = try? ProposedCommand(decoding: &body) else {
             refuse(origin)
@@ -124,13 +104,7 @@ extension Partition {
             let job = { @Sendable (store: any NodeStore) throws(StoreError) -> ReadStep<Answer>.Next in
                 do { return try job(store) } catch { throw error as? StoreError ?? .internalError("\(error)") }
             }
-            switch freshness {
-            case .asTheyAre: readStore(for: user, job, failed: { $0.resume(failed, done) }, { $0.resume($1, done) })
-            case .messages(let ids):
-                fromStore(for: user, of: ids, job, failed: { $0.resume(failed, done) }, { $0.resume($1, done) })
-            case .everything:
-                fromStore(for: user, of: nil, job, failed: { $0.resume(failed, done) }, { $0.resume($1, done) })
-            }
+            fromStore(for: user, freshness, job, failed: { $0.resume(failed, done) }, { $0.resume($1, done) })
         }
     }
 
@@ -148,6 +122,6 @@ extension Partition {
             generation: isLeader ? Generation(term: raft.term, count: generations) : nil,
             isGone: isRetired || isAbandoned, group: inPlace(&raft) { $0.configuration },
             persistedIndex: raft.persistedIndex, searches: context.configuration.searches,
-            duties: duties.map { $0.duty })
+            duties: duties)
     }
 }

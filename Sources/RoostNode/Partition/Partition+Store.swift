@@ -4,19 +4,20 @@ import RoostStorage
 
 /// Runs reads of the database on a reader thread.
 extension Partition {
-    /// Runs `job` once the tables have caught up with the state, then `body` with its result. While the disk is full,
-    /// fails if messages that it needs are still unwritten.
-    /// - Parameters:
-    ///   - user: whom the read is for; nil for an operator.
-    ///   - conversations: whose messages it reads; nil for any.
+    /// Runs `job` once the tables are fresh enough, then `body` with its result. While the disk is full, fails if
+    /// messages that it needs are still unwritten.
+    /// - Parameter user: whom the read is for; nil for an operator.
     func fromStore<T: Sendable>(
-        for user: UserID?, of conversations: [ConversationID]?,
+        for user: UserID?, _ freshness: Freshness,
         _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         failed: @escaping @Sendable (isolated Partition) -> Void,
         _ body: @escaping @Sendable (isolated Partition, T) -> Void
     ) {
-        if let conversations, !conversations.isEmpty, areWritten(conversations) {
-            return readStore(for: user, job, failed: failed, body)
+        var conversations: [ConversationID]?
+        switch freshness {
+        case .messages(let ids) where ids.isEmpty || !areWritten(ids): conversations = ids
+        case .asTheyAre, .messages: return readStore(for: user, job, failed: failed, body)
+        case .everything: break
         }
         guard !node.onCore({ $0.writer.isFull }) || rows.writtenIndex >= state.appliedIndex else {
             if state.hasPendingMessages(in: conversations) { return failed(self) }
@@ -25,7 +26,7 @@ extension Partition {
         whenWritten(failed: failed) { $0.readStore(for: user, job, failed: failed, body) }
     }
 
-    func readStore<T: Sendable>(
+    private func readStore<T: Sendable>(
         for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         failed: @escaping @Sendable (isolated Partition) -> Void,
         _ body: @escaping @Sendable (isolated Partition, T) -> Void

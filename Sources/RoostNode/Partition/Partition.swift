@@ -1,6 +1,4 @@
-import DequeModule
 import NIOCore
-import OrderedCollections
 internal import RoostChat
 internal import RoostCore
 import RoostModel
@@ -29,15 +27,12 @@ actor Partition: CoreActor {
 
     // Proposals.
     var proposals = ProposalTable()
-    var refusals = RecentRefusals()
     var desk = ChangeDesk()
 
-    // Reads that wait for a proof of leadership, then for the state to be as new.
-    var reads: [UInt64: PendingRead] = [:]
-    var nextRead: UInt64 = 1
+    // Reads.
+    var reads = ProofQueue()
     /// Reads that are being served.
     var underway: Set<ReadOrigin> = []
-    var provenReads: Deque<(index: UInt64, id: UInt64)> = []
     var generations: UInt64 = 0
 
     /// Conversations, and users' lists of them, that a reader thread is loading; with the reads that wait for each.
@@ -125,7 +120,7 @@ actor Partition: CoreActor {
 
     func stop() {
         alarm.cancel()
-        reads.removeAll()
+        _ = reads.takeAll()
         duties.removeAll()
         _ = rows.takeWaiters { _ in true }
     }
@@ -136,7 +131,7 @@ actor Partition: CoreActor {
         receive(.stepDown)
         endStreams()
         failWaiting()
-        for request in reads.keys.sorted() { failRead(request) }
+        for read in reads.takeAll() { fail(read) }
         let waiters = rows.takeWaiters { _ in true }
         stop()
         isRetired = true

@@ -9,7 +9,7 @@ struct ProposalOrigin: Hashable, Sendable {
     var id: UInt64
 }
 
-/// The proposals that a leader has taken and not answered yet.
+/// The proposals that a leader has taken and not answered yet, and those that it has lately refused.
 struct ProposalTable: Sendable {
     typealias Gathered = (command: ByteBuffer, limits: CommandLimits?, origin: ProposalOrigin)
 
@@ -19,6 +19,7 @@ struct ProposalTable: Sendable {
     private var appended: Deque<(index: UInt64, term: UInt64, origin: ProposalOrigin)> = []
     /// These, and those that wait for a decision before they are gathered.
     private var inProgress: Set<ProposalOrigin> = []
+    private var refusals = RecentRefusals()
 
     var hasGathered: Bool { !gathered.isEmpty }
     var hasAppended: Bool { !appended.isEmpty }
@@ -28,6 +29,9 @@ struct ProposalTable: Sendable {
     @discardableResult
     mutating func begin(_ origin: ProposalOrigin) -> Bool { inProgress.insert(origin).inserted }
     mutating func end(_ origin: ProposalOrigin) { inProgress.remove(origin) }
+
+    func refusal(of origin: ProposalOrigin) -> CommandResult? { refusals[origin] }
+    mutating func noteAnswer(_ result: CommandResult, to origin: ProposalOrigin) { refusals.note(result, to: origin) }
 
     mutating func gather(_ proposal: Gathered) { gathered.append(proposal) }
     mutating func takeGathered() -> [Gathered] { exchange(&gathered, with: []) }
@@ -41,9 +45,9 @@ struct ProposalTable: Sendable {
         appended.first.map { $0.index <= index } == true ? appended.removeFirst() : nil
     }
 
-    /// Returns those that were appended or gathered, in their order.
+    /// Ends all that are in progress. Returns those that were appended or gathered, in their order.
     mutating func removeAll() -> [ProposalOrigin] {
-        defer { self = ProposalTable() }
+        defer { (gathered, appended, inProgress) = ([], [], []) }
         return appended.map(\.origin) + gathered.map(\.origin)
     }
 }

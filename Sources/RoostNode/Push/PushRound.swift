@@ -3,7 +3,6 @@ import OrderedCollections
 import RoostChat
 internal import RoostCore
 import RoostModel
-import RoostStorage
 
 /// Finds out what `PushRules` need to know about some conversations that are due: it asks who has subscribed, proves
 /// leadership, and reads the newest messages. It covers all partitions led here, so that each question is asked once for
@@ -22,8 +21,6 @@ actor PushRound: CoreActor {
     private enum Step { case recipients, proofs, tails }
 
     private static let recipientsARead = 64
-    private static let tailMessages = 256
-    private static let tailBytes = 256 << 10
 
     nonisolated let context: NodeContext
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
@@ -139,22 +136,11 @@ actor PushRound: CoreActor {
         guard let partition = node.onCore({ $0.replicas.leading(id) }), proven.contains(partition.id) else { return }
         let open = rules(in: id, of: partition).filter { rules in notifier.onCore { $0.mayPush(rules) } }
         let floor = open.map(\.floor).min() ?? .max
-        let (head, time) = partition.onCore { ($0.state.lastSeq(of: id) ?? 0, $0.clusterTime) }
-        guard floor < head else { return tails[id] = (PushRules.Tail([], after: head, head: head), floor) }
-        let query = MessageQuery(
-            partition: partition.id, conversation: id, wanted: .messages(for: nil), at: time, after: floor,
-            before: head + 1, descending: true, limit: Self.tailMessages, maxBytes: Self.tailBytes)
         missing += 1
         partition.onCore {
-            $0.fromStore(
-                for: nil, of: [id],
-                { (store: any NodeStore) throws(StoreError) -> MessagePage in try store.page(query) },
-                failed: { [weak self] _ in self?.onCore { $0.answered() } }
-            ) { [weak self] _, page in
-                let messages = page.messages.map(\.message)
-                let after = page.isWhole ? floor : messages.last.map { $0.seq - 1 } ?? head
+            $0.perform($0.replicaView.pushTail(of: id, after: floor)) { [weak self] _, tail in
                 self?.onCore {
-                    $0.tails[id] = (PushRules.Tail(messages, after: after, head: head), floor)
+                    if case .success(let tail)? = tail { $0.tails[id] = (tail, floor) }
                     $0.answered()
                 }
             }

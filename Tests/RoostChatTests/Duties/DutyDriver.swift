@@ -39,8 +39,30 @@ struct DutyDriver<Work: Duty> {
     mutating func answer<Read: PartitionRead>(
         _ effects: Work.Effects, of kind: Read.Type, with found: Read.Answer?
     ) -> Work.Effects {
-        let reply: ReadAnswer = found.map { .success(Read.encode($0)) } ?? .failure(.unavailable)
-        return answer(effects.compactMap { if case .call(_, _, let then) = $0 { then(reply) } else { nil } })
+        var answers: [Work.Answer] = []
+        for case .call(let request, _, let then) in effects { answers.append(then(reply(to: request, kind, found))) }
+        return answer(answers)
+    }
+
+    private func reply<Read: PartitionRead>(to request: ReadRequest, _: Read.Type, _ found: Read.Answer?) -> ReadAnswer
+    {
+        found.flatMap { (request.read as? Read)?.answer($0) } ?? .failure(.unavailable)
+    }
+
+    /// Takes the reads among `effects` through their steps. Each question to another partition gets `found`.
+    @discardableResult
+    mutating func read<Read: PartitionRead>(
+        _ effects: Work.Effects, asking kind: Read.Type, finding found: Read.Answer?
+    ) -> Work.Effects {
+        let replica = ReplicaView(
+            state: machine.state, known: machine.tables, node: "n1", time: now.cluster, generation: nil, isGone: false,
+            group: RaftConfiguration(voters: []), persistedIndex: 0, searches: false, duties: [])
+        var answers: [Work.Answer] = []
+        for case .read(var step, _) in effects {
+            while case .ask(let request, let next) = step { step = next(reply(to: request, kind, found))(replica) }
+            if case .answer(let found) = step { answers.append(found) }
+        }
+        return answer(answers)
     }
 
     /// Answers the proposals among `effects`, without applying them.

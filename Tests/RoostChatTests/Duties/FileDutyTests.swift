@@ -19,12 +19,16 @@ import Testing
     @Test func aFileThatIsNeverSentGoesInALaterSweep() {
         var driver = driver(uses: [])
         driver.advance(seconds: 99)
+        let early = driver.receive(.tick)
+        #expect(driver.read(early, asking: FileUsesRead.self, finding: nil).isEmpty)
         // The second step finds the end, and the sweep rests.
-        for _ in 1...2 { #expect(driver.receive(.tick).isEmpty) }
+        #expect(driver.receive(.tick).isEmpty)
         driver.advance(seconds: 9)
         #expect(driver.receive(.tick).isEmpty)
         driver.advance(seconds: 1)
-        #expect(driver.receive(.tick).map(\.command) == [Command(FileCommand(file, .release([])))])
+        let late = driver.receive(.tick)
+        let effects = driver.read(late, asking: FileUsesRead.self, finding: nil)
+        #expect(effects.map(\.command) == [Command(FileCommand(file, .release([])))])
     }
 
     @Test(arguments: [
@@ -35,8 +39,8 @@ import Testing
         var driver = driver(uses: [use])
         driver.advance(seconds: age)
         let questions = driver.receive(.tick)
-        #expect(questions.map(\.kind) == ["call"])
-        let effects = driver.answer(questions, of: FileUsesRead.self, with: standing.map { [$0] })
+        #expect(questions.map(\.kind) == ["read"])
+        let effects = driver.read(questions, asking: FileUsesRead.self, finding: standing.map { [$0] })
         #expect(effects.compactMap(\.command) == (isReleased ? [Command(FileCommand(file, .release([use])))] : []))
     }
 
@@ -50,9 +54,9 @@ import Testing
             }
         }
         #expect(ticks().isEmpty)
-        let release = driver.answer(questions, of: FileUsesRead.self, with: [.gone])
+        let release = driver.read(questions, asking: FileUsesRead.self, finding: [.gone])
         #expect(ticks().isEmpty)
         driver.answerProposals(release)
-        #expect(ticks() == ["call"])
+        #expect(ticks() == ["read"])
     }
 }

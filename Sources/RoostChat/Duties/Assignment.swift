@@ -1,25 +1,23 @@
-import RoostChat
-
 /// A duty in office, for one term of one partition, and the way out for its errands.
 ///
 /// Safe to send: only its partition touches the duty. Callbacks merely say which one an answer is for.
-final class Assignment<Work: Duty>: AnyAssignment, @unchecked Sendable {
+package final class Assignment<Work: Duty>: AnyAssignment, @unchecked Sendable {
     /// Runs an errand on the core executor, and may answer it there.
-    typealias Runner = @Sendable (Work.Errand, _ answer: @escaping @Sendable (Work.Answer) -> Void) -> Void
+    package typealias Runner = @Sendable (Work.Errand, _ answer: @escaping @Sendable (Work.Answer) -> Void) -> Void
 
-    var duty: Work
-    let run: Runner
+    package var duty: Work
+    package let run: Runner
 
-    init(_ duty: Work, errands run: @escaping Runner) {
+    package init(_ duty: Work, errands run: @escaping Runner) {
         self.duty = duty
         self.run = run
     }
 
-    convenience init(_ duty: Work) where Work.Errand == Never { self.init(duty) { _, _ in } }
+    package convenience init(_ duty: Work) where Work.Errand == Never { self.init(duty) { _, _ in } }
 }
 
 /// Lets the assignments of different duties share a list.
-protocol AnyAssignment: AnyObject, Sendable {
+package protocol AnyAssignment: AnyObject, Sendable {
     associatedtype Work: Duty
     var duty: Work { get set }
     var run: Assignment<Work>.Runner { get }

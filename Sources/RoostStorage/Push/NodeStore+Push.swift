@@ -1,0 +1,21 @@
+import GRDB
+package import RoostChat
+package import RoostCore
+package import RoostModel
+
+extension NodeStore {
+    package func conversationsToPush(
+        partition: PartitionID, activeSince stamp: Int64, after id: ConversationID?, limit: Int
+    ) throws(StoreError) -> (ids: [ConversationID], next: ConversationID?) {
+        let sql = """
+            SELECT (SELECT sent_at FROM messages WHERE conversation = ?1 ORDER BY seq DESC LIMIT 1) >= ?2 OR EXISTS (
+                SELECT 1 FROM push_marks p CROSS JOIN cursors c USING (conversation, user)
+                WHERE p.conversation = ?1 AND c.device = ?3 AND p.cleared < p.shown AND p.shown <= c.seq)
+            """
+        return try readState(of: partition) { reader in
+            let keys = try reader.keys(after: id, limit: limit)
+            let found = try keys.filter { try reader.db.firstInteger(sql, $0.key, stamp, DeviceID.reader.text) == 1 }
+            return (found.map(\.id), keys.count < limit ? nil : keys.last?.id)
+        }
+    }
+}
