@@ -34,19 +34,18 @@ extension CheckedTable {
     func select(_ condition: String) -> String { "SELECT \(selected(as: "t")) FROM \(name) t WHERE \(condition)" }
 
     var insert: String { Self.statements[Int(number)].insert }
-    /// The condition that selects a row by its key.
-    var matchingKey: String { columns.prefix(keyCount).map { "\($0) = ?" }.joined(separator: " AND ") }
+    /// These two take the columns of the key.
+    var lookup: String { Self.statements[Int(number)].lookup }
     var delete: String { Self.statements[Int(number)].delete }
 
     /// By number. Built once, because the statement cache is keyed by SQL text.
-    private static let statements: [(insert: String, delete: String)] = (0...(all.last?.number ?? 0)).map { number in
-        guard let table = all.first(where: { $0.number == number }) else { return ("", "") }
+    private static let statements = (0...(all.last?.number ?? 0)).map { number in
+        guard let table = all.first(where: { $0.number == number }) else { return (insert: "", lookup: "", delete: "") }
         let marks = Array(repeating: "?", count: table.columns.count + 1).joined(separator: ", ")
         let columns = (table.columns + ["crc"]).joined(separator: ", ")
-        return (
-            "INSERT OR REPLACE INTO \(table.name) (\(columns)) VALUES (\(marks))",
-            "DELETE FROM \(table.name) WHERE \(table.matchingKey)"
-        )
+        let key = table.columns.prefix(table.keyCount).map { "\($0) = ?" }.joined(separator: " AND ")
+        let insert = "INSERT OR REPLACE INTO \(table.name) (\(columns)) VALUES (\(marks))"
+        return (insert: insert, lookup: table.select(key), delete: "DELETE FROM \(table.name) WHERE \(key)")
     }
 }
 

@@ -68,10 +68,7 @@ extension ConversationKeys {
         return try row.integer(0)
     }
 
-    private static let selectKey = """
-        SELECT \(CheckedTable.conversationKeys.selected(as: "k")) FROM conversation_keys k
-        WHERE k.partition = ? AND k.id = ?
-        """
+    private static let selectKey = CheckedTable.conversationKeys.select("partition = ? AND id = ?")
 
     /// The key of a committed conversation, from memory or the table; nil if there are no rows of it.
     func key(_ conversation: ConversationKey, _ db: Database) throws -> Int64? {

@@ -19,6 +19,15 @@ extension Database {
         try bound(sql, repeat each values).run()
     }
 
+    /// The row with this key, checked. It is valid until the next lookup in its table.
+    func row<each Value: SQLValue>(
+        _ table: CheckedTable, of partition: PartitionID, key: repeat each Value
+    ) throws -> Row? {
+        let row = try rows(table.lookup, repeat each key).next()
+        try row?.check(table, of: partition)
+        return row
+    }
+
     /// Inserts or replaces a row with its checksum. Pass the columns in the order of `table.columns`.
     func insert<each Value: SQLValue>(_ table: CheckedTable, _ values: repeat each Value) throws {
         var statement = try BoundStatement(self, table.insert)

@@ -201,9 +201,7 @@ struct MessageReader {
 
     func changes(of target: UInt64) throws -> Changes {
         let table = CheckedTable.messageChanges
-        let rows = try db.rows(
-            "SELECT \(table.selected(as: "c")) FROM \(table.name) c WHERE c.conversation = ? AND c.target = ?", key,
-            target)
+        let rows = try db.rows(table.select("conversation = ? AND target = ?"), key, target)
         var found: Changes = [:]
         while let row = try rows.next() {
             try row.check(table, of: partition)
@@ -215,13 +213,7 @@ struct MessageReader {
 
     /// When the message expires, in microseconds since 1970. Nil if it never does or is already deleted.
     private func expiry(of seq: UInt64) throws -> Int64? {
-        guard hasExpiring else { return nil }
-        let table = CheckedTable.expiring
-        let rows = try db.rows(
-            "SELECT \(table.selected(as: "e")) FROM \(table.name) e WHERE e.conversation = ? AND e.seq = ?", key, seq)
-        guard let row = try rows.next() else { return nil }
-        try row.check(table, of: partition)
-        return try row.integer(3)
+        hasExpiring ? try db.row(.expiring, of: partition, key: key, seq)?.integer(3) : nil
     }
 
     /// An event by its seq, and when it was sent.

@@ -96,7 +96,7 @@ extension SQLiteStore {
         let own = [Int64(partition.value)] as StatementArguments
         var damaged: [Int64] = []
         let keys = CheckedTable.conversationKeys
-        let rows = try db.rows("SELECT \(keys.selected(as: "k")) FROM \(keys.name) k WHERE k.partition = ?", partition)
+        let rows = try db.rows(keys.select("partition = ?"), partition)
         while let row = try rows.next() {
             if !row.isWhole(keys), let key = try? row.integer(0) { damaged.append(key) }
         }
@@ -164,22 +164,8 @@ extension SQLiteStore {
 
     /// A nil argument keeps the stored value.
     private func writeApplied(_ index: UInt64?, _ stamp: Int64?, _ partition: PartitionID, _ db: Database) throws {
-        var index = index.map { Int64(bitPattern: $0) }
-        var stamp = stamp
-        if index == nil || stamp == nil {
-            let former = try Self.applied(partition, db)
-            index = index ?? former?.index
-            stamp = stamp ?? former?.stamp
-        }
-        try db.insert(.applied, partition, index ?? 0, stamp ?? 0)
-    }
-
-    static func applied(_ partition: PartitionID, _ db: Database) throws -> (index: Int64, stamp: Int64)? {
-        let table = CheckedTable.applied
-        let rows = try db.rows(
-            "SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE t.partition = ?", partition)
-        guard let row = try rows.next() else { return nil }
-        try row.check(table, of: partition)
-        return (try row.integer(1), try row.integer(2))
+        if let index, let stamp { return try db.insert(.applied, partition, index, stamp) }
+        let former = try StateReader(db, partition).applied()
+        try db.insert(.applied, partition, index ?? former.index, stamp ?? former.stamp)
     }
 }

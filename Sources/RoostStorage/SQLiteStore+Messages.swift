@@ -89,13 +89,9 @@ struct SeqSearch {
     }
 
     func row(_ seq: UInt64) throws -> Entry {
-        let table = CheckedTable.messages
-        let rows = try db.rows(
-            "SELECT \(table.selected(as: "m")) FROM \(table.name) m WHERE m.conversation = ? AND m.seq = ?", key, seq)
-        guard let row = try rows.next() else {
+        guard let row = try db.row(.messages, of: partition, key: key, seq) else {
             throw try verdict(on: "seq \(seq) is not found")
         }
-        try row.check(table, of: partition)
         return Entry(
             index: try row.bits(2), sentAt: try row.integer(3), number: try row.bits(5),
             isMessage: try row.bits(6) == 0)
@@ -105,8 +101,7 @@ struct SeqSearch {
     /// by a wrong checksum or a gap.
     func verdict(on finding: String) throws -> StoreError {
         let table = CheckedTable.messages
-        let rows = try db.rows(
-            "SELECT \(table.selected(as: "m")) FROM \(table.name) m WHERE m.conversation = ? ORDER BY m.seq", key)
+        let rows = try db.rows(table.select("conversation = ? ORDER BY seq"), key)
         var next: UInt64?
         while let row = try rows.next() {
             try row.check(table, of: partition)

@@ -24,12 +24,9 @@ extension SQLiteStore {
     private func isRemoved(
         _ command: Command, at index: UInt64, _ partition: PartitionID, _ db: Database
     ) throws -> Bool {
-        guard distrusted.reason(partition) == nil, let applied = try Self.applied(partition, db),
-            index <= UInt64(bitPattern: applied.index)
-        else { return false }
-        if case .other(let command) = command {
-            return try command.isStripped(at: index, in: StateReader(db, partition))
-        }
+        let tables = StateReader(db, partition)
+        guard distrusted.reason(partition) == nil, try index <= tables.applied().index else { return false }
+        if case .other(let command) = command { return try command.isStripped(at: index, in: tables) }
         guard let send = command.sending else { return false }
         let conversation = ConversationKey(partition: partition, id: send.conversation)
         guard let key = try ConversationKeys.select(conversation, db) else { return true }
@@ -39,7 +36,8 @@ extension SQLiteStore {
         guard let bounds = try search.bounds(), bounds.contains(seq), try search.row(seq).index == index else {
             return true
         }
-        if seq <= (try Self.floor(of: key, partition, db)) { return true }
+        let floor = try db.row(.conversations, of: partition, key: key)?.bits(7) ?? 0
+        if seq <= floor { return true }
         let reader = try MessageReader(db, partition, send.conversation, key)
         switch send.change?.kind {
         case nil:
@@ -48,15 +46,6 @@ extension SQLiteStore {
         case .edit: return try reader.changes(of: send.change?.target ?? 0)[.edit]?.seq != seq
         default: return false
         }
-    }
-
-    /// The highest seq removed by retention.
-    private static func floor(of key: Int64, _ partition: PartitionID, _ db: Database) throws -> UInt64 {
-        let table = CheckedTable.conversations
-        let rows = try db.rows("SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE t.conversation = ?", key)
-        guard let row = try rows.next() else { return 0 }
-        try row.check(table, of: partition)
-        return try row.bits(7)
     }
 }
 

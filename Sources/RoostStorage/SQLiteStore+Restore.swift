@@ -7,12 +7,8 @@ internal import RoostModel
 extension SQLiteStore {
     package func loadFacts() throws(StoreError) -> NodeFacts? {
         try read { db in
-            let table = CheckedTable.facts
-            let statement = try BoundStatement(
-                db, "SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE id = 1")
-            let rows = try statement.rows()
-            guard let row = try rows.next() else { return nil }
-            guard row.isWhole(table) else { throw StoreError.corrupt("the node's identity is damaged") }
+            guard let row = try db.rows(CheckedTable.facts.lookup, 1).next() else { return nil }
+            guard row.isWhole(.facts) else { throw StoreError.corrupt("the node's identity is damaged") }
             mark?.begin(StoreID(try row.bits(1)))
             return NodeFacts(
                 store: StoreID(try row.bits(1)), epoch: try row.bits(2),
@@ -47,14 +43,12 @@ extension SQLiteStore {
     }
 
     package func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64 {
-        try read { db in try Self.applied(partition, db).map { UInt64(bitPattern: $0.index) } ?? 0 }
+        try read { try StateReader($0, partition).applied().index }
     }
 
     static func hardState(of partition: PartitionID, _ db: Database) throws -> RaftHardState {
-        let table = CheckedTable.hardState
-        let rows = try db.rows("SELECT \(table.selected(as: "t")) FROM \(table.name) t WHERE partition = ?", partition)
-        guard let row = try rows.next() else { return RaftHardState() }
-        guard row.isWhole(table) else {
+        guard let row = try db.rows(CheckedTable.hardState.lookup, partition).next() else { return RaftHardState() }
+        guard row.isWhole(.hardState) else {
             throw StoreError.corrupt("partition \(partition): its term and vote are damaged")
         }
         guard let node = try row.optionalText(2) else { return RaftHardState(term: try row.bits(1)) }

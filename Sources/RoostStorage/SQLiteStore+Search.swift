@@ -74,7 +74,7 @@ extension SQLiteStore {
         let (store, applied) = try readSnapshot { db in
             (
                 try db.firstInteger("SELECT store FROM facts") ?? 0,
-                UInt64(bitPattern: try Self.applied(partition, db)?.index ?? 0)
+                try StateReader(db, partition).applied().index
             )
         }
         let indexed = try searchIndex.lastIndexed(partition, applied: applied, of: store)

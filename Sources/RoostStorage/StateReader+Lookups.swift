@@ -80,7 +80,7 @@ extension StateReader {
 
     /// Last seq and time are those of the newest message. Nil if only the key is left, as during a rebuild.
     func row(of id: ConversationID, key: Int64) throws -> ConversationRow? {
-        let found = try all(.conversations, db.rows(Self.conversationByKey, key)) { row in
+        let found = try all(.conversations, db.rows(CheckedTable.conversations.lookup, key)) { row in
             ConversationRow(
                 id: id, type: try row.tag(1), name: try row.optionalText(2), avatar: try row.optionalText(3),
                 ttl: UInt32(clamping: try row.integer(11)), createdAt: try row.integer(4),
@@ -154,6 +154,5 @@ extension StateReader {
     }
     private static let devicesOfUser = DeviceRecord.table.select("partition = ? AND user = ? ORDER BY device")
     private static let membershipsOfUser = CheckedTable.memberships.select("partition = ? AND user = ? ORDER BY id")
-    private static let conversationByKey = CheckedTable.conversations.select("conversation = ?")
     private static let newestMessage = CheckedTable.messages.select("conversation = ? ORDER BY seq DESC LIMIT 1")
 }

@@ -27,17 +27,15 @@ package struct StateReader {
     }
 
     package func applied() throws -> (index: UInt64, stamp: Int64) {
-        try partitioned(.applied) { (try $0.bits(1), try $0.integer(2)) }.first ?? (0, 0)
+        try db.row(.applied, of: partition, key: partition).map { (try $0.bits(1), try $0.integer(2)) } ?? (0, 0)
     }
 
     func totals() throws -> StateTotals {
-        try all(.totals, db.rows(Self.selectTotals, partition)) {
+        try db.row(.totals, of: partition, key: partition).map {
             StateTotals(
                 accounts: Int(try $0.integer(1)), conversations: Int(try $0.integer(2)), lastSentAt: try $0.integer(3))
-        }.first ?? StateTotals()
+        } ?? StateTotals()
     }
-
-    private static let selectTotals = CheckedTable.totals.select("partition = ?")
 
     private func accountsToClean() throws -> [AccountRecord] {
         let sql = """
@@ -79,8 +77,7 @@ package struct StateReader {
 
 extension StateReader: RowLookup {
     package func row<Kind: PartitionRow>(_ kind: Kind.Type, key: [Cell]) throws -> Kind? {
-        let table = Kind.table
-        return try all(table, db.rows(table.select(table.matchingKey), partition, key)) { try Kind(columns: $0) }.first
+        try db.row(Kind.table, of: partition, key: partition, key).map { try Kind(columns: $0) }
     }
 }
 

@@ -15,8 +15,7 @@ extension PartitionState {
     }
 
     /// Writes those that `change` has changed.
-    mutating func changeDevices(of user: UserID, into output: inout ApplyOutput, _ change: (inout DeviceRecord) -> Void)
-    {
+    mutating func changeDevices(of user: UserID, into output: inout ApplyOutput, change: (inout DeviceRecord) -> Void) {
         for (position, former) in devices(of: user).enumerated() {
             var record = former
             change(&record)
@@ -36,20 +35,5 @@ extension PartitionState {
         let devices = devices(of: user)
         let position = devices.lowerBound { $0.device < device }
         return position < devices.count && devices[position].device == device ? position : nil
-    }
-
-    // MARK: What they leave in conversations
-
-    /// Loads nothing. The writer finds the rows, and until it has, they are left out of whatever is loaded.
-    mutating func dropCursors(of sightings: [DeviceSighting], into output: inout ApplyOutput) {
-        let devices = Dictionary(sightings.map { ($0.user, [$0.device]) }, uniquingKeysWith: +)
-        for position in conversations.values.indices where conversations[position].hasMember(among: devices) {
-            conversations.refresh(position) { $0.dropCursors(of: devices) }
-        }
-        for list in devices.keys.compactMap(memberships.peek) {
-            memberships.refresh(list) { for place in $0.views.indices { $0.views[place].dropCursors(of: devices) } }
-        }
-        unwrittenDrops.append((appliedIndex, devices))
-        output.changes.append(.cursorsDropped(devices))
     }
 }

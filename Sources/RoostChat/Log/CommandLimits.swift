@@ -1,4 +1,3 @@
-internal import NIOCore
 package import RoostCore
 
 /// The settings that affect an entry's outcome, as the leader had them when it proposed the entry.

@@ -1,4 +1,3 @@
-internal import NIOCore
 public import RoostCore
 package import RoostModel
 

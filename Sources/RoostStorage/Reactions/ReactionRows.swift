@@ -24,7 +24,7 @@ struct ReactionRows {
     func all(to target: UInt64) throws -> [UserReactions] { try sets(db.rows(Self.ofMessage, key, target)) }
 
     func emoji(of user: UserID, to target: UInt64) throws -> [String] {
-        try sets(db.rows(Self.ofUser, key, target, user)).first?.emoji ?? []
+        try sets(db.rows(CheckedTable.reactions.lookup, key, target, user)).first?.emoji ?? []
     }
 
     private func sets(_ rows: RowCursor) throws -> [UserReactions] {
@@ -35,7 +35,6 @@ struct ReactionRows {
     }
 
     private static let ofMessage = CheckedTable.reactions.select("conversation = ? AND target = ? ORDER BY user")
-    private static let ofUser = CheckedTable.reactions.select(CheckedTable.reactions.matchingKey)
 }
 
 extension SQLiteStore {
