@@ -14,6 +14,8 @@ struct ServerFeature: Sendable {
     var readKeys: @Sendable (ConfigSection, inout ClusterConfig) throws(ConfigError) -> Void = { _, _ in }
     /// Needed if it keeps bytes beside the log.
     var archive: (any BlobArchive)?
+    /// Whether no user controls where a host name leads, so that a proxy may resolve it for an HTTPS call.
+    var vouchesForHost: @Sendable (String) -> Bool = { _ in false }
 
     static let archives = all.compactMap(\.archive)
 

@@ -47,11 +47,11 @@ import Testing
         let listings = NIOLockedValueBox(0)
         let node: DataClient.Endpoint = { [log] _, _, body in
             let fields = try? JSONDecoder().decode([String: String].self, from: Data(body ?? []))
-            switch ReadRequest(base64URL: fields?["request"] ?? "") {
-            case .log(let read):
+            switch ReadRequest(base64URL: fields?["request"] ?? "")?.read {
+            case let read as LogRead:
                 let entries = log.withLockedValue { Array($0.dropFirst(Int(read.after))) }
                 return (200, Array(LogPage(entries: entries, isLast: true).encoded.readableBytesView))
-            case .files:
+            case is FilesRead:
                 listings.withLockedValue { $0 += 1 }
                 if listings.withLockedValue({ $0 }) == 2 { try await afterCut() }
                 return (200, Array(FilesRead.encode([]).readableBytesView))

@@ -29,7 +29,7 @@ struct JSONSpan: Equatable {
 /// receivers would differ: unpaired surrogate, invalid UTF-8, a byte order mark, deep nesting and long numbers are errors.
 struct JSONScanner {
     static let maxDepth = 64
-    /// Some parsers throw on very long numbers, so one message could stop a webhook for everybody.
+    /// Some parsers throw on very long numbers, so one message could stop a receiver for everybody.
     static let maxNumberLength = 255
 
     let bytes: UnsafeRawBufferPointer

@@ -78,8 +78,9 @@ struct OutboundClient: OutboundHTTP {
             let address = ClientAddress(remote)
             guard allowPrivate || address.isPublic else { throw OutboundError.privateAddress(address.text) }
         }
-        // No user controls where the names of the browsers' push services lead.
-        options.proxyMayResolve = { allowPrivate || $0.port == 443 && WebPushEndpoint.isBrowserMakers($0.host) }
+        options.proxyMayResolve = { origin in
+            allowPrivate || origin.port == 443 && ServerFeature.all.contains { $0.vouchesForHost(origin.host) }
+        }
         return HTTPClient(on: threads.next(), options: options)
     }
 }

@@ -37,18 +37,14 @@ final class PeerLink {
     /// While only one lane is there.
     private var halfDeadline: Scheduled<Void>?
 
-    // Counters over all connections.
-    private var bytesIn: UInt64 = 0
-    private var bytesOut: UInt64 = 0
-    private var framesIn: UInt64 = 0
-    private var framesOut: UInt64 = 0
-    private var roundTripMicroseconds: UInt64?
-    private var lastError: String?
+    /// Its counters are of all connections.
+    private var counted: LinkInfo
 
     init(node: NodeID, links: PeerLinks, dials: Bool) {
         self.node = node
         self.links = links
         self.dials = dials
+        counted = LinkInfo(node: node, connected: false)
     }
 
     func start() {
@@ -62,10 +58,9 @@ final class PeerLink {
     }
 
     var info: LinkInfo {
-        LinkInfo(
-            node: node, connected: isUp, store: hello?.store, epoch: hello?.epoch, bytesIn: bytesIn,
-            bytesOut: bytesOut, framesIn: framesIn, framesOut: framesOut, queuedBytes: queuedBytes,
-            roundTripMicroseconds: roundTripMicroseconds, lastError: lastError)
+        var info = counted
+        (info.connected, info.store, info.epoch, info.queuedBytes) = (isUp, hello?.store, hello?.epoch, queuedBytes)
+        return info
     }
 
     var queuedBytes: Int { lanes.values.reduce(0) { $0 + $1.queuedBytes } }
@@ -83,20 +78,20 @@ final class PeerLink {
             }
         }
         guard handler.hasRoom(for: buffer.readableBytes) else { return false }
-        framesOut += UInt64(frames.count)
-        bytesOut += UInt64(buffer.readableBytes)
+        counted.framesOut += UInt64(frames.count)
+        counted.bytesOut += UInt64(buffer.readableBytes)
         handler.send(buffer)
         return true
     }
 
     func received(_ frames: [PeerFrame], bytes: Int) {
-        framesIn += UInt64(frames.count)
-        bytesIn += UInt64(bytes)
+        counted.framesIn += UInt64(frames.count)
+        counted.bytesIn += UInt64(bytes)
         if isUp, !frames.isEmpty { links.events?.received(frames, from: node) }
     }
 
     func measured(roundTrip: TimeAmount) {
-        roundTripMicroseconds = UInt64(max(0, roundTrip.nanoseconds / 1_000))
+        counted.roundTripMicroseconds = UInt64(max(0, roundTrip.nanoseconds / 1_000))
     }
 
     /// Sends pings and checks for silence. A link with only one lane has its own deadline.
@@ -155,7 +150,7 @@ final class PeerLink {
         isUp = true
         attempts = 0
         saidUnreached = false
-        lastError = nil
+        counted.lastError = nil
         links.events?.linkUp(
             LinkPeer(
                 node: node, store: hello.store, epoch: hello.epoch, clusterID: hello.clusterID, address: hello.address,
@@ -186,8 +181,8 @@ final class PeerLink {
         hello = nil
         let wasUp = isUp
         isUp = false
-        roundTripMicroseconds = nil
-        lastError = reason
+        counted.roundTripMicroseconds = nil
+        counted.lastError = reason
         for lane in PeerLane.allCases { former[lane]?.close() }
         if wasUp { links.events?.linkDown(node, reason: reason) }
         if redialling { dialLater() }
@@ -215,7 +210,7 @@ final class PeerLink {
     private func dial() {
         guard !isStopped else { return }
         guard let (host, port) = links.address(of: node, attempt: max(0, attempts - 1)).flatMap(Self.split) else {
-            lastError = "no address is known"
+            counted.lastError = "no address is known"
             return dialLater()
         }
         round += 1

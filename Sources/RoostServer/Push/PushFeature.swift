@@ -2,7 +2,9 @@ internal import RoostHTTP
 internal import RoostNode
 
 extension ServerFeature {
-    static let push = ServerFeature(parts: [PushRoutes.self, PushDispatcher.self], readKeys: PushKeys.read)
+    static let push = ServerFeature(
+        parts: [PushRoutes.self, PushDispatcher.self], readKeys: PushKeys.read,
+        vouchesForHost: WebPushEndpoint.isBrowserMakers)
 }
 
 /// The section `push`.

@@ -6,9 +6,7 @@ internal import RoostProtocol
 internal import RoostStorage
 
 extension ServerFeature {
-    static let search = ServerFeature(parts: [SearchRoutes.self]) { root, config throws(ConfigError) in
-        config.searches = try root.take("search")?.equals("on", or: "off") ?? config.searches
-    }
+    static let search = ServerFeature(parts: [SearchRoutes.self], readKeys: SearchRoutes.readKeys)
 }
 
 /// `/search`: one's own messages by their words.
@@ -21,6 +19,10 @@ struct SearchRoutes: FeaturePart {
     private static let maxFound: UInt32 = 50
 
     let services: Services
+
+    static func readKeys(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
+        config.searches = try root.take("search")?.equals("on", or: "off") ?? config.searches
+    }
 
     func add(to table: RouteTable) {
         table.get("/api/search", .user) { try await search($0, $0.caller(calls: node.callsOfAll)) }

@@ -76,7 +76,7 @@ package enum WebSource: Sendable {
     /// - Parameter path: from the repository's root.
     func file(_ path: String) -> WebFile? {
         switch self {
-        case .program: return Self.files[path]
+        case .program: return Self.embedded[path]
         case .directory(let root):
             // Refuse `..` and hidden files.
             return Self.file(path) { $0.contains("/.") ? nil : FileManager.default.contents(atPath: "\(root)/\($0)") }
@@ -89,7 +89,7 @@ package enum WebSource: Sendable {
         return (bundle.map { Data($0.utf8) } ?? read(path))?.withUnsafeBytes { WebFile(path: path, bytes: $0) }
     }
 
-    private static let files: [String: WebFile] = {
+    private static let embedded: [String: WebFile] = {
         var sources: [String: Data] = [:]
         for number in 0... {
             let file = web_file(number)

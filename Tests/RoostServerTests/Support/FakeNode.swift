@@ -247,9 +247,7 @@ final class FakeNode: NodeService {
         case let read as PushSetupRead: return read.answer(state.pushSetup)
         case let read as BadgesRead: return read.answer(read.users.map { _ in 1 })
         case is ActiveDevicesRead, is PushRecipientsRead: return .failure(.invalid)
-        case is KnownDevicesRead, is SessionRead, is BacklogRead, is SigningKeysRead, is KeysHeldRead,
-            is NodeStatusRead, is RingRead, is VotersRead, is ReplicaRead:
-            return .failure(.invalid)
+        default: return .failure(.invalid)
         }
     }
 
