@@ -11,6 +11,6 @@ package struct SimulatedFeatures: Sendable {
     /// Call on the node's executor, before it starts.
     func connect(_ node: Node, clock: SimulationClock) {
         let sender = SimulationWebhooks.Sender(server: webhooks, node: node.nodeID, clock: clock)
-        node.assumeIsolated { $0.features.webhooks }.assumeIsolated { $0.post(by: sender) }
+        node.assumeIsolated { $0.postWebhooks(by: sender) }
     }
 }

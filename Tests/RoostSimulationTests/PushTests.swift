@@ -68,7 +68,7 @@ private final class PushWorld: @unchecked Sendable {
                 _ = clock.schedule(after: 40_000_000) { done(push, outcome) }
             }
         }
-        _ = world.cluster.onNode(id) { $0.features.push.assumeIsolated { $0.send(by: sender) } }
+        _ = world.cluster.onNode(id) { $0.sendPushes(by: sender) }
     }
 
     private func take(_ push: Push) -> Push.Outcome {

@@ -10,8 +10,6 @@ package struct CleanupDuty: Duty {
         case removed(of: UserID)
     }
 
-    package typealias Errand = Never
-
     /// How far the cleanup of one account has come.
     private struct Job {
         var partition: UInt16 = 0
@@ -33,8 +31,6 @@ package struct CleanupDuty: Duty {
     private let secondPassDelay: UInt64
     private var jobs: [UserID: Job] = [:]
     private var generator: SeededGenerator
-
-    package var pace: DutyPace { .everySecond }
 
     package init(proposalTimeoutMilliseconds: Int, seed: UInt64) {
         secondPassDelay = 2 * UInt64(proposalTimeoutMilliseconds) * 1_000_000

@@ -14,8 +14,6 @@ package struct DeviceDuty: Duty {
         case stale([DeviceSighting], areOnline: [Bool])
     }
 
-    package typealias Errand = Never
-
     private static let devicesAnEntry = 256
     private static let devicesASweep = 4_096
 

@@ -10,6 +10,7 @@ package protocol Duty: Sendable {
     /// What it hands to its feature at the node.
     associatedtype Errand: Sendable = Never
 
+    /// Once a second by default.
     var pace: DutyPace { get }
     /// Whether it wants `.applied` for these entries. Every message passes here, so it must be cheap.
     func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool
@@ -22,6 +23,7 @@ extension Duty {
     package typealias Event = DutyEvent<Answer>
     package typealias Effects = [DutyEffect<Answer, Errand>]
 
+    package var pace: DutyPace { .every(ticks: 10) }
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { false }
 }
 
@@ -72,8 +74,6 @@ package enum DutyPace: Sendable {
     case every(ticks: UInt64)
     /// One replica of the node in each tick.
     case inTurn
-
-    static let everySecond = DutyPace.every(ticks: 10)
 
     /// - Parameter place: of the replica among the node's `count`.
     package func isDue(at tick: UInt64, place: Int, of count: Int) -> Bool {

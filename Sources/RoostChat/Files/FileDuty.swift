@@ -11,8 +11,6 @@ package struct FileDuty: Duty {
         case released
     }
 
-    package typealias Errand = Never
-
     /// In one step of a sweep.
     private static let filesAStep = 8
     /// Microseconds. Far more than `proposal_timeout_ms` can be.
@@ -26,8 +24,6 @@ package struct FileDuty: Duty {
     /// Reviews of this step that have not ended.
     private var pending = 0
     private var restsUntil: UInt64 = 0
-
-    package var pace: DutyPace { .everySecond }
 
     package init(unusedSeconds: Int, sweepSeconds: Int) {
         patience = Int64(unusedSeconds) * 1_000_000

@@ -27,8 +27,6 @@ package struct ExpiryDuty: Duty {
         case deleted
     }
 
-    package typealias Errand = Never
-
     private static let messagesASweep = 256
 
     /// The earliest possible expiry, in microseconds since 1970. 0 if unknown.
@@ -37,8 +35,6 @@ package struct ExpiryDuty: Duty {
     private var pending = 0
     private var takesNewest = false
     private var generator: SeededGenerator
-
-    package var pace: DutyPace { .everySecond }
 
     package init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
 

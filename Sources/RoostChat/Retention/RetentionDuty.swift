@@ -23,8 +23,6 @@ package struct RetentionDuty: Duty {
         case devices(Result<[DeviceRecord], Rejection>, sweep: UInt64)
     }
 
-    package typealias Errand = Never
-
     /// It asks the users' leaders for their devices before it proposes new floors.
     private struct Sweep {
         var raises: [FloorRaise] = []

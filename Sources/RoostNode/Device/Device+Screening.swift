@@ -21,13 +21,14 @@ extension Device {
 
     private func screenNext(in conversation: ConversationID) {
         while let item = screening.takeUnasked(in: conversation) {
-            Screening.screen(item.command, at: node) { [weak self] verdict in
+            let done: Screening.Completion = { [weak self] verdict in
                 self?.onCore {
                     $0.screening.note(verdict, for: item.ticket, in: conversation)
                     $0.passDecided(in: conversation)
                     $0.screenNext(in: conversation)
                 }
             }
+            node.onCore { $0.features.screening.screen(item.command, done) }
         }
     }
 

@@ -45,7 +45,9 @@ extension Device {
         let now = context.clock.now()
         guard now >= activityNotedUntil else { return }
         activityNotedUntil = now + 10_000_000_000
-        for feature in node.onCore({ $0.features.all }) { feature.noteActivity(of: request.user, on: request.device) }
+        node.onCore { [request] in
+            for feature in $0.features.all { feature.noteActivity(of: request.user, on: request.device) }
+        }
     }
 
     func tell(_ told: SessionNews) {

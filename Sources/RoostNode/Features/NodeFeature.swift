@@ -1,9 +1,18 @@
 import RoostChat
 import RoostModel
 
-/// What a feature adds to a node. A feature is an actor on the core executor, and is called there. It implements only
-/// what it needs.
-protocol NodeFeature: Sendable {
+/// The parts of a node that a feature may call.
+struct FeatureParts {
+    let life: NodeLife
+    let clock: ClusterClock
+    let links: Links
+    let streams: IncomingStreams
+    let leaders: LeaderCalls
+    let replicas: Replicas
+}
+
+/// What a feature adds to a node. It implements only what it needs.
+protocol NodeFeature: NodePart {
     /// Every 100 ms.
     func tick(_ tick: UInt64)
     /// Nothing is called back after it.

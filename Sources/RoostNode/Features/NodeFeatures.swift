@@ -3,20 +3,19 @@ import RoostModel
 
 /// The features of a node. This is their only list: the node calls them all alike, as `NodeFeature`s. Whoever runs the
 /// node gives each its way out before the start.
-package final class NodeFeatures: Sendable {
-    package let push: PushNotifier
-    package let webhooks: WebhookPoster
-    package let files: FileKeeper
+struct NodeFeatures {
+    let push: PushNotifier
+    let webhooks: WebhookPoster
+    let files: FileKeeper
     let all: [any NodeFeature]
+    let screening: Screening
     private let context: NodeContext
 
-    /// The node owns its features, so they do not keep it alive.
-    init(of node: Node) {
-        push = PushNotifier(node)
-        webhooks = WebhookPoster(node)
-        files = FileKeeper(node)
+    init(_ parts: FeatureParts) {
+        (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
         all = [push, webhooks, files]
-        context = node.context
+        screening = Screening(parts.life, parts.leaders, by: all)
+        context = parts.life.context
     }
 
     /// All duties of a partition's leader, new for its term.

@@ -3,7 +3,7 @@ import RoostChat
 import RoostModel
 
 /// Takes a send past the node's features before it is proposed. The first refusal ends it.
-struct Screening: Sendable {
+final class Screening: NodePart {
     enum Stage: Sendable {
         /// Fill in what the sender only refers to, so that it can be judged.
         case complete
@@ -23,42 +23,51 @@ struct Screening: Sendable {
 
     typealias Completion = @Sendable (Verdict) -> Void
 
-    private let node: Node
-    private let deadline: UInt64?
-    private let done: Completion
+    private struct Job: Sendable {
+        let deadline: UInt64?
+        let done: Completion
+    }
+
+    let life: NodeLife
+    private let leaders: LeaderCalls
+    private let features: [any NodeFeature]
+
+    init(_ life: NodeLife, _ leaders: LeaderCalls, by features: [any NodeFeature]) {
+        (self.life, self.leaders, self.features) = (life, leaders, features)
+    }
+
+    static func of(_ node: isolated Node) -> Screening { node.features.screening }
 
     /// - Parameter deadline: for the answer of the conversation's leader, on the node's clock.
-    static func screen(_ send: SendCommand, at node: Node, deadline: UInt64? = nil, _ done: @escaping Completion) {
-        Screening(node: node, deadline: deadline, done: done).pass(send, .complete)
+    func screen(_ send: SendCommand, deadline: UInt64? = nil, _ done: @escaping Completion) {
+        pass(send, .complete, Job(deadline: deadline, done: done))
     }
 
-    private func pass(_ send: SendCommand, _ stage: Stage, from place: Int = 0) {
-        let features = node.onCore { $0.features.all }
-        guard place < features.count else { return passed(send, stage) }
-        features[place].screen(send, at: stage) { verdict in
-            guard case .accept(let send) = verdict else { return done(verdict) }
-            pass(send, stage, from: place + 1)
+    private func pass(_ send: SendCommand, _ stage: Stage, from place: Int = 0, _ job: Job) {
+        if place < features.count {
+            let next: Completion = callback { screening, verdict in
+                guard case .accept(let send) = verdict else { return job.done(verdict) }
+                screening.pass(send, stage, from: place + 1, job)
+            }
+            return features[place].screen(send, at: stage, next)
         }
-    }
-
-    private func passed(_ send: SendCommand, _ stage: Stage) {
         switch stage {
-        case .complete: askLeader(about: send)
-        case .judge: pass(send, .admit)
-        case .admit: done(.accept(send))
+        case .complete: askLeader(about: send, job)
+        case .judge: pass(send, .admit, job)
+        case .admit: job.done(.accept(send))
         }
     }
 
     /// Without this, a message that is sent again after a lost answer could be reported as rejected although everybody
     /// has it.
-    private func askLeader(about send: SendCommand) {
-        node.onCore {
-            _ = $0.leaders.ask(SendPreviewRead(send), deadline: deadline) { answer in
-                guard case .success(let preview) = answer else { return done(.settled(.rejected(.unavailable))) }
-                if let result = preview.result { return done(.settled(result)) }
-                pass(send, .judge(preview))
-            }
-        }
+    private func askLeader(about send: SendCommand, _ job: Job) {
+        leaders.ask(
+            SendPreviewRead(send), deadline: job.deadline,
+            callback { screening, answer in
+                guard case .success(let preview) = answer else { return job.done(.settled(.rejected(.unavailable))) }
+                if let result = preview.result { return job.done(.settled(result)) }
+                screening.pass(send, .judge(preview), job)
+            })
     }
 }
 

@@ -24,55 +24,14 @@ extension PartitionPlacement {
 }
 
 /// A node's work on files: it ties sends to the files that they name, and connects the node with its `FileHost`.
-package actor FileKeeper: CoreActor {
-    nonisolated let context: NodeContext
-    package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
-    private unowned let node: Node
+final class FileKeeper: NodeFeature {
+    let life: NodeLife
+    private let parts: FeatureParts
     /// Nil in simulations, which have the records of files but not their bytes.
-    private var host: (any FileHost)?
+    fileprivate var host: (any FileHost)?
 
-    init(_ node: Node) {
-        self.node = node
-        context = node.context
-    }
-
-    package func keep(in host: any FileHost) { self.host = host }
-
-    /// Checks that the sender may read the files, and fills in what the uploaders said.
-    private func lookUpFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
-        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
-        node.onCore {
-            _ = $0.leaders.ask(FileRead(file, for: send.sender)) { [weak self] answer in
-                var send = send
-                switch answer {
-                case .success(let attachment): send.details?.attachments[index] = attachment
-                case .failure(let rejection): return done(.settled(.rejected(rejection)))
-                }
-                self?.onCore { [send] in $0.lookUpFiles(of: send, from: index + 1, done) }
-            }
-        }
-    }
-
-    /// Records the uses. This comes before the send, so that no message ever names a file that is free to be removed.
-    private func claimFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
-        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
-        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
-        node.onCore {
-            _ = $0.leaders.call(.propose(Command(FileCommand(file, .use(use))))) { [weak self] outcome in
-                switch outcome {
-                case .applied(.done): self?.onCore { $0.claimFiles(of: send, from: index + 1, done) }
-                case .applied(.rejected(let rejection)): done(.settled(.rejected(rejection)))
-                default: done(.settled(.rejected(.unavailable)))
-                }
-            }
-        }
-    }
-
-}
-
-// Safe: only code on the core executor calls it, which debug builds check.
-extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
-    func enter<T: Sendable>(_ body: (isolated FileKeeper) -> T) -> T { body(self) }
+    init(_ parts: FeatureParts) { (life, self.parts) = (parts.life, parts) }
+    static func of(_ node: isolated Node) -> FileKeeper { node.features.files }
 
     func stop() { host = nil }
     var metrics: [MetricsView.Family] { host?.metrics ?? [] }
@@ -80,7 +39,7 @@ extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
     func hasHandedOver(ring version: UInt64) -> Bool { host?.hasHandedOver(ring: version) ?? true }
 
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
-        let settings = context.configuration.files
+        let settings = configuration.files
         return [Assignment(FileDuty(unusedSeconds: settings.unusedSeconds, sweepSeconds: settings.sweepSeconds))]
     }
 
@@ -93,9 +52,7 @@ extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
         switch call.request.read {
         case is FileCopyRead, is FileBlockRead:
-            host?.answer(call.request) { [weak node] answer in
-                node?.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
-            }
+            host?.answer(call.request, callback { $0.parts.links.answer(call.id, of: origin, with: $1) })
             return true
         default: return false
         }
@@ -108,4 +65,38 @@ extension FileKeeper: @preconcurrency Enterable, @preconcurrency NodeFeature {
         case .admit: claimFiles(of: send, done)
         }
     }
+
+    /// Checks that the sender may read the files, and fills in what the uploaders said.
+    private func lookUpFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
+        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
+        parts.leaders.ask(
+            FileRead(file, for: send.sender),
+            callback { keeper, answer in
+                var send = send
+                switch answer {
+                case .success(let attachment): send.details?.attachments[index] = attachment
+                case .failure(let rejection): return done(.settled(.rejected(rejection)))
+                }
+                keeper.lookUpFiles(of: send, from: index + 1, done)
+            })
+    }
+
+    /// Records the uses. This comes before the send, so that no message ever names a file that is free to be removed.
+    private func claimFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
+        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
+        let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
+        parts.leaders.call(
+            .propose(Command(FileCommand(file, .use(use)))),
+            callback { keeper, outcome in
+                switch outcome.result {
+                case .done: keeper.claimFiles(of: send, from: index + 1, done)
+                case .rejected: done(.settled(outcome.result))
+                default: done(.settled(.rejected(.unavailable)))
+                }
+            })
+    }
+}
+
+extension Node {
+    package func keepFiles(in host: any FileHost) { features.files.host = host }
 }

@@ -22,7 +22,7 @@ extension Node: NodeService {
             return await call(.propose(command)).result
         }
         let verdict = await withCheckedContinuation { (continuation: CheckedContinuation<Screening.Verdict, Never>) in
-            Screening.screen(given, at: self, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
+            features.screening.screen(given, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
         }
         switch verdict {
         case .accept(let send):

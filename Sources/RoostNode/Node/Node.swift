@@ -21,7 +21,7 @@ package actor Node: CoreActor {
     let tracer: Tracer
     /// Nil if there is no admin port.
     var statusWriter: StatusWriter?
-    package private(set) lazy var features = NodeFeatures(of: self)
+    let features: NodeFeatures
 
     // Other nodes.
     let links: Links
@@ -84,6 +84,9 @@ package actor Node: CoreActor {
         mover = ReplicaMover(life, links, replicas, ring, gossip, fitness)
         scrub = Scrub(life, replicas, writer, repairs, keeper)
         departure = Departure(life, links, replicas, users, entrance, gossip, acks, ring, onLeft: onLeft)
+        features = NodeFeatures(
+            FeatureParts(life: life, clock: clock, links: links, streams: streams, leaders: leaders, replicas: replicas)
+        )
         life.node = self
     }
 

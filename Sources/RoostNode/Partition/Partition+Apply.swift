@@ -37,7 +37,9 @@ extension Partition {
         if abandonsDistrusted() { return }
         let areRoutine = output.changes.allSatisfy(\.isRoutine)
         rows.add(output.changes, through: state.appliedIndex, areRoutine: areRoutine)
-        if !areRoutine { for feature in node.onCore({ $0.features.all }) { feature.applied(output.changes) } }
+        if !areRoutine {
+            node.onCore { [new = output.changes] in for feature in $0.features.all { feature.applied(new) } }
+        }
         for change in output.changes { note(change) }
         if isLeader || proposals.hasAppended {
             let term = entries.last?.term ?? raft.term

@@ -27,10 +27,11 @@ extension Partition {
         }
         let own = keys.filter { loading[$0] == nil }
         for key in own { loading[key] = [] }
-        readState(
-            for: user, { (try $0.rows(for: missing), try $0.applied().index) },
-            failed: { $0.endLoading(own, failed) }
-        ) { partition, found in
+        let job = { @Sendable [id] (store: any NodeStore) throws(StoreError) -> (StateRows, UInt64) in
+            try store.readState(of: id) { (try $0.rows(for: missing), try $0.applied().index) }
+        }
+        fromStore(for: user, .asTheyAre, job, failed: { $0.endLoading(own, failed) }) { partition, found in
+            if partition.abandonsDistrusted() { return partition.endLoading(own, failed) }
             partition.context.counters.stateRowsRead.increment(by: UInt64(found.0.cost))
             if partition.state.adopt(found.0, asOf: found.1) { return partition.endLoading(own, body) }
             partition.endLoading(own) {

@@ -7,7 +7,7 @@ internal import RoostCore
 import RoostModel
 import RoostStorage
 
-/// Feeds events to the Raft group and performs its actions.
+/// Passes events to the Raft group and performs its actions.
 extension Partition {
     func receive(_ event: RaftGroup.Event) {
         guard !isRetired else { return }

@@ -47,19 +47,4 @@ extension Partition {
             }
         }
     }
-
-    /// Reads the tables as they are, which may be a little behind the state.
-    func readState<T: Sendable>(
-        for user: UserID? = nil, _ job: @escaping @Sendable (StateReader) throws -> T,
-        failed: @escaping @Sendable (isolated Partition) -> Void = { _ in },
-        _ body: @escaping @Sendable (isolated Partition, T) -> Void
-    ) {
-        let id = id
-        readStore(
-            for: user, { (store: any NodeStore) throws(StoreError) -> T in try store.readState(of: id, job) },
-            failed: failed
-        ) { partition, value in
-            if partition.abandonsDistrusted() { failed(partition) } else { body(partition, value) }
-        }
-    }
 }

@@ -14,7 +14,7 @@ package struct Push: Sendable {
     }
 
     package enum Outcome: Sendable, Equatable {
-        /// The push service or the webhook has taken it.
+        /// The provider has taken it.
         case sent
         /// The subscription is no longer valid, and is removed.
         case rejected
@@ -52,4 +52,9 @@ package struct PushConfig: Sendable, Equatable {
     /// Whether Web Push endpoints may be on private networks, and without TLS.
     package var allowsPrivate = false
     package init() {}
+}
+
+extension EventFilter {
+    /// These carry device tokens and expect an answer, so `*` leaves them out.
+    static let explicitTypes = ["push.message", "push.read"]
 }

@@ -1,230 +1,222 @@
 import NIOCore
 import OrderedCollections
 import RoostChat
-internal import RoostCore
+import RoostCore
 import RoostModel
 
-/// A node's work on push notifications, for all partitions that it leads. All of it may be lost: what is owed follows
-/// from the replicated state.
+/// A node's work on push notifications. All of it may be lost: what is owed follows from the replicated state.
 ///
-/// A push is sent first and marked afterwards. Its target stays in the window until the mark is committed.
-package actor PushNotifier: CoreActor {
-    private static let conversationsARound = 128
-    private static let candidatesARound = 2_048
-    private static let markGatherMilliseconds = 5
+/// A round asks who has subscribed, proves leadership, reads the newest messages, and lets `PushRules` decide. It covers
+/// all partitions led here, so that each question is asked once for many conversations. Whatever it can't find out is
+/// left for a later round.
+final class PushNotifier: NodeFeature {
+    /// What is known so far about some conversations that are due.
+    private struct Round {
+        enum Step { case recipients, proofs, tails }
 
-    nonisolated let context: NodeContext
-    package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
-    private unowned let node: Node
-
-    private var sender: PushSender?
-    private var agenda = PushSchedule()
-    /// Large conversations that take several rounds, and the last member that was looked at.
-    private var unfinished: OrderedDictionary<ConversationID, UserID> = [:]
-    private var window = PushWindow()
-    private var activity = ActivityTable()
-    /// One at a time.
-    private var round: PushRound?
-    /// Marks that are gathered for their partition's next entry.
-    private var marks: [PartitionID: [PushMark]] = [:]
-    private var counts = (sent: 0, rejected: 0, dropped: 0, failed: 0)
-    private var isStopped = false
-
-    init(_ node: Node) {
-        self.node = node
-        context = node.context
+        var step = Step.recipients
+        /// Answers that this step still waits for. There is one round at a time, and none while this is 0.
+        var missing = 0
+        var candidates: OrderedDictionary<ConversationID, [UserID]> = [:]
+        var recipients: [UserID: PushRecipient] = [:]
+        /// Users whose leader did not answer.
+        var unknown: Set<UserID> = []
+        var activeDevices: [UserID: [DeviceID]] = [:]
+        /// Partitions that this node has proved to lead.
+        var proven: Set<PartitionID> = []
+        var key = ByteBuffer()
+        var tails: [ConversationID: (tail: PushRules.Tail, floor: UInt64)] = [:]
     }
 
-    package func send(by sender: @escaping PushSender) { self.sender = sender }
+    private static let conversationsARound = 128
+    private static let candidatesARound = 2_048
+    private static let recipientsARead = 64
 
-    /// Begins no more pushes, and gives those under way two seconds to be recorded, so that no successor repeats them.
-    package func finish() async {
-        (sender, round) = (nil, nil)
-        for _ in 0..<40 where window.count > 0 {
-            await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-                schedule(afterMilliseconds: 50) { _ in continuation.resume() }
-            }
+    let life: NodeLife
+    let outbox: PushOutbox
+    private let parts: FeatureParts
+    private var activity = ActivityTable()
+    /// Large conversations that take several rounds, and the last member that was looked at.
+    private var unfinished: OrderedDictionary<ConversationID, UserID> = [:]
+    private var round = Round()
+
+    init(_ parts: FeatureParts) {
+        (life, outbox, self.parts) = (parts.life, PushOutbox(parts.life, parts.leaders), parts)
+    }
+    static func of(_ node: isolated Node) -> PushNotifier { node.features.push }
+
+    func tick(_ tick: UInt64) {
+        if tick % 600 == 0 { activity.prune(now: now) }
+        outbox.tick(tick)
+        beginRound()
+    }
+
+    func stop() { outbox.sender = nil }
+    var metrics: [MetricsView.Family] { outbox.metrics }
+
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
+        let plan: @Sendable (PushDuty.Errand) -> Void = outbox.callback { outbox, due in
+            for (conversation, delay) in due { outbox.look(at: conversation, after: delay) }
         }
+        return [Assignment(PushDuty()) { due, _ in plan(due) }]
+    }
+
+    /// Pushes to the user's other devices wait while they are busy on this one.
+    func noteActivity(of user: UserID, on device: DeviceID) { activity.note(user, device, now: now) }
+
+    func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
+        guard let read = call.request.read as? ActiveDevicesRead else { return false }
+        parts.links.answer(
+            call.id, of: origin, with: read.answer(read.users.map { activity.devices(of: $0, now: now) }))
+        return true
     }
 
     // MARK: Rounds
 
-    /// - Parameter delay: microseconds.
-    func look(at conversation: ConversationID, after delay: Int64) {
-        agenda.add(conversation, at: context.clock.now() + UInt64(clamping: delay) * 1_000)
-    }
-
     private func beginRound() {
-        guard round == nil, sender != nil, node.onCore({ $0.isServing }) else { return }
-        var candidates: PushRound.Candidates = [:]
+        guard round.missing == 0, outbox.sender != nil, life.phase == .serving else { return }
         var room = Self.candidatesARound
         if let (id, last) = unfinished.elements.first {
             unfinished[id] = nil
-            room -= addCandidates(in: id, after: last, to: &candidates)
+            room -= addCandidates(in: id, after: last)
         }
-        while candidates.count < Self.conversationsARound, room > 0, let id = agenda.next() {
-            if unfinished[id] == nil, candidates[id] == nil {
-                room -= addCandidates(in: id, after: nil, to: &candidates)
+        while round.candidates.count < Self.conversationsARound, room > 0, let id = outbox.nextDue() {
+            if unfinished[id] == nil, round.candidates[id] == nil {
+                room -= addCandidates(in: id, after: nil)
             } else {
-                look(at: id, after: PushRules.delay)
+                outbox.look(at: id, after: PushRules.delay)
             }
         }
-        guard !candidates.isEmpty else { return }
-        round = PushRound(candidates, for: self, at: node)
-        round?.onCore { $0.begin() }
+        if !round.candidates.isEmpty { take(.recipients) { askForRecipients() } }
     }
 
     /// Returns the room that they take.
-    private func addCandidates(in id: ConversationID, after user: UserID?, to all: inout PushRound.Candidates) -> Int {
-        guard let partition = node.onCore({ $0.replicas.leading(id) }) else { return 1 }
+    private func addCandidates(in id: ConversationID, after user: UserID?) -> Int {
+        guard let partition = parts.replicas.leading(id) else { return 1 }
         let (users, last) = partition.onCore {
             $0.state.pushCandidates(in: id, after: user, limit: StateLimits.largeConversation)
         }
         unfinished[id] = last
-        if !users.isEmpty { all[id] = users }
+        if !users.isEmpty { round.candidates[id] = users }
         return 1 + users.count
     }
 
-    /// If not, the conversation is scheduled for when it may.
-    func mayPush(_ rules: PushRules) -> Bool {
-        let target = rules.mark.target
-        guard let time = window.blockedUntil(target, token: rules.subscription.token, now: context.clock.now())
-        else { return true }
-        agenda.add(target.conversation, at: time)
-        return false
+    private func take(_ step: Round.Step, _ questions: () -> Void) {
+        // Asking counts as one answer, so the step can't end before all is asked.
+        (round.step, round.missing) = (step, 1)
+        questions()
+        answered()
     }
 
-    func endRound(with findings: [PushRound.Finding], key: ByteBuffer) {
-        round = nil
-        let pushes = findings.flatMap { decide($0) }
-        if !pushes.isEmpty {
-            sender?(pushes, key) { [weak self] sent, outcome in self?.onCore { $0.pushed(sent, outcome) } }
+    private func answered() {
+        round.missing -= 1
+        guard round.missing == 0 else { return }
+        guard outbox.sender != nil else { return round = Round() }
+        switch round.step {
+        case .recipients: take(.proofs) { askForProofsAndActivity() }
+        case .proofs: take(.tails) { for id in round.candidates.keys { readTail(of: id) } }
+        case .tails:
+            outbox.send(round.candidates.keys.flatMap { decide($0) }, key: round.key)
+            round = Round()
+            schedule(afterMilliseconds: 0) { $0.beginRound() }
         }
-        schedule(after: 0) { $0.beginRound() }
     }
 
-    private func decide(_ found: PushRound.Finding) -> [Push] {
-        let now = node.onCore { $0.clock.time }
-        var pushes: [Push] = []
-        for rules in found.rules where mayPush(rules) {
-            switch rules.decide(found.tail, now: now) {
-            case .nothing: break
-            case .wait(let delay): look(at: rules.mark.target.conversation, after: delay)
-            case .skip(let mark):
-                begin(mark, of: found.tail)
-                commit(mark)
-            case .push(let notice, let mark):
-                begin(mark, of: found.tail)
-                pushes.append(Push(notice, in: found.conversation, to: rules.subscription, mark: mark))
+    /// A callback that the step waits for.
+    private func awaited<Answer: Sendable>(
+        _ note: @escaping @Sendable (inout Round, Answer) -> Void
+    ) -> @Sendable (Answer) -> Void {
+        round.missing += 1
+        return callback { notifier, answer in
+            note(&notifier.round, answer)
+            notifier.answered()
+        }
+    }
+
+    private func ask<Read: PartitionRead>(
+        _ read: Read, of partition: PartitionID, at node: NodeID? = nil, milliseconds: UInt64 = 2_000,
+        _ note: @escaping @Sendable (inout Round, Result<Read.Answer, Rejection>) -> Void
+    ) {
+        parts.leaders.ask(read, of: partition, at: node, deadline: now + milliseconds * 1_000_000, awaited(note))
+    }
+
+    private func askForRecipients() {
+        let groups = Dictionary(grouping: Set(round.candidates.values.joined()).sorted()) { context.partition(of: $0) }
+        for (partition, users) in groups.sorted(by: { $0.key < $1.key }) {
+            // A partition that is down must not slow every round.
+            guard let leader = parts.streams.leader(of: partition), parts.links.isReachable(leader) else {
+                round.unknown.formUnion(users)
+                continue
             }
-        }
-        return pushes
-    }
-
-    // MARK: Marks
-
-    private func begin(_ mark: PushMark, of tail: PushRules.Tail) {
-        window.begin(mark.target)
-        // An old notification is cleared while a newer message still waits.
-        if mark.settled < tail.head { look(at: mark.target.conversation, after: PushRules.delay) }
-    }
-
-    private func pushed(_ sent: Push, _ outcome: Push.Outcome) {
-        guard !isStopped else { return }
-        let (target, token) = (sent.target, sent.subscription.token)
-        var mark = sent.mark
-        if outcome != .sent { mark.shown = 0 }
-        switch outcome {
-        case .sent:
-            counts.sent += 1
-            window.succeeded(target)
-        case .rejected:
-            counts.rejected += 1
-            let command = Command(UnsubscribePushCommand(user: target.user, device: target.device, token: token))
-            node.onCore { _ = $0.leaders.call(.propose(command)) { _ in } }
-        case .dropped:
-            counts.dropped += 1
-        case .failed(let seconds):
-            counts.failed += 1
-            if window.failed(target, token: token, retryAfterSeconds: seconds, now: context.clock.now()) {
-                window.end(target)
-                return look(at: target.conversation, after: 1_000_000)
-            }
-        }
-        commit(mark)
-    }
-
-    private func commit(_ mark: PushMark) {
-        if marks.isEmpty { schedule(afterMilliseconds: Self.markGatherMilliseconds) { $0.proposeMarks() } }
-        let partition = PartitionID(of: mark.target.conversation.uuid, count: context.configuration.partitions)
-        marks[partition, default: []].append(mark)
-    }
-
-    /// To whoever leads by now, so a change of leader loses no mark.
-    private func proposeMarks() {
-        for (partition, marks) in exchange(&marks, with: [:]).sorted(by: { $0.key < $1.key }) where !isStopped {
-            node.onCore {
-                _ = $0.leaders.call(.propose(Command(AdvancePushMarksCommand(marks))), partition: partition) {
-                    [weak self] outcome in
-                    self?.onCore { $0.recorded(marks, outcome.result) }
+            for chunk in users.chunks(of: Self.recipientsARead) {
+                ask(PushRecipientsRead(among: chunk), of: partition) { round, answer in
+                    guard case .success(let found) = answer else { return round.unknown.formUnion(chunk) }
+                    for recipient in found { round.recipients[recipient.user] = recipient }
                 }
             }
         }
     }
 
-    private func recorded(_ marks: [PushMark], _ result: CommandResult) {
-        for mark in marks { window.end(mark.target) }
-        if result != .done { for mark in marks { look(at: mark.target.conversation, after: PushRules.delay) } }
+    private func askForProofsAndActivity() {
+        for (id, users) in round.candidates where users.contains(where: round.unknown.contains) {
+            outbox.look(at: id, after: PushRules.delay)
+        }
+        round.candidates = round.candidates.filter { $0.value.contains { round.recipients[$0] != nil } }
+        guard !round.candidates.isEmpty else { return }
+        // A leader that was replaced without knowing it would push what its successor pushes too.
+        for partition in Set(round.candidates.keys.map { context.partition(of: $0) }).sorted() {
+            ask(PushSetupRead(), of: partition, at: me) { round, answer in
+                guard case .success(let setup?) = answer else { return }
+                round.proven.insert(partition)
+                round.key = setup.key
+            }
+        }
+        let read = ActiveDevicesRead(of: round.recipients.keys.sorted())
+        for node in parts.links.nodes where parts.links.isReachable(node) {
+            ask(read, of: 0, at: node, milliseconds: 500) { round, answer in
+                for (user, devices) in zip(read.users, (try? answer.get()) ?? []) {
+                    round.activeDevices[user, default: []] += devices
+                }
+            }
+        }
+    }
+
+    private func readTail(of id: ConversationID) {
+        guard let partition = parts.replicas.leading(id), round.proven.contains(partition.id) else { return }
+        let floor = rules(in: id, of: partition).filter(outbox.mayPush).map(\.floor).min() ?? .max
+        let note = awaited { (round, tail: PushRules.Tail?) in round.tails[id] = tail.map { ($0, floor) } }
+        partition.onCore { $0.perform($0.replicaView.pushTail(of: id, after: floor)) { note(try? $1?.get()) } }
+    }
+
+    private func decide(_ id: ConversationID) -> [Push] {
+        guard let partition = parts.replicas.leading(id) else { return [] }
+        guard let (tail, floor) = round.tails[id], let about = partition.onCore({ $0.state.conversation(id) }) else {
+            outbox.look(at: id, after: PushRules.delay)
+            return []
+        }
+        // A device below the floor was held up when the tail was read, and is scheduled already.
+        let rules = rules(in: id, of: partition).filter { $0.floor >= floor }
+        return outbox.decide(rules, in: .init(type: about.type, name: about.name), tail, time: parts.clock.time)
+    }
+
+    private func rules(in id: ConversationID, of partition: Partition) -> [PushRules] {
+        let subscribed = round.candidates[id]?.compactMap { round.recipients[$0] } ?? []
+        return partition.onCore { [active = round.activeDevices] in
+            $0.state.pushRules(in: id, for: subscribed, activeDevices: active, pending: $0.cursors)
+        }
     }
 }
 
-// Safe: only code on the core executor calls it, which debug builds check.
-extension PushNotifier: @preconcurrency Enterable, @preconcurrency NodeFeature {
-    func enter<T: Sendable>(_ body: (isolated PushNotifier) -> T) -> T { body(self) }
+extension Node {
+    package func sendPushes(by sender: @escaping PushSender) { features.push.outbox.sender = sender }
 
-    func tick(_ tick: UInt64) {
-        let now = context.clock.now()
-        if tick % 600 == 0 {
-            activity.prune(now: now)
-            window.prune(now: now)
+    /// Begins no more pushes, and gives those under way two seconds to be recorded, so that no successor repeats them.
+    package func finishPushes() async {
+        features.push.stop()
+        for _ in 0..<40 where !features.push.outbox.isIdle {
+            await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+                schedule(afterMilliseconds: 50) { _ in continuation.resume() }
+            }
         }
-        agenda.advance(to: now)
-        beginRound()
-    }
-
-    func stop() { (sender, round, isStopped) = (nil, nil, true) }
-
-    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
-        let duty = Assignment(PushDuty()) { [weak self] due, _ in
-            self?.onCore { for (conversation, delay) in due { $0.look(at: conversation, after: delay) } }
-        }
-        return [duty]
-    }
-
-    /// Pushes to the user's other devices wait while they are busy on this one.
-    func noteActivity(of user: UserID, on device: DeviceID) { activity.note(user, device, now: context.clock.now()) }
-
-    func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
-        guard let read = call.request.read as? ActiveDevicesRead else { return false }
-        let now = context.clock.now()
-        let answer = read.answer(read.users.map { activity.devices(of: $0, now: now) })
-        node.onCore { $0.links.send(reply: ReadReply(id: call.id, outcome: .answered(answer)), to: origin) }
-        return true
-    }
-
-    var metrics: [MetricsView.Family] {
-        let outcomes = [
-            ("sent", counts.sent), ("rejected", counts.rejected), ("dropped", counts.dropped),
-            ("failed", counts.failed),
-        ]
-        return [
-            .init(
-                name: "roost_pushes_total", help: "Attempts to push to a device, by outcome.", kind: .counter,
-                samples: outcomes.map { .init(labels: [("outcome", $0.0)], value: Double($0.1)) }),
-            .gauge("roost_pushes_underway", "Pushes that are being sent or recorded.", Double(window.count)),
-            .gauge(
-                "roost_push_conversations_waiting", "Conversations in which a push may be due soon.",
-                Double(agenda.count)),
-        ]
     }
 }

@@ -28,7 +28,7 @@ package struct HookConfig: Sendable, Equatable {
     }
 
     package func wants(_ type: String) -> Bool { events.includes(type) }
-    /// False for a hook that only takes push notifications.
+    /// False for a hook that takes only `EventFilter.explicitTypes`.
     package var followsLog: Bool { EventType.allCases.contains { wants($0.rawValue) } }
 }
 
@@ -42,9 +42,7 @@ package struct BeforeSendConfig: Sendable, Equatable {
 
 /// Selects events by patterns such as `message.created`, `member.*` or `*`.
 package struct EventFilter: Sendable, Equatable {
-    /// These carry device tokens and expect an answer, so `*` leaves them out.
-    private static let pushTypes = ["push.message", "push.read"]
-    package static let types = EventType.allCases.map(\.rawValue) + pushTypes
+    package static let types = EventType.allCases.map(\.rawValue) + explicitTypes
 
     package let patterns: [String]
     package init(_ patterns: [String]) { self.patterns = patterns }
@@ -53,7 +51,7 @@ package struct EventFilter: Sendable, Equatable {
 
     package func includes(_ type: String) -> Bool {
         patterns.contains { pattern in
-            if pattern == "*" { return !Self.pushTypes.contains(type) }
+            if pattern == "*" { return !Self.explicitTypes.contains(type) }
             return pattern.hasSuffix(".*") ? type.starts(with: pattern.dropLast()) : pattern == type
         }
     }

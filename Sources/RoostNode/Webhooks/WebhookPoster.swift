@@ -6,20 +6,19 @@ import RoostModel
 import RoostProtocol
 
 /// A node's calls to applications: the events that its partitions' feeds hand over, and the questions of `before_send`.
-package actor WebhookPoster: CoreActor {
+final class WebhookPoster: NodeFeature {
     private struct Counts {
         var events: UInt64 = 0
         var failures: UInt64 = 0
     }
 
-    nonisolated let context: NodeContext
-    package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
-    private unowned let node: Node
+    let life: NodeLife
+    private let parts: FeatureParts
     /// The webhooks that have a feed in each partition.
     private let hooks: [HookConfig]
 
     /// Nil once the node has stopped.
-    private var sender: (any WebhookSender)?
+    fileprivate var sender: (any WebhookSender)?
     /// By the name of the hook.
     private var counts: [String: Counts] = [:]
     /// By what `before_send` answered.
@@ -30,23 +29,35 @@ package actor WebhookPoster: CoreActor {
     /// When each endpoint's failures may be logged again.
     private var quietUntil: [String: UInt64] = [:]
 
-    init(_ node: Node) {
-        self.node = node
-        context = node.context
-        hooks = node.context.configuration.hooks.filter(\.followsLog)
+    init(_ parts: FeatureParts) {
+        (life, self.parts) = (parts.life, parts)
+        hooks = parts.life.context.configuration.hooks.filter(\.followsLog)
     }
 
-    package func post(by sender: any WebhookSender) { self.sender = sender }
+    static func of(_ node: isolated Node) -> WebhookPoster { node.features.webhooks }
+
+    func stop() { sender = nil }
 
     /// Once a minute for each subject.
     private func warnRarely(_ subject: String, _ detail: String) {
-        let now = context.clock.now()
         guard now >= quietUntil[subject] ?? 0 else { return }
         quietUntil[subject] = now + 60_000_000_000
         context.logger.warning("\(subject): \(detail)")
     }
 
     // MARK: Feeds
+
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
+        hooks.map { hook in
+            let feed = FeedDuty(
+                name: hook.name, batch: hook.batch, holdSeconds: hook.holdSeconds,
+                commitMilliseconds: configuration.timing.cursorCommitMilliseconds, seed: seeds.next())
+            return Assignment(feed) { [weak node = life.node] events, answer in
+                let wanted = events.filter { hook.wants($0.type) }
+                node?.onCore { Self.of($0).post(wanted[...], to: hook) { answer(.posted($0)) } }
+            }
+        }
+    }
 
     /// Usually one request. An entry can make two events, though, and a hook may take only one at a time.
     private func post(
@@ -56,15 +67,15 @@ package actor WebhookPoster: CoreActor {
         guard let event = Self.combine(batch) else { return done(.delivered) }
         let request = WebhookRequest(
             to: hook.endpoint, id: event.id, body: event.json, timeoutMilliseconds: hook.timeoutMilliseconds)
-        sender?.post(request) { [weak self] result in
-            self?.onCore { poster in
+        sender?.post(
+            request,
+            callback { poster, result in
                 guard poster.sender != nil else { return }
                 let outcome = FeedOutcome(result)
                 poster.record(outcome, of: hook, events: batch.count)
                 guard outcome == .delivered else { return done(outcome) }
                 poster.post(events.dropFirst(batch.count), to: hook, done)
-            }
-        }
+            })
     }
 
     private static func combine(_ events: ArraySlice<WebhookEvent>) -> WebhookEvent? {
@@ -88,30 +99,28 @@ package actor WebhookPoster: CoreActor {
 
     // MARK: before_send
 
-    private func consult(
-        _ hook: BeforeSendConfig, about send: SendCommand, _ preview: SendPreview,
-        _ done: @escaping Screening.Completion
-    ) {
+    func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
+        guard case .judge(let preview) = stage, let hook = configuration.beforeSend else { return done(.accept(send)) }
         guard let sender else { return done(.settled(.rejected(.unavailable))) }
         guard screenings.take(1, for: send.sender) else { return done(.settled(.rejected(.rateLimited))) }
         // Not made from the message's id: a client could reuse that to get a cached answer for other content.
-        let (id, time) = node.onCore { (UUID128.version4(using: &$0.life.generator), $0.clock.time) }
         let event = WebhookEvent(
-            id: "ask_\(id)", type: "message.before_send", time: time, data: BeforeSend.question(about: send, preview))
+            id: "ask_\(UUID128.version4(using: &life.generator))", type: "message.before_send", time: parts.clock.time,
+            data: BeforeSend.question(about: send, preview))
         let request = WebhookRequest(
             to: hook.endpoint, id: event.id, body: event.json, timeoutMilliseconds: hook.timeoutMilliseconds)
-        sender.post(request) { [weak self] result in
-            self?.onCore { poster in
+        sender.post(
+            request,
+            callback { poster, result in
                 poster.screenings.giveBack(1, of: send.sender)
                 guard poster.sender != nil else { return done(.settled(.rejected(.unavailable))) }
                 done(poster.answer(in: result, of: hook).verdict(on: send))
-            }
-        }
+            })
     }
 
     private func answer(in result: WebhookResult, of hook: BeforeSendConfig) -> BeforeSend {
         do {
-            let answer = try BeforeSend(result, maxContent: context.configuration.limits.maxContent)
+            let answer = try BeforeSend(result, maxContent: configuration.limits.maxContent)
             verdicts[answer.action, default: 0] += 1
             return answer
         } catch {
@@ -122,35 +131,11 @@ package actor WebhookPoster: CoreActor {
                 ? .accept : .reject(detail: "the message could not be checked; try again later")
         }
     }
-}
 
-// Safe: only code on the core executor calls it, which debug builds check.
-extension WebhookPoster: @preconcurrency Enterable, @preconcurrency NodeFeature {
-    func enter<T: Sendable>(_ body: (isolated WebhookPoster) -> T) -> T { body(self) }
-
-    func stop() { sender = nil }
-
-    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
-        hooks.map { hook in
-            let feed = FeedDuty(
-                name: hook.name, batch: hook.batch, holdSeconds: hook.holdSeconds,
-                commitMilliseconds: context.configuration.timing.cursorCommitMilliseconds, seed: seeds.next())
-            return Assignment(feed) { [weak self] events, answer in
-                let wanted = events.filter { hook.wants($0.type) }
-                self?.onCore { $0.post(wanted[...], to: hook) { answer(.posted($0)) } }
-            }
-        }
-    }
-
-    func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
-        guard case .judge(let preview) = stage, let hook = context.configuration.beforeSend else {
-            return done(.accept(send))
-        }
-        consult(hook, about: send, preview, done)
-    }
+    // MARK: Metrics
 
     var metrics: [MetricsView.Family] {
-        let statuses = node.onCore { $0.replicas.all }.flatMap { $0.onCore { $0.replicaView.feedStatuses } }
+        let statuses = parts.replicas.all.flatMap { $0.onCore { $0.replicaView.feedStatuses } }
         func perHook(
             _ name: String, _ kind: MetricsView.Kind, _ help: String, _ value: (Counts, [FeedStatus]) -> UInt64
         ) -> MetricsView.Family {
@@ -160,7 +145,7 @@ extension WebhookPoster: @preconcurrency Enterable, @preconcurrency NodeFeature 
             }
             return MetricsView.Family(name: name, help: help, kind: kind, samples: samples)
         }
-        let outcomes = context.configuration.beforeSend == nil ? [] : ["accept", "reject", "replace", "failure"]
+        let outcomes = configuration.beforeSend == nil ? [] : ["accept", "reject", "replace", "failure"]
         let families = [
             perHook("roost_hook_events_total", .counter, "Events delivered.") { counts, _ in counts.events },
             perHook("roost_hook_failures_total", .counter, "Requests that failed.") { counts, _ in counts.failures },
@@ -176,6 +161,10 @@ extension WebhookPoster: @preconcurrency Enterable, @preconcurrency NodeFeature 
         ]
         return families.filter { !$0.samples.isEmpty }
     }
+}
+
+extension Node {
+    package func postWebhooks(by sender: any WebhookSender) { features.webhooks.sender = sender }
 }
 
 extension FeedOutcome {

@@ -24,7 +24,7 @@ struct TransferRoutes: FeaturePart {
 
     func start(at node: Node) async {
         store.start()
-        await node.features.files.keep(in: store)
+        await node.keepFiles(in: store)
     }
 
     func stop() { store.stop() }

@@ -46,11 +46,11 @@ struct PushDispatcher: FeaturePart {
             }
         }
         task.set(sending)
-        await node.features.push.send { pushes, key, done in queue.yield((pushes, key, done)) }
+        await node.sendPushes { pushes, key, done in queue.yield((pushes, key, done)) }
     }
 
     func finish(at node: Node) async {
-        await node.features.push.finish()
+        await node.finishPushes()
         task.value?.cancel()
         await task.value?.value
     }

@@ -14,7 +14,7 @@ private struct HookCalls: FeaturePart {
     func start(at node: Node) async {
         let maxContent = services.node.configuration.limits.maxContent
         let sender = SignedWebhookSender(outbound: services.outbound, core: services.core, maxContent: maxContent)
-        await node.features.webhooks.post(by: sender)
+        await node.postWebhooks(by: sender)
     }
 }
 

@@ -1,0 +1,136 @@
+import NIOCore
+import RoostChat
+internal import RoostCore
+import RoostModel
+
+/// The pushes that a node has planned or under way. A push is sent first and marked afterwards. Its target stays in the
+/// window until the mark is committed.
+final class PushOutbox: NodePart {
+    private static let markGatherMilliseconds = 5
+
+    let life: NodeLife
+    private let leaders: LeaderCalls
+    /// Without one, nothing is begun.
+    var sender: PushSender?
+    private var agenda = PushSchedule()
+    private var window = PushWindow()
+    /// Marks that are gathered for their partition's next entry.
+    private var marks: [PartitionID: [PushMark]] = [:]
+    private var counts = (sent: 0, rejected: 0, dropped: 0, failed: 0)
+
+    init(_ life: NodeLife, _ leaders: LeaderCalls) { (self.life, self.leaders) = (life, leaders) }
+    static func of(_ node: isolated Node) -> PushOutbox { node.features.push.outbox }
+
+    var isIdle: Bool { window.count == 0 }
+
+    func tick(_ tick: UInt64) {
+        if tick % 600 == 0 { window.prune(now: now) }
+        agenda.advance(to: now)
+    }
+
+    /// - Parameter delay: microseconds.
+    func look(at conversation: ConversationID, after delay: Int64) {
+        agenda.add(conversation, at: now + UInt64(clamping: delay) * 1_000)
+    }
+
+    func nextDue() -> ConversationID? { agenda.next() }
+
+    /// If not, the conversation is scheduled for when it may.
+    func mayPush(_ rules: PushRules) -> Bool {
+        let target = rules.mark.target
+        guard let time = window.blockedUntil(target, token: rules.subscription.token, now: now)
+        else { return true }
+        agenda.add(target.conversation, at: time)
+        return false
+    }
+
+    func send(_ pushes: [Push], key: ByteBuffer) {
+        let pushed: @Sendable ((Push, Push.Outcome)) -> Void = callback { $0.pushed($1.0, $1.1) }
+        if !pushes.isEmpty { sender?(pushes, key) { pushed(($0, $1)) } }
+    }
+
+    /// Returns the pushes to `send`.
+    func decide(_ all: [PushRules], in conversation: Push.Conversation, _ tail: PushRules.Tail, time: Int64) -> [Push] {
+        var pushes: [Push] = []
+        for rules in all where mayPush(rules) {
+            switch rules.decide(tail, now: time) {
+            case .nothing: break
+            case .wait(let delay): look(at: rules.mark.target.conversation, after: delay)
+            case .skip(let mark):
+                begin(mark, of: tail)
+                commit(mark)
+            case .push(let notice, let mark):
+                begin(mark, of: tail)
+                pushes.append(Push(notice, in: conversation, to: rules.subscription, mark: mark))
+            }
+        }
+        return pushes
+    }
+
+    // MARK: Marks
+
+    private func begin(_ mark: PushMark, of tail: PushRules.Tail) {
+        window.begin(mark.target)
+        // An old notification is cleared while a newer message still waits.
+        if mark.settled < tail.head { look(at: mark.target.conversation, after: PushRules.delay) }
+    }
+
+    private func pushed(_ sent: Push, _ outcome: Push.Outcome) {
+        guard !life.isStopped else { return }
+        let (target, token) = (sent.target, sent.subscription.token)
+        var mark = sent.mark
+        if outcome != .sent { mark.shown = 0 }
+        switch outcome {
+        case .sent:
+            counts.sent += 1
+            window.succeeded(target)
+        case .rejected:
+            counts.rejected += 1
+            let command = Command(UnsubscribePushCommand(user: target.user, device: target.device, token: token))
+            leaders.call(.propose(command)) { _ in }
+        case .dropped:
+            counts.dropped += 1
+        case .failed(let seconds):
+            counts.failed += 1
+            if window.failed(target, token: token, retryAfterSeconds: seconds, now: now) {
+                window.end(target)
+                return look(at: target.conversation, after: 1_000_000)
+            }
+        }
+        commit(mark)
+    }
+
+    private func commit(_ mark: PushMark) {
+        if marks.isEmpty { schedule(afterMilliseconds: Self.markGatherMilliseconds) { $0.proposeMarks() } }
+        marks[context.partition(of: mark.target.conversation), default: []].append(mark)
+    }
+
+    /// To whoever leads by now, so a change of leader loses no mark.
+    private func proposeMarks() {
+        for (partition, marks) in exchange(&marks, with: [:]).sorted(by: { $0.key < $1.key }) where !life.isStopped {
+            let command = Command(AdvancePushMarksCommand(marks))
+            leaders.call(.propose(command), partition: partition, callback { $0.recorded(marks, $1.result) })
+        }
+    }
+
+    private func recorded(_ marks: [PushMark], _ result: CommandResult) {
+        for mark in marks { window.end(mark.target) }
+        if result != .done { for mark in marks { look(at: mark.target.conversation, after: PushRules.delay) } }
+    }
+
+    var metrics: [MetricsView.Family] {
+        let outcomes = [
+            ("sent", counts.sent), ("rejected", counts.rejected), ("dropped", counts.dropped),
+            ("failed", counts.failed),
+        ]
+        return [
+            .init(
+                name: "roost_pushes_total", help: "Attempts to push to a device, by outcome.", kind: .counter,
+                samples: outcomes.map { .init(labels: [("outcome", $0.0)], value: Double($0.1)) }),
+            .gauge("roost_pushes_underway", "Pushes that are being sent or recorded.", Double(window.count)),
+            .gauge(
+                "roost_push_conversations_waiting", "Conversations in which a push may be due soon.",
+                Double(agenda.count)),
+        ]
+    }
+}
