@@ -1,9 +1,9 @@
 package import RoostCore
 internal import RoostModel
 
-/// Work that a partition's leader does unasked, as a pure machine. The partition makes its duties when it is elected and
-/// drops them, with the answers that they wait for, when it is deposed. So a duty lasts for one term, and whatever must
-/// outlast it belongs in the log.
+/// Work that a partition's leader does unasked, as a pure machine. The partition makes its duties when it is elected
+/// and drops them, with the answers that they wait for, when it is deposed. So a duty lasts for one term, and whatever
+/// must outlast it belongs in the log.
 package protocol Duty: Sendable {
     /// What its effects come back as.
     associatedtype Answer: Sendable = Never

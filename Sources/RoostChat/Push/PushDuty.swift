@@ -72,7 +72,8 @@ package struct PushDuty: Duty {
         return due
     }
 
-    /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through between.
+    /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through
+    /// between.
     private func resume(_ conversations: [ConversationID]) -> Effects.Element {
         .hand(conversations.enumerated().map { ($1, Self.takeoverDelay + Int64($0) * 5_000) })
     }

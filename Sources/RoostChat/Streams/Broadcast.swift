@@ -1,8 +1,8 @@
 import RoostModel
 import RoostProtocol
 
-/// A signal on its way through the members of a large conversation. The newest state wins, so a conversation has at most
-/// one broadcast of each kind, however many members type or read.
+/// A signal on its way through the members of a large conversation. The newest state wins, so a conversation has at
+/// most one broadcast of each kind, however many members type or read.
 struct Broadcast: Sendable {
     enum Kind: Sendable { case typing, receipts }
 

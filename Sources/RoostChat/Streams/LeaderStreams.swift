@@ -2,12 +2,12 @@ import OrderedCollections
 package import RoostModel
 package import RoostProtocol
 
-/// What a leader sends to the sessions that subscribe to its partition: events, and signals such as typing and receipts.
-/// It lasts for one term.
+/// What a leader sends to the sessions that subscribe to its partition: events, and signals such as typing and
+/// receipts. It lasts for one term.
 ///
-/// Large conversations are served in steps, with pauses in which other conversations' messages pass. The leader sets the
-/// pace for the receiving nodes too, where writing to sockets is most of the work. Signals go at a tenth of the pace of
-/// events, in a lane of their own, so that no event waits for one. Times are in nanoseconds.
+/// Large conversations are served in steps, with pauses in which other conversations' messages pass. The leader sets
+/// the pace for the receiving nodes too, where writing to sockets is most of the work. Signals go at a tenth of the
+/// pace of events, in a lane of their own, so that no event waits for one. Times are in nanoseconds.
 package struct LeaderStreams: Sendable {
     /// With so many events waiting, changes of members, name or avatar wait, which leaves room for messages.
     private static let busyAnnouncements = 64

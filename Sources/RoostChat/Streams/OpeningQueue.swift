@@ -3,8 +3,8 @@ internal import RoostCore
 package import RoostModel
 
 /// Open requests that a leader answers, after it has proven its leadership. It does so in slices, so that a node with
-/// many sessions blocks nothing else. Later slices reflect a later index. That is safe: a session gets earlier entries in
-/// its answer and later ones from the stream.
+/// many sessions blocks nothing else. Later slices reflect a later index. That is safe: a session gets earlier entries
+/// in its answer and later ones from the stream.
 package struct OpeningQueue: Sendable {
     /// The outcome of one slice.
     package struct Output {

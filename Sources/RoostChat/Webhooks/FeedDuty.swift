@@ -1,7 +1,7 @@
 internal import RoostModel
 
-/// A feed brings a partition's events to a webhook: at least once, in order, one batch at a time. It keeps its cursor in
-/// the log, so the next leader continues there.
+/// A feed brings a partition's events to a webhook: at least once, in order, one batch at a time. It keeps its cursor
+/// in the log, so the next leader continues there.
 package struct FeedDuty: Duty {
     package enum Answer: Sendable {
         case proven(ClosedRange<UInt64>)

@@ -2,8 +2,8 @@ package import RoostChat
 internal import RoostCore
 package import RoostModel
 
-/// Keeps the bytes of files for a node, which itself knows only their records. Called on the core executor, so no method
-/// may wait for the disk.
+/// Keeps the bytes of files for a node, which itself knows only their records. Called on the core executor, so no
+/// method may wait for the disk.
 package protocol FileHost: Sendable {
     /// A replica here has applied a change of the file's record.
     func changed(_ file: FileID)

@@ -6,9 +6,9 @@ import RoostModel
 
 /// A node's work on push notifications. All of it may be lost: what is owed follows from the replicated state.
 ///
-/// A round asks who has subscribed, proves leadership, reads the newest messages, and lets `PushRules` decide. It covers
-/// all partitions led here, so that each question is asked once for many conversations. Whatever it can't find out is
-/// left for a later round.
+/// A round asks who has subscribed, proves leadership, reads the newest messages, and lets `PushRules` decide. It
+/// covers all partitions led here, so that each question is asked once for many conversations. Whatever it can't find
+/// out is left for a later round.
 final class PushNotifier: NodeFeature {
     /// What is known so far about some conversations that are due.
     private struct Round {

@@ -4,7 +4,8 @@ import RoostModel
 import RoostProtocol
 import Testing
 
-/// A leader whose group has users 1 to `members`, of whom the first `online` have a session in the slot of their number.
+/// A leader whose group has users 1 to `members`, of whom the first `online` have a session in the slot of their
+/// number.
 private struct Leader {
     var machine = Machine(limits: StateLimits(members: 2_000))
     var streams = LeaderStreams()
