@@ -51,10 +51,10 @@ import Testing
             case let read as LogRead:
                 let entries = log.withLockedValue { Array($0.dropFirst(Int(read.after))) }
                 return (200, Array(LogPage(entries: entries, isLast: true).encoded.readableBytesView))
-            case is FilesRead:
+            case let read as FilesRead:
                 listings.withLockedValue { $0 += 1 }
                 if listings.withLockedValue({ $0 }) == 2 { try await afterCut() }
-                return (200, Array(FilesRead.encode([]).readableBytesView))
+                return (200, Array(try read.answer([]).get().readableBytesView))
             default: return (200, Array(#"{"name":"test","id":"1","partitions":1}"#.utf8))
             }
         }

@@ -115,8 +115,8 @@ private struct LogCopy: Sendable {
         }
     }
 
-    /// Another log may have been cut later than this one, and have messages whose sender or blob is recorded beyond this
-    /// cut. Accounts and blobs depend on nothing else in the log, so their entries can be taken on their own.
+    /// Another log may have been cut later than this one, and have messages whose sender or blob is recorded beyond
+    /// this cut. Accounts and blobs depend on nothing else in the log, so their entries can be taken on their own.
     mutating func finish(blobs: Set<String>) async throws {
         log.segments += try await flush(above: 0)
         var page = LogPage()
