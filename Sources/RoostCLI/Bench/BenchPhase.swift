@@ -8,10 +8,6 @@ struct BenchPhase: Sendable {
     var delivery = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
     var accept = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
 
-    init(name: String, from: UInt64) {
-        self.name = name
-        self.from = from
-    }
 
     mutating func add(_ other: BenchPhase) {
         delivery.add(other.delivery)

@@ -53,11 +53,6 @@ package struct Leftovers: Sendable, Equatable, WireRecord {
     package var mustLeave: Bool
     /// Seqs of the user's messages.
     package var messages: [UInt64]
-    package init(place: SyncRequest.Place, mustLeave: Bool, messages: [UInt64]) {
-        self.place = place
-        self.mustLeave = mustLeave
-        self.messages = messages
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.place, $0.mustLeave, $0.messages) }, Self.init) }
 }

@@ -68,12 +68,6 @@ package struct ReplicaStatus: Sendable, Equatable, WireRecord {
     package var syncedAt: Int64?
     package var lastIndex: UInt64
     package var appliedIndex: UInt64
-    package init(term: UInt64?, syncedAt: Int64?, lastIndex: UInt64, appliedIndex: UInt64) {
-        self.term = term
-        self.syncedAt = syncedAt
-        self.lastIndex = lastIndex
-        self.appliedIndex = appliedIndex
-    }
 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.term, $0.syncedAt, $0.lastIndex, $0.appliedIndex) }, Self.init)

@@ -25,10 +25,6 @@ package struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct ConversationCursors: Sendable, Equatable, WireRecord {
     package var conversation: ConversationSnapshot
     package var cursors: [CursorAdvance]
-    package init(conversation: ConversationSnapshot, cursors: [CursorAdvance]) {
-        self.conversation = conversation
-        self.cursors = cursors
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.cursors) }, Self.init) }
 }
@@ -57,10 +53,6 @@ package struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord
 package struct DevicePending: Sendable, Equatable, WireRecord {
     package var device: DeviceID
     package var count: UInt64
-    package init(device: DeviceID, count: UInt64) {
-        self.device = device
-        self.count = count
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.count) }, Self.init) }
 }
@@ -94,10 +86,6 @@ package struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct BacklogSize: Sendable, Equatable, WireRecord {
     package var conversation: ConversationID
     package var count: UInt64
-    package init(conversation: ConversationID, count: UInt64) {
-        self.conversation = conversation
-        self.count = count
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.count) }, Self.init) }
 }

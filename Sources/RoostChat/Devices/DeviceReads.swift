@@ -54,11 +54,6 @@ package struct UserLastSeen: Sendable, Equatable, WireRecord {
     /// It is not for others to see.
     package var isHidden: Bool
     package var devices: [DeviceRecord]
-    package init(user: UserID, isHidden: Bool, devices: [DeviceRecord]) {
-        self.user = user
-        self.isHidden = isHidden
-        self.devices = devices
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.isHidden, $0.devices) }, Self.init) }
 }
@@ -98,11 +93,6 @@ package struct SessionGrant: Sendable, Equatable, WireRecord {
     package var generation: Generation
     package var role: AccountRole
     package var startAt: Int64
-    package init(generation: Generation, role: AccountRole, startAt: Int64) {
-        self.generation = generation
-        self.role = role
-        self.startAt = startAt
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.generation, $0.role, $0.startAt) }, Self.init) }
 }

@@ -97,11 +97,6 @@ package struct Backlog: Sendable, Equatable {
     package var through: UInt64
     /// What the user might have read before the first of `messages` if the retention had not removed it.
     package var lost: ClosedRange<UInt64>?
-    package init(messages: [Message], through: UInt64, lost: ClosedRange<UInt64>? = nil) {
-        self.messages = messages
-        self.through = through
-        self.lost = lost
-    }
 }
 
 extension Backlog: WireValue {

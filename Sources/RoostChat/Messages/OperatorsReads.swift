@@ -62,23 +62,6 @@ package struct MessageLocation: Sendable, Equatable, WireRecord {
     package var readers: [UserID]
     /// Cursors of the conversation's devices.
     package var cursors: [CursorAdvance]
-    package init(
-        conversation: ConversationID, seq: UInt64, sender: UserID, originDevice: DeviceID, sentAt: Int64,
-        index: UInt64, term: UInt64, leader: NodeID, replicas: [MessageReplica], readers: [UserID],
-        cursors: [CursorAdvance]
-    ) {
-        self.conversation = conversation
-        self.seq = seq
-        self.sender = sender
-        self.originDevice = originDevice
-        self.sentAt = sentAt
-        self.index = index
-        self.term = term
-        self.leader = leader
-        self.replicas = replicas
-        self.readers = readers
-        self.cursors = cursors
-    }
 
     package static var fields: some WireFields<Self> {
         FieldList(
@@ -94,10 +77,6 @@ package struct MessageLocation: Sendable, Equatable, WireRecord {
 package struct MessageReplica: Sendable, Equatable, WireRecord {
     package var node: NodeID
     package var isVoter: Bool
-    package init(node: NodeID, isVoter: Bool) {
-        self.node = node
-        self.isVoter = isVoter
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.isVoter) }, Self.init) }
 }

@@ -42,11 +42,6 @@ package struct PushRecipient: Sendable, Equatable, WireRecord {
     package var user: UserID
     package var blocked: [UserID]
     package var devices: [Device]
-    package init(user: UserID, blocked: [UserID], devices: [Device]) {
-        self.user = user
-        self.blocked = blocked
-        self.devices = devices
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.blocked, $0.devices) }, Self.init) }
 }

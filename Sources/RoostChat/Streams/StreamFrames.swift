@@ -66,15 +66,6 @@ package struct UnreadConversation: Sendable, Equatable {
     package var head: UInt64
     /// What the device might have read above its cursor if the retention had not removed it: first and last seq.
     package var lost: ClosedRange<UInt64>?
-    package init(
-        slot: UInt32, conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>? = nil
-    ) {
-        self.slot = slot
-        self.conversation = conversation
-        self.cursor = cursor
-        self.head = head
-        self.lost = lost
-    }
 }
 
 extension UnreadConversation: WireValue {
@@ -155,10 +146,6 @@ package struct SubscriptionEnd: FrameItem, Sendable, Equatable, WireRecord {
 package struct DeliverTarget: Sendable, Equatable {
     package var slot: UInt32
     package var cursor: UInt64
-    package init(slot: UInt32, cursor: UInt64) {
-        self.slot = slot
-        self.cursor = cursor
-    }
 }
 
 extension DeliverTarget: WireValue {
@@ -176,11 +163,6 @@ package struct DeliverItem: Sendable, Equatable {
     package var index: UInt64
     package var message: Message
     package var targets: [DeliverTarget]
-    package init(index: UInt64, message: Message, targets: [DeliverTarget]) {
-        self.index = index
-        self.message = message
-        self.targets = targets
-    }
 }
 
 extension DeliverItem: WireValue {

@@ -131,11 +131,6 @@ package struct SyncReply: Sendable, Equatable, WireRecord {
     package var through: Int64
     /// Where the next step begins; nil: nothing is left up to `through`.
     package var next: SyncRequest.Place?
-    package init(messages: [Message], through: Int64, next: SyncRequest.Place?) {
-        self.messages = messages
-        self.through = through
-        self.next = next
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.through, $0.next) }, Self.init) }
 }

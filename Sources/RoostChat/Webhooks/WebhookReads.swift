@@ -48,15 +48,10 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 }
 
 package struct EventsAnswer: Sendable, Equatable, WireRecord {
-    package var events: [WebhookEvent]
+    package var events: [WebhookEvent] = []
     /// The index to continue after.
     package var through: UInt64
-    package var hasMore: Bool
-    package init(events: [WebhookEvent] = [], through: UInt64, hasMore: Bool = false) {
-        self.events = events
-        self.through = through
-        self.hasMore = hasMore
-    }
+    package var hasMore: Bool = false
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.events, $0.through, $0.hasMore) }, Self.init) }
 }
@@ -111,12 +106,6 @@ package struct FeedStatus: Sendable, Equatable, WireRecord {
     package var pauseReason: String?
     /// Why the last attempt failed, if it did.
     package var error: String?
-    package init(name: String, lag: UInt64, pauseReason: String?, error: String?) {
-        self.name = name
-        self.lag = lag
-        self.pauseReason = pauseReason
-        self.error = error
-    }
 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.name, $0.lag, $0.pauseReason, $0.error) }, Self.init)
@@ -150,12 +139,6 @@ package struct SendPreview: Sendable, Equatable, WireRecord {
     package var name: String?
     /// The other member of a direct conversation.
     package var peer: UserID?
-    package init(result: CommandResult?, type: ConversationType, name: String?, peer: UserID?) {
-        self.result = result
-        self.type = type
-        self.name = name
-        self.peer = peer
-    }
 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.result, $0.type, $0.name, $0.peer) }, Self.init)

@@ -50,11 +50,6 @@ package struct PresenceDigest: Sendable, Equatable, WireRecord {
     package var node: NodeID
     package var epoch: Epoch
     package var version: UInt64
-    package init(node: NodeID, epoch: Epoch, version: UInt64) {
-        self.node = node
-        self.epoch = epoch
-        self.version = version
-    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.epoch, $0.version) }, Self.init) }
 }

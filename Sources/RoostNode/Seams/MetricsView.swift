@@ -25,7 +25,6 @@ package struct MetricsView: Sendable {
         }
     }
     package var families: [Family]
-    package init(families: [Family]) { self.families = families }
 }
 
 extension MetricsView.Family {
