@@ -1,6 +1,5 @@
 internal import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// The contents of `cluster.json`, with every setting's default. Sizes are in bytes.
 package struct ClusterConfig: Sendable, Equatable {

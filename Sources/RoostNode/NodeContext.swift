@@ -1,6 +1,5 @@
 package import Logging
-internal import RoostCore
-package import RoostModel
+package import RoostCore
 package import RoostStorage
 import Synchronization
 

@@ -1,7 +1,7 @@
 internal import RoostChat
 package import RoostCore
 internal import RoostModel
-import RoostNode
+internal import RoostNode
 
 /// One seed: a cluster, its users and its faults; then everything is healed, and has to come right.
 package struct SimulationRun {

@@ -2,7 +2,6 @@ import Foundation
 import GRDB
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// The tables beside the log. Their rows end with a CRC-32C of the other columns, in the order of `columns`.
 extension CheckedTable {

@@ -1,7 +1,6 @@
 import Foundation
 package import RoostChat
 internal import RoostCore
-import RoostModel
 import Synchronization
 
 /// `roost.mark`, a file beside the database that records its store id and last slot. A database that has not reached

@@ -2,7 +2,6 @@ import GRDB
 import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// One call per statement. Code that runs for every message keeps a `BoundStatement` instead.
 extension Database {

@@ -1,6 +1,5 @@
 import Foundation
 internal import RoostCore
-import RoostModel
 import Synchronization
 
 /// Partitions whose state tables are damaged and must be rebuilt from the log at the next load. A marker file for each

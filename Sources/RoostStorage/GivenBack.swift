@@ -1,6 +1,5 @@
 import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// A partition whose local replica was removed from its Raft group. Its data is deleted, and the node can rejoin the
 /// group only under a new replica identity.

@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 /// Partition and index of a log entry in one integer, so that it can be the rowid of `log_index`.
 struct LogPosition: Equatable {

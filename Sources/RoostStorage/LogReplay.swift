@@ -1,6 +1,5 @@
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// Writes and applies a backup's log as a replica would. That strips the text of messages which were deleted after an
 /// earlier backup had copied them.

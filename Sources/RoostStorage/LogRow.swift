@@ -2,7 +2,6 @@ import GRDB
 import NIOCore
 internal import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// The checksum of a log row. It also travels with entries sent for a repair.
 package enum EntryChecksum {

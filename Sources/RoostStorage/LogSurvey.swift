@@ -1,7 +1,6 @@
 import GRDB
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// Reads what Raft needs to know about a log at startup, working around damaged rows.
 struct LogSurvey {

@@ -2,7 +2,6 @@ import GRDB
 import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// Writes `log`, `log_index` and `commits` ([0023](../../docs/decisions/0023-log-in-order-of-arrival.md)).
 ///

@@ -1,8 +1,6 @@
 import GRDB
-import NIOCore
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 import Synchronization
 
 /// One partition's writes in a batch, merged, apart from log entries. Only the last version of a row is written.

@@ -2,7 +2,6 @@ import Foundation
 import GRDB
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 extension SQLiteStore {
     /// Simulates a failing disk: flips one bit in a log row's body. `number` picks the row and the bit. Returns the

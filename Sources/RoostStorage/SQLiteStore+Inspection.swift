@@ -2,7 +2,6 @@ import Foundation
 import GRDB
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// Inspection and fault injection, for tests and simulations.
 extension SQLiteStore {

@@ -2,7 +2,6 @@ import GRDB
 import NIOCore
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 extension SQLiteStore {
     /// Stops before a damaged row or a gap. Throws `.damagedEntry` if that is the first row.

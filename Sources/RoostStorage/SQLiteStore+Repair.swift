@@ -1,8 +1,7 @@
 import GRDB
-import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
+internal import RoostModel
 
 extension SQLiteStore {
     /// Strips an entry from another replica if its text was already removed here: that replica may lag behind. A

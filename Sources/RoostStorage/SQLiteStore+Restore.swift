@@ -1,8 +1,6 @@
 import GRDB
-import NIOCore
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 extension SQLiteStore {
     package func loadFacts() throws(StoreError) -> NodeFacts? {

@@ -2,7 +2,6 @@ import GRDB
 import NIOCore
 package import RoostChat
 internal import RoostCore
-import RoostModel
 
 extension SQLiteStore {
     package func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep {

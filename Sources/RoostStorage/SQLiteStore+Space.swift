@@ -1,7 +1,6 @@
 import GRDB
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 import Synchronization
 
 /// Returns the space of removed rows to the file system.

@@ -1,7 +1,6 @@
 import Foundation
 import GRDB
 package import RoostChat
-import RoostModel
 import Synchronization
 
 /// A node's database: one SQLite file for all partitions, `roost.db` in the data directory.

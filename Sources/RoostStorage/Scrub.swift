@@ -1,6 +1,5 @@
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// The last row that a scrub has checked. Tables are read in order, starting with the log.
 package struct ScrubPlace: Sendable, Equatable {

@@ -1,7 +1,6 @@
 import GRDB
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 import Synchronization
 
 /// Deleting rows makes an FTS5 table larger: it records each deletion, and drops the words only when it merges its

@@ -2,7 +2,6 @@ import Foundation
 import GRDB
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 import Synchronization
 
 /// The full-text index. It is a separate database, so that writing it never delays a commit. It is derived from the

@@ -1,7 +1,6 @@
 import GRDB
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// The keys of `names`, by which people are found: their username and their name, from each word or glyph on. Only that
 /// table and queries use them, so a new Unicode version can at worst miss some names.

@@ -1,5 +1,4 @@
 import GRDB
-import NIOCore
 package import RoostChat
 import RoostModel
 import RoostProtocol

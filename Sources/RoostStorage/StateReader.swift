@@ -1,5 +1,4 @@
 import GRDB
-import NIOCore
 package import RoostChat
 internal import RoostCore
 import RoostModel

@@ -1,5 +1,4 @@
 import GRDB
-import NIOCore
 internal import RoostChat
 internal import RoostCore
 import RoostModel

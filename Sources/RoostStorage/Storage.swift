@@ -1,6 +1,5 @@
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// A write on its way to the disk.
 package struct PendingWrite: Sendable {

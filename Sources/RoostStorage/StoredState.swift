@@ -1,6 +1,5 @@
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// Serves a replica's cache misses from the store. A state machine cannot handle errors, so the first one is kept here,
 /// and its owner must check `failure` before it acts on anything that the state has said.

@@ -2,7 +2,6 @@ import Foundation
 import NIOCore
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 import Synchronization
 
 /// The production storage: one writer thread and a few reader threads, outside the cooperative pool.

@@ -8,7 +8,6 @@ struct BenchPhase: Sendable {
     var delivery = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
     var accept = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
 
-
     mutating func add(_ other: BenchPhase) {
         delivery.add(other.delivery)
         accept.add(other.accept)

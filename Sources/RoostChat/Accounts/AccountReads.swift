@@ -1,6 +1,4 @@
-internal import NIOCore
 package import RoostCore
-internal import RoostModel
 package import RoostProtocol
 
 package struct AccountRead: Sendable, Equatable, DeclaredRead, WireRecord {

@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID

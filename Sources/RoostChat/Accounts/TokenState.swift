@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// A token as the log knows it.
 package struct TokenStamp: Sendable, Equatable, WireRecord {

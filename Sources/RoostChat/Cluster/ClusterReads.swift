@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Asks a node for its status report.
 package struct NodeStatusRead: Sendable, Equatable, NodeRead, WireEmpty {

@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Decided when applied, like every command.
 package enum RingChange: Sendable, Equatable {

@@ -1,6 +1,4 @@
-internal import NIOCore
 package import RoostCore
-internal import RoostModel
 
 extension PartitionState {
     /// Of partition 0; nil until it is founded.

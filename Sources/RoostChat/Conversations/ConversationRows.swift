@@ -1,4 +1,3 @@
-package import RoostCore
 package import RoostModel
 package import RoostProtocol
 

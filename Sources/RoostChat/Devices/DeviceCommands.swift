@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// Records a new device, or a new token for a known one.
 package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRecord {

@@ -1,5 +1,3 @@
-internal import RoostModel
-
 extension StateLimits {
     /// How long a recorded sighting of a device stays fresh, in microseconds.
     package var sightingInterval: Int64 { min(86_400_000_000, deviceExpiry / 4) }

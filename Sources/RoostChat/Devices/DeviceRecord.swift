@@ -1,6 +1,5 @@
 internal import NIOCore
 package import RoostCore
-internal import RoostModel
 
 package struct DeviceRecord: Sendable, Equatable, WireRecord {
     package var user: UserID

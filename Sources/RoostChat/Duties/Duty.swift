@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// Work that a partition's leader does unasked, as a pure machine. The partition makes its duties when it is elected
 /// and drops them, with the answers that they wait for, when it is deposed. So a duty lasts for one term, and whatever

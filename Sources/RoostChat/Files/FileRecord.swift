@@ -1,4 +1,3 @@
-internal import NIOCore
 package import RoostCore
 package import RoostModel
 

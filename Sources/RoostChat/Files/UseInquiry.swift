@@ -1,5 +1,4 @@
 internal import RoostCore
-internal import RoostModel
 
 /// Finds out what became of the messages that a file's record lists. They are in other partitions, which alone know
 /// whether the messages still exist and who may read them. Those are asked one after the other, the latest use first.

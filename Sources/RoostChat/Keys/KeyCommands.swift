@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 package struct SigningKey: Sendable, Equatable {
     /// The `kid` of the tokens it signs.

@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// The stored answer to a call with an identity. A conversation in the answer is looked up again when needed.
 package struct CallRow: Sendable, Equatable {

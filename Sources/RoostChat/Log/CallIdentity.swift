@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Identifies a node's call, so that a command that reaches the log twice is applied once.
 package struct CallIdentity: Sendable, Equatable {

@@ -1,5 +1,3 @@
-internal import RoostModel
-
 /// Calls that reach the log twice, since a node sends an unanswered one again to the next leader.
 extension PartitionState {
     /// The stored result if this call was applied before; nil if it is new.

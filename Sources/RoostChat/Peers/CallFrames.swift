@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Proposals and reads are answered with a value, or with the node that may know better.
 enum AnswerTag: UInt8, WireTag {

@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Measures the round trip.
 package struct LinkPing: FrameBody, Sendable, Equatable, WireRecord {

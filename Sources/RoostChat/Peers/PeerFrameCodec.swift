@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// The binary form of the frames between nodes: UInt32 length of what follows (big endian), UInt8 type, body.
 /// `docs/peer-protocol.md` has every frame by its bytes.

@@ -1,6 +1,4 @@
-internal import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Nil until the partition has been given a key.
 package struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {

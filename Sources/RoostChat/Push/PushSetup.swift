@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// What a partition needs in order to push. Partition 0 settles the key, and the first subscription copies it to all.
 package struct PushSetup: Sendable, Equatable, StoredCommand, WireRecord {

@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Where a device wants its push notifications.
 package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable {

@@ -1,6 +1,4 @@
-package import RoostCore
 package import RoostModel
-internal import RoostProtocol
 
 /// A row of the state tables that applying an entry changed. Written by every replica in its next storage batch,
 /// together with the index it is as of.

@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// Limits on a partition's state. They affect decisions, so they must be equal on all replicas: configurable ones are
 /// recorded in the entry (`CommandLimits`), and these apply otherwise.

@@ -1,5 +1,3 @@
-internal import NIOCore
-internal import RoostCore
 package import RoostModel
 
 /// A partition's state tables, as its state machine reads them when something is not in memory.

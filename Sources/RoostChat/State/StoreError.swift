@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 package enum StoreError: Error, Sendable, Equatable {
     /// The disk is full or read-only. Nothing was written, and a retry may succeed.

@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// A bit for each partition. Every session has some of these, so the first 64 bits need no allocation.
 package struct PartitionSet: Sendable {

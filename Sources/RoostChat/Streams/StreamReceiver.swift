@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// One partition's stream as the receiving node sees it: proves that nothing was left out, or asks to open again.
 package struct StreamReceiver: Sendable {

@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// Whom the partitions that a node leads stream to. Every session subscribes to every partition, so a session is stored
 /// once, with a bit for each. Subscriptions last for one term: a new leader begins empty, and the nodes open again.

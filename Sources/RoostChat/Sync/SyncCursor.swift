@@ -1,6 +1,5 @@
 package import NIOCore
 package import RoostCore
-internal import RoostModel
 
 /// Where a sync resumes: for each partition, the time up to which the client has everything, plus the position in the
 /// partition being read. Clients get it encrypted.

@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// Moves the cursor of a feed: a named reader of a partition's log, such as a webhook. A cursor never goes back.
 package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {

@@ -1,4 +1,3 @@
-import NIOCore
 import RoostModel
 import RoostProtocol
 

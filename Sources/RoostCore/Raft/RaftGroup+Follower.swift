@@ -1,5 +1,3 @@
-internal import NIOCore
-
 /// The receiving end of replication (Ongaro 2014, 3.5 and 3.6.2).
 extension RaftGroup {
     mutating func heartbeat(

@@ -1,5 +1,3 @@
-internal import NIOCore
-
 /// Membership, one peer at a time (Ongaro 2014, 4.1 and 4.2): a configuration is in force once it is in the log.
 extension RaftGroup {
     /// The index of the new configuration's entry. It holds once that is committed.

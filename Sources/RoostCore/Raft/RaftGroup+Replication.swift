@@ -1,5 +1,3 @@
-internal import NIOCore
-
 /// The leader's side: pipelined appends (Ongaro 2014, 10.2.1), commitment (3.6.2), CheckQuorum (6.2).
 extension RaftGroup {
     /// To the log, the disk and the peers in parallel.

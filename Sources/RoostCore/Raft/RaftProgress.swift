@@ -31,7 +31,6 @@ struct RaftProgress: Sendable {
     /// A heartbeat round and the index confirmed before it. Replies from then on must report at least that index.
     var check: (round: UInt64, match: UInt64)?
 
-
     /// A new leader first assumes that every peer has its whole log.
     mutating func reset(lastIndex: UInt64, now: UInt64) {
         match = 0

@@ -2,7 +2,6 @@ import DequeModule
 import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// A request that is routed to the leader of its partition.
 enum CallKind: Sendable {

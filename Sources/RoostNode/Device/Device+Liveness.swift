@@ -1,6 +1,5 @@
 import NIOCore
 internal import RoostChat
-import RoostModel
 
 /// Pings, and the timers that end a session whose client is silent or whose token has expired.
 extension Device {

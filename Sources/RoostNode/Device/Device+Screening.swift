@@ -1,7 +1,6 @@
-import NIOCore
 import RoostChat
 import RoostModel
-import RoostProtocol
+internal import RoostProtocol
 
 extension Device {
     /// Every send and change of the session goes through here.

@@ -1,4 +1,3 @@
-import NIOCore
 internal import RoostChat
 import RoostModel
 import RoostProtocol

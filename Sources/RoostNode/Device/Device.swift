@@ -1,4 +1,3 @@
-import DequeModule
 import NIOCore
 internal import RoostChat
 internal import RoostCore

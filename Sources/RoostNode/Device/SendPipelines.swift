@@ -1,5 +1,4 @@
 import RoostChat
-import RoostCore
 import RoostModel
 
 /// The order of a device's sends: a `SendPipeline` for each conversation that it has written to lately.

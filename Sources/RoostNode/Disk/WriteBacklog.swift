@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 import RoostStorage
 
 /// Writes that are not on disk yet. Keeps each partition's writes in order, even if the storage refuses some.

@@ -1,6 +1,5 @@
-import NIOCore
 import RoostChat
-import RoostModel
+internal import RoostModel
 
 /// Takes a send past the node's features before it is proposed. The first refusal ends it.
 final class Screening: NodePart {

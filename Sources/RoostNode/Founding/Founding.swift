@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 import RoostStorage
 
 /// Creates a cluster. The node with the lowest id proposes a founding record, and each blank node promises, on disk, to

@@ -1,7 +1,6 @@
 import Logging
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// The outgoing frames for one node, collected and sent once per turn. A node also has a queue for itself.
 actor PeerQueue {

@@ -1,5 +1,4 @@
 import DequeModule
-import NIOCore
 internal import RoostChat
 import RoostModel
 

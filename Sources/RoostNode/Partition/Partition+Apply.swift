@@ -1,5 +1,3 @@
-import NIOCore
-import OrderedCollections
 internal import RoostChat
 internal import RoostCore
 import RoostModel

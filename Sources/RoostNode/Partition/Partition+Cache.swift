@@ -1,5 +1,4 @@
 internal import RoostChat
-internal import RoostCore
 import RoostModel
 import RoostStorage
 

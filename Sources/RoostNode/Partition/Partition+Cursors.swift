@@ -1,6 +1,5 @@
 import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// Commits the leader's `PendingCursors`, at most once a second.
 extension Partition {

@@ -1,6 +1,5 @@
 import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// Tells the leader's duties what happens, and performs their effects.
 extension Partition {

@@ -1,5 +1,4 @@
 internal import RoostChat
-import RoostModel
 
 extension ClusterConfig.Limits {
     /// Microseconds.

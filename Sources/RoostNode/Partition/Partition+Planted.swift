@@ -1,4 +1,3 @@
-import OrderedCollections
 internal import RoostChat
 internal import RoostCore
 import RoostModel

@@ -1,8 +1,6 @@
 import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
-import RoostStorage
 
 extension Partition {
     /// Handles a proposal from an ingress. All proposals of a turn are appended together at its end.

@@ -1,10 +1,7 @@
-import DequeModule
 import Logging
 import NIOCore
-import OrderedCollections
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 import RoostStorage
 
 /// Passes events to the Raft group and performs its actions.

@@ -1,8 +1,5 @@
-import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
-import RoostProtocol
 import RoostStorage
 
 /// Identifies a read: the node that asked, and its id there.

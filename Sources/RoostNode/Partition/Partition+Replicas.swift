@@ -1,6 +1,5 @@
 import Logging
 internal import RoostCore
-internal import RoostModel
 
 extension Partition {
     /// On the leader: makes one membership change towards having replicas on exactly the wanted nodes and stores.

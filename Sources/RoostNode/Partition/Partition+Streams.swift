@@ -1,6 +1,5 @@
 import RoostChat
 internal import RoostCore
-import RoostModel
 import RoostProtocol
 
 /// Connects the leader's `LeaderStreams` and `OpeningQueue` with the node.

@@ -1,7 +1,5 @@
-import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 import RoostStorage
 
 /// A local replica: a Raft group, its state machine and, on the leader, the streams to the nodes.

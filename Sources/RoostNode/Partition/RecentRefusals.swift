@@ -1,6 +1,5 @@
 import DequeModule
 internal import RoostChat
-import RoostModel
 
 /// A leader's recent refusals. A late duplicate of a refused call must be refused too, even if the state has changed,
 /// because its caller is told that it is not in the log.

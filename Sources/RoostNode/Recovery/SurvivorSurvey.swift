@@ -1,6 +1,5 @@
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 package import RoostStorage
 
 /// What one surviving node holds: the input to `UnsafeRecovery`.

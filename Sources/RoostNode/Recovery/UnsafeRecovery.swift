@@ -1,6 +1,4 @@
-import NIOCore
 package import RoostCore
-internal import RoostModel
 package import RoostStorage
 
 /// The operator's last resort when a partition has permanently lost a majority of its stores. The survivors continue

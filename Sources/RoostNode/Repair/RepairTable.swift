@@ -1,7 +1,5 @@
 internal import RoostChat
 internal import RoostCore
-import RoostModel
-import RoostStorage
 
 /// Tracks damaged log rows and which node was asked for them.
 struct RepairTable: Sendable {

@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 import RoostStorage
 
 /// The pace and progress of scrubbing. Each run starts at a random partition and wraps around, so that a node that

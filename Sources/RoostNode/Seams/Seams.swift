@@ -1,7 +1,6 @@
 package import NIOCore
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 
 /// Injected time and timers. All of a node's callbacks run on its core executor.
 package protocol NodeClock: AnyObject, Sendable {

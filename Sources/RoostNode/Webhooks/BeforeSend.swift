@@ -1,6 +1,6 @@
 import NIOCore
 import RoostChat
-import RoostModel
+internal import RoostModel
 import RoostProtocol
 
 /// What an application's `before_send` hook is asked, and what it answers.

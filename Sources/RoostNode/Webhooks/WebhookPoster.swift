@@ -1,8 +1,7 @@
 import Logging
-import NIOCore
+internal import NIOCore
 import RoostChat
 import RoostCore
-import RoostModel
 import RoostProtocol
 
 /// A node's calls to applications: the events that its partitions' feeds hand over, and the questions of `before_send`.

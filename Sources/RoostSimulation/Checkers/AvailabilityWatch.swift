@@ -1,6 +1,5 @@
 internal import RoostCore
-import RoostModel
-import RoostNode
+internal import RoostNode
 
 /// Checks that every send is answered in bounded time, and accepted while a majority is healthy.
 struct AvailabilityWatch {

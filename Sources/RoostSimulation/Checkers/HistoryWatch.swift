@@ -1,7 +1,7 @@
 import NIOCore
 internal import RoostChat
 import RoostModel
-import RoostNode
+internal import RoostNode
 import RoostProtocol
 
 /// Checks what all clients saw: one order per conversation, reads that see earlier writes, and one account per name.

@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 /// Checks which entries are on a majority of the voting disks.
 ///

@@ -2,7 +2,7 @@ import NIOCore
 internal import RoostChat
 package import RoostCore
 package import RoostModel
-import RoostNode
+internal import RoostNode
 import RoostStorage
 
 /// Watches every commit to know what is synced on each disk, and checks the nodes' messages against it: Raft's

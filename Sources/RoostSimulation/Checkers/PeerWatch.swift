@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 /// Checks that a Raft peer keeps what it has confirmed, and never returns after its removal. `LogWatch` feeds it.
 struct PeerWatch {

@@ -1,4 +1,3 @@
-import RoostModel
 package import RoostNode
 
 /// A timer of the virtual clock.

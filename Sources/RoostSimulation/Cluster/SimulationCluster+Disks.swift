@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 import RoostNode
 
 /// Which disks a cluster could lose: as the replicas themselves have committed it.

@@ -1,7 +1,5 @@
 package import RoostCore
-internal import RoostModel
 import RoostNode
-import RoostStorage
 
 /// Nodes that join, leave and are removed while the cluster runs.
 extension SimulationCluster {

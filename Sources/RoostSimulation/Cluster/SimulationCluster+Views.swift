@@ -2,7 +2,6 @@ internal import RoostChat
 package import RoostCore
 package import RoostModel
 import RoostNode
-import RoostStorage
 
 /// What checkers and tests ask of all nodes together.
 extension SimulationCluster {

@@ -1,8 +1,6 @@
 package import Logging
-import NIOCore
 internal import RoostChat
 package import RoostCore
-internal import RoostModel
 package import RoostNode
 package import RoostStorage
 

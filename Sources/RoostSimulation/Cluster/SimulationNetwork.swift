@@ -1,7 +1,6 @@
 import NIOCore
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 package import RoostNode
 
 /// The links between simulated nodes: frames go through the real codec, in order on each lane, with a delay drawn for

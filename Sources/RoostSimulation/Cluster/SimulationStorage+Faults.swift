@@ -1,6 +1,5 @@
 package import RoostCore
-internal import RoostModel
-import RoostStorage
+internal import RoostStorage
 
 /// What a disk does to a node, for scenarios.
 extension SimulationStorage {

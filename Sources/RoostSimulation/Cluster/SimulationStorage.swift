@@ -1,6 +1,5 @@
 package import RoostChat
 package import RoostCore
-internal import RoostModel
 package import RoostStorage
 
 /// How a simulated disk behaves; belongs to the machine, so it outlives the process.

@@ -1,8 +1,7 @@
 internal import RoostChat
 internal import RoostCore
-import RoostModel
-import RoostNode
-import RoostStorage
+internal import RoostNode
+internal import RoostStorage
 
 /// Tracks unrepaired disk damage, so that faults stay within what Roost promises to survive: every partition keeps a
 /// majority of intact disks.

@@ -1,5 +1,5 @@
 package import RoostModel
-import RoostNode
+internal import RoostNode
 
 /// Adds and removes nodes, at most two at a time. Any node involved may be killed midway.
 extension Nemesis {

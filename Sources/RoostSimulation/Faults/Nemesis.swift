@@ -1,6 +1,5 @@
 package import RoostModel
-import RoostNode
-import RoostStorage
+internal import RoostNode
 
 /// Injects the faults of a plan into a cluster, and undoes them.
 package final class Nemesis: @unchecked Sendable {

@@ -1,6 +1,5 @@
 internal import RoostChat
 package import RoostCore
-internal import RoostModel
 internal import RoostNode
 
 /// A rule that can be broken on purpose, and the scenario that exposes it.

@@ -1,6 +1,5 @@
 import HeapModule
 internal import RoostCore
-import RoostModel
 
 /// What is done to nodes and links.
 extension GossipCluster {

@@ -2,7 +2,6 @@ import HeapModule
 import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostModel
 
 /// Runs only the production membership and presence machines, for many nodes, in virtual time. It drives them as
 /// the node's `Gossip` does. The seed determines the run.

@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 /// Devices that come and go.
 struct GossipDevices {

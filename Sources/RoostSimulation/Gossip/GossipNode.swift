@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 /// A node's machines.
 struct GossipNode {

@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 extension GossipCluster {
     private static let changesPerSecond: UInt64 = 1_000

@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 /// Applies membership faults in a random order. After each, checks that all nodes learn the truth and that none
 /// believed something false.

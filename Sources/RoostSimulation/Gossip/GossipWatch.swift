@@ -1,5 +1,4 @@
 internal import RoostCore
-import RoostModel
 
 /// Who learnt what when.
 struct GossipWatch {

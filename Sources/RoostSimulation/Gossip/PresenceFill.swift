@@ -1,5 +1,4 @@
 package import RoostCore
-internal import RoostModel
 
 /// A presence table filled with other nodes' devices through deltas.
 package struct PresenceFill {

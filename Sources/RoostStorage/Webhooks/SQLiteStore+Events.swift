@@ -1,5 +1,4 @@
 import GRDB
-import NIOCore
 package import RoostChat
 package import RoostCore
 package import RoostModel
