@@ -93,6 +93,8 @@ export class Roost implements Live<RoostState> {
    * application holds, such as search results. Copies also have to go at their `expiresAt`.
    */
   on(event: 'gone', listener: (gone: Gone) => void): () => void
+  /** A message was edited. This too is for copies: change those whose `editedAt` is earlier. */
+  on(event: 'edited', listener: (edited: Edited) => void): () => void
 
   /** The cluster's time, in place of `Date.now()`: compare `sentAt` and `expiresAt` with this. */
   now(): number
@@ -180,6 +182,12 @@ export interface Gone {
   readonly to: number
 }
 
+/** What a message says after an edit. */
+export interface Edited extends Pick<Message, 'conversationId' | 'type' | 'content' | 'text'> {
+  readonly seq: number
+  readonly editedAt: number
+}
+
 export interface SearchOptions {
   conversationId?: string
   /** Default 20, at most 50. */
@@ -195,7 +203,10 @@ export interface SearchPage {
 }
 
 export interface Found extends Message {
-  /** Joined, the passage around the first match; the odd indexes are the matches. Missing from a 1.0 server. */
+  /**
+   * Joined, the passage around the first match; the odd indexes are the matches. Missing from a 1.0 server, and if the
+   * message was edited during the search.
+   */
   readonly excerpt?: string[]
 }
 
@@ -251,7 +262,7 @@ export interface Conversation {
   readonly readSeq: number
   /** The `seq` up to which one has cleared it, on any device; 0 if never. */
   readonly clearedTo: number
-  /** Without deleted and expired messages. */
+  /** Without deleted and expired messages. 0 in a conversation that one has left. */
   readonly unread: number
   /** Unread ones that mention one. */
   readonly mentions: number

@@ -5,7 +5,7 @@ import Testing
 
 @testable import RoostClient
 
-/// What is deleted, cleared or expires while it waits for the consumer.
+/// What is edited, deleted, cleared or expires while it waits for the consumer.
 @Suite struct GoneMessagesTests {
     private var harness = MachineHarness()
 
@@ -14,7 +14,7 @@ import Testing
         try receive(#"{"op":"welcome","time":1000}"#)
         try receive(#"{"op":"message","seq":1,"content":"secret","meta":{"a":1},"expires_at":1060}"#)
         try receive(#"{"op":"changed","seq":2,"kind":"edit","target":1,"content":"secret too"}"#)
-        #expect(harness.waiting.map(\.text) == ["secret", "secret too"])
+        #expect(harness.waiting.map(\.text) == ["secret too", "secret too"])
     }
 
     private mutating func receive(_ json: String) throws {
@@ -37,6 +37,23 @@ import Testing
         harness.feed(.send(try OutgoingSend(change, id: MachineHarness.id(3))))
         harness.accept(3)
         #expect(isTombstone)
+    }
+
+    @Test mutating func thisDeviceEditsIt() throws {
+        let change = ClientChange(id: nil, conversation: MachineHarness.conversation, target: 1, kind: .edit(text: "new"))
+        harness.feed(.send(try OutgoingSend(change, id: MachineHarness.id(3))))
+        var answer = MachineHarness.accepted(3)
+        answer.sentAt = 1_001_000_000
+        harness.feed(.received(.accepted(answer)))
+        #expect(harness.waiting.map(\.text) == ["new"])
+        #expect(harness.waiting.first?.state?.editedAt == answer.sentAt)
+        #expect(harness.waiting.first?.expiresAt == 1_060_000_000)
+    }
+
+    @Test mutating func itIsMissingFromHistory() {
+        #expect(harness.machine.inbox.waitingSeqs(in: MachineHarness.conversation) == [1])
+        harness.feed(.missing([1], in: MachineHarness.conversation))
+        #expect(harness.waiting.isEmpty)
     }
 
     @Test mutating func itComesAgainAsDeleted() throws {

@@ -197,6 +197,25 @@ import Testing
         }
     }
 
+    @Test func newsOfADirectConversationMakesItAskWhatIsGone() async throws {
+        let id = MachineHarness.conversation
+        var second = ByteBuffer()
+        MessageFrame.write(n: 2, tail: MessageFrame.encodeTail(MachineHarness.message(2)), into: &second)
+        let server = try await TestServer(answering: "[\(String(buffer: second))]")
+        try await with([server]) { session in
+            let connection = try await server.connection()
+            connection.welcome()
+            for seq in 1...2 as ClosedRange<UInt64> { connection.message(seq, seq: seq) }
+            // It asks one question at a time, so by the second it has taken in the first answer.
+            for _ in 1...2 {
+                connection.write(
+                    ByteBuffer(string: #"{"op":"conversation","conversation":{"id":"\#(id)","type":"direct"}}"#))
+                #expect(await server.call()?.hasPrefix("/api/conversations/\(id)/messages?seqs=1") == true)
+            }
+            #expect(try await session.messages.makeAsyncIterator().next()?.seq == 2)
+        }
+    }
+
     @Test func endsWithTheReason() async throws {
         let server = try await TestServer()
         try await with([server]) { session in

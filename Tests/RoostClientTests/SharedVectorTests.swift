@@ -90,6 +90,11 @@ import Testing
                     told["last_message"] = nil
                     try harness.receive(.object(["op": .string("conversation"), "conversation": .object(told)]))
                 }
+                if let texts = step["expect"]?["texts"]?.arrayValue?.map(\.stringValue) {
+                    let waiting = harness.waiting
+                    #expect(waiting.filter { $0.change == nil }.map(\.text) == texts, "\(step)")
+                    #expect(waiting.allSatisfy { texts.contains($0.text) }, "\(step)")
+                }
                 guard let expected = step["expect"]?["shown"]?.arrayValue else { continue }
                 let shown = harness.waiting.filter { $0.change == nil && $0.text != nil }.map { Int($0.seq) }
                 #expect(shown == expected.map(\.intValue), "\(vector["name"]?.stringValue ?? ""): \(step)")

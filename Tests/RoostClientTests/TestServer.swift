@@ -10,11 +10,15 @@ final class TestServer: Sendable {
     let port: Int
     private let channel: any Channel
     private let connections: AsyncStream<TestConnection>
+    private let calls: AsyncStream<String>
 
     var url: String { "http://127.0.0.1:\(port)" }
 
     /// - Parameter status: of the answer to an upgrade that is refused; nil accepts.
-    init(refusingWith status: HTTPResponseStatus? = nil) async throws {
+    /// - Parameter body: answers each HTTP call; nil refuses them.
+    init(refusingWith status: HTTPResponseStatus? = nil, answering body: String? = nil) async throws {
+        let (calls, callSink) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingOldest(64))
+        self.calls = calls
         let (stream, sink) = AsyncStream.makeStream(of: TestConnection.self, bufferingPolicy: .bufferingOldest(64))
         connections = stream
         channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
@@ -32,16 +36,17 @@ final class TestServer: Sendable {
                         }
                     })
                 return channel.eventLoop.makeCompletedFuture {
-                    let refusing = NIOLoopBound(
-                        RefusingHandler(status: status ?? .badRequest), eventLoop: channel.eventLoop)
+                    let handler = CallHandler(
+                        status: body == nil ? status ?? .badRequest : .ok, body: body ?? "", calls: callSink)
+                    let calling = NIOLoopBound(handler, eventLoop: channel.eventLoop)
                     try channel.pipeline.syncOperations.configureHTTPServerPipeline(
                         withServerUpgrade: (
                             upgraders: [upgrader],
                             completionHandler: { context in
-                                context.pipeline.syncOperations.removeHandler(refusing.value, promise: nil)
+                                context.pipeline.syncOperations.removeHandler(calling.value, promise: nil)
                             }
                         ))
-                    try channel.pipeline.syncOperations.addHandler(refusing.value)
+                    try channel.pipeline.syncOperations.addHandler(calling.value)
                 }
             }
             .bind(host: "127.0.0.1", port: 0).get()
@@ -52,6 +57,12 @@ final class TestServer: Sendable {
     func connection() async throws -> TestConnection {
         for await connection in connections { return connection }
         throw ChannelError.eof
+    }
+
+    /// The address of the next HTTP call.
+    func call() async -> String? {
+        for await call in calls { return call }
+        return nil
     }
 
     func close() async { try? await channel.close() }
@@ -141,17 +152,23 @@ private final class TestConnectionHandler: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 }
 
-private final class RefusingHandler: ChannelInboundHandler, RemovableChannelHandler {
+private final class CallHandler: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
     private let status: HTTPResponseStatus
+    private let body: ByteBuffer
+    private let calls: AsyncStream<String>.Continuation
 
-    init(status: HTTPResponseStatus) { self.status = status }
+    init(status: HTTPResponseStatus, body: String, calls: AsyncStream<String>.Continuation) {
+        (self.status, self.body, self.calls) = (status, ByteBuffer(string: body), calls)
+    }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if case .head(let head) = unwrapInboundIn(data) { calls.yield(head.uri) }
         guard case .end = unwrapInboundIn(data) else { return }
-        let head = HTTPResponseHead(version: .http1_1, status: status, headers: ["content-length": "0"])
+        let head = HTTPResponseHead(version: .http1_1, status: status, headers: ["content-length": "\(body.readableBytes)"])
         context.write(wrapOutboundOut(.head(head)), promise: nil)
+        context.write(wrapOutboundOut(.body(.byteBuffer(body))), promise: nil)
         context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
     }
 }

@@ -77,7 +77,7 @@ import Testing
                     because: "a node that never comes to serve must not keep the process from ending"),
                 Allowed(
                     "Sources/RoostClient/Session/RoostSession.swift", "Task {",
-                    because: "one login, and one question after a reconnect, at a time; each ends in an event"),
+                    because: "one login, and one question about what is gone, at a time; each ends in an event"),
                 Allowed(
                     "Sources/RoostSimulation/Cluster/SimulationCluster+Running.swift", "Task(executorPreference:",
                     because: "runs on the simulation's own executor"),

@@ -67,7 +67,7 @@ export class Catalog {
   markRead(id, seq, unread = 0) {
     const known = this.#core.state.conversations.get(id)
     const read = seq ?? known?.last_seq ?? 0
-    if (read <= (known?.read_seq ?? 0) && !known?.unread) return
+    if (known?.left || (read <= (known?.read_seq ?? 0) && !known?.unread)) return
     this.#core.learn([{ op: 'read', conversation_id: id, seq: read, unread }])
     this.#core.tabs.ask('say', { op: 'read', conversation_id: id, seq: read })
   }
@@ -123,7 +123,33 @@ export class Catalog {
 
   /** @param {string} id */
   async fetch(id) {
-    this.#core.learn([{ op: 'conversation', conversation: await this.#core.http.get(`/conversations/${id}`) }])
+    const conversation = await this.#core.http.get(`/conversations/${id}`).catch(async error => {
+      const former = !error.retryable && (await this.#former(id).catch(unlessRetryable))
+      if (!former) throw error
+      return former
+    })
+    this.#core.learn([{ op: 'conversation', conversation }])
+  }
+
+  /**
+   * A group that the user has left, perhaps before this device knew it. Nodes tell its messages, but not its name.
+   * @param {string} id
+   */
+  async #former(id) {
+    const settings = await this.#core.http.get(`/conversations/${id}/me`)
+    const [last] = await this.messages(id, { size: 1 })
+    if (this.#core.state.conversations.has(id)) return settings
+    return last && {
+      type: 'group', name: 'Former group', members: [], member_count: 0, last_seq: last.seq, last_message: last,
+      created_at: new Date(last.sent_at * 1_000).toISOString(), ...settings,
+    }
+  }
+
+  async loadBlocked() {
+    /** @type {import('./people.js').Told[]} */
+    const blocked = await this.#core.http.get('/blocks')
+    this.#core.tell([{ op: 'blocked', user_ids: blocked.map(user => user.user_id) }])
+    return blocked
   }
 
   /**

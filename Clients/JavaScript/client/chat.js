@@ -4,6 +4,7 @@ import { Live } from './live.js'
 import { qualified } from './message-changes.js'
 import { receiptsOf } from './receipts.js'
 import { Typing } from './typing.js'
+import { reading } from './unread.js'
 
 /**
  * @typedef {import('../client').Message} Message
@@ -71,7 +72,7 @@ export class Chat extends Live {
 
   /** @param {number} count */
   async #load(count) {
-    const { last_seq = 0, read_seq = Infinity } = this.#core.state.conversations.get(this.id) ?? {}
+    const { last_seq = 0, read_seq = Infinity } = reading(this.#core.state.conversations.get(this.id) ?? {})
     this.#unread = [read_seq, last_seq]
     await this.#history.load(count)
     this.changed()

@@ -2,9 +2,6 @@ import { RoostError } from './errors.js'
 import { queryOf } from './http.js'
 import { openSocket } from './socket.js'
 
-/** If the device's clock jumps by more, the cluster's time is unknown. */
-const MAX_JUMP = 10_000
-
 /** Does what a session decides: has its timer, its socket and its tokens. */
 export class Connection {
   /** @type {ReturnType<typeof openSocket> | null} */
@@ -14,7 +11,6 @@ export class Connection {
   /** @type {string | null} sent in its place, and not accepted yet */
   #offered = null
   #path = ''
-  #drift
   /** @type {typeof WebSocket | null} */
   #Socket = null
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -36,7 +32,6 @@ export class Connection {
     this.core = core
     this.environment = core.environment
     this.owner = owner
-    this.#drift = this.environment.drift()
   }
 
   /**
@@ -44,10 +39,8 @@ export class Connection {
    * @param {import('./session-events').SessionEvent} event
    */
   feed(event) {
-    const drift = this.environment.drift()
-    const hasJumped = Math.abs(drift - this.#drift) > MAX_JUMP
-    this.#drift = drift
-    if (hasJumped && event.type !== 'stop') this.feed({ type: 'redial' })
+    // Otherwise a message that arrives just after a jump of the clock could be taken for expired.
+    if (event.type === 'received') this.core.clock.look()
     if (this.#events.push(event) > 1) return
     for (const event of this.#events) {
       for (const action of this.session.receive(event, this.environment.now())) this.#perform(action)

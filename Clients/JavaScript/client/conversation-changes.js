@@ -27,6 +27,15 @@ export function merged(known, told) {
 const pick = (record, ...keys) => Object.fromEntries(keys.filter(key => key in record).map(key => [key, record[key]]))
 
 /**
+ * After a message or a change has taken this `seq`.
+ * @param {ConversationRecord} conversation @returns {ConversationRecord}
+ */
+function reached(conversation, seq = 0) {
+  const { last_seq, whole_to = 0 } = conversation
+  return { ...conversation, last_seq: Math.max(last_seq, seq), whole_to: seq === whole_to + 1 ? seq : whole_to }
+}
+
+/**
  * After a message, be it one's own. One that was counted already changes nothing.
  * @param {ConversationRecord} conversation @param {MessageRecord} message @param {string} me
  * @returns {ConversationRecord}
@@ -34,7 +43,7 @@ const pick = (record, ...keys) => Object.fromEntries(keys.filter(key => key in r
 export function withMessage(conversation, message, me) {
   const isNewest = message.seq > conversation.last_seq
   const isLast = message.seq === conversation.last_message?.seq
-  const next = { ...conversation, last_seq: Math.max(message.seq, conversation.last_seq) }
+  const next = reached(conversation, message.seq)
   if (message.seq <= (next.cleared_to ?? 0)) return next
   if (isNewest || (isLast && !next.last_message?.deleted)) next.last_message = message
   if (message.sender_id === me) return read(next, message.seq)
@@ -85,7 +94,7 @@ export function expired(conversation, now) {
  */
 export function changed(conversation, change, me) {
   const { kind, target, mentions } = change
-  const next = { ...conversation, last_seq: Math.max(conversation.last_seq, change.seq ?? 0) }
+  const next = reached(conversation, change.seq)
   // An answer with this `last_seq` or a higher one includes the change already.
   const isNews = next.last_seq > conversation.last_seq
   if (kind === 'members') return isNews ? withMembers(next, change, me) : next
@@ -106,7 +115,7 @@ function withMembers(conversation, { added, removed, roles }, me) {
     ...conversation,
     members: [...staying, ...joining].map(member => ({ ...member, role: roles[member.user_id] ?? member.role })),
     member_count: conversation.member_count + added.length - removed.length,
-    left: removed.includes(me),
+    left: conversation.left ? !added.includes(me) : removed.includes(me),
   }
 }
 

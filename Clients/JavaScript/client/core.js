@@ -1,8 +1,10 @@
 import { Account } from './account.js'
 import { Catalog } from './catalog.js'
+import { Clock } from './clock.js'
 import { RoostError } from './errors.js'
 import { Expiry } from './expiry.js'
 import { Files } from './files.js'
+import { Gaps } from './gaps.js'
 import { Http } from './http.js'
 import { Leader } from './leader.js'
 import { Nodes } from './nodes.js'
@@ -24,7 +26,7 @@ import { WriteBuffer } from './write-buffer.js'
  * @property {() => void} restored the cluster has gone back in time
  * @property {(status: import('../client').Status, retryAt: number | null) => void} statusChanged
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
- * @property {(gone: import('../client').Gone) => void} gone
+ * @property {(event: 'gone' | 'edited', what: object) => void} outdated copies that the application may hold
  */
 
 /** Those who type are forgotten after this time without news. */
@@ -58,14 +60,17 @@ export class Core {
     this.account = new Account(this.buffer, options, () => this.#makeRoom())
     this.nodes = new Nodes(options.nodes, environment.random)
     this.http = new Http(this.nodes, this.account, environment)
-    this.state = new State(environment.date, gone => {
+    this.clock = new Clock(this)
+    /** @type {State} */
+    this.state = new State(this.clock.date, gone => {
       this.files.forget()
-      owner.gone(gone)
-    })
+      owner.outdated('gone', gone)
+    }, edit => owner.outdated('edited', this.views.edit(edit)))
     this.people = new People(ids => this.#findPeople(ids), () => owner.changed(), user => this.#keepPerson(user))
     this.views = new Views(this.state, this.people, () => this.now())
     this.catalog = new Catalog(this)
     this.expiry = new Expiry(this)
+    this.gaps = new Gaps(this)
     this.operations = new Operations(this)
     this.files = new Files(this)
     this.tabs = new Tabs(options.store.name, environment)
@@ -119,6 +124,7 @@ export class Core {
       onNewLeader: () => this.operations.askAgain(),
       onEvicted: () => this.#evicted(),
     })
+    this.clock.watch()
   }
 
   #leave() {
@@ -184,7 +190,7 @@ export class Core {
     for (const frame of frames) {
       this.#prepare(frame)
       const conversation = this.state.receive(frame)
-      if (conversation) this.expiry.watch(conversation)
+      if (conversation) for (const part of [this.expiry, this.gaps]) part.watch(conversation)
       if (frame.op === 'clock') this.expiry.plan()
       if (frame.op === 'cleared') this.owner.cleared()
       if (frame.op === 'restored') this.owner.restored()
@@ -211,6 +217,7 @@ export class Core {
       case 'conversation':
         if (!frame.isStored) for (const member of frame.conversation.members ?? []) this.people.learn(member)
         return
+      case 'clock': return this.clock.reset()
       case 'expired': return this.files.forget()
       case 'presence': return frame.status !== 'online' && this.#checkOn(frame.user_id)
       case 'storage':
@@ -284,12 +291,5 @@ export class Core {
     if (!this.tabs.isLeader) return
     this.buffer.put('people', user_id, { user_id, username, name, avatar, deleted })
     this.buffer.flush()
-  }
-
-  async loadBlocked() {
-    /** @type {import('./people.js').Told[]} */
-    const blocked = await this.http.get('/blocks')
-    this.tell([{ op: 'blocked', user_ids: blocked.map(user => user.user_id) }])
-    return blocked
   }
 }

@@ -102,9 +102,10 @@ export class Leader {
   }
 
   /** The network has changed, or somebody looks at the page again. */
-  hurry() {
-    this.#connection.feed({ type: 'hurry' })
-  }
+  hurry() { this.#connection.feed({ type: 'hurry' }) }
+
+  /** Only a welcome tells the cluster's time. */
+  redial() { this.#connection.feed({ type: 'redial' }) }
 
   /** A tab has been opened: it gets what is not in the store. */
   greet() {
@@ -194,10 +195,10 @@ export class Leader {
     const { op, time } = frame
     if (op === 'restored') return void (this.#emptied = this.#restored(frame.errors))
     const offset = time * 1_000 - this.#core.environment.date()
-    if (op === 'welcome' && time) this.#core.tell([{ op: 'clock', offset }])
+    if (op === 'welcome' && time) this.#core.learn([{ op: 'clock', offset }])
     // When another device blocks or unblocks somebody, the direct conversation comes again and does not say why.
     const known = op === 'conversation' && this.#core.state.conversations.get(frame.conversation.id)
-    if (known && known.type === 'direct') this.#core.loadBlocked().catch(() => {})
+    if (known && known.type === 'direct') this.#core.catalog.loadBlocked().catch(() => {})
     if (!isCounted(frame)) this.#news.push(frame)
     // The bookmark needs these in their place among the messages.
     if (isCounted(frame) || op === 'welcome' || op === 'caught_up') this.#arrivals.push(frame)
@@ -278,7 +279,6 @@ export class Leader {
       if (op !== 'welcome') continue
       buffer.put('account', 'nodes', nodes ?? null)
       buffer.put('account', 'cluster', cluster_id ?? null)
-      buffer.put('account', 'clock', state.clockOffset)
     }
     await this.keep(frames)
     if (buffer.isCurrent()) tabs.publish(frames)

@@ -84,6 +84,7 @@ export class Records {
       case 'changed': return archive.change(/** @type {any} */ (frame), me)
       case 'skipped': return archive.remove(frame.conversation_id, frame.from, frame.to)
       case 'loaded': return archive.correct(frame.conversation_id, this.state.upToDate(frame.messages))
+      case 'clock': return this.buffer.put('account', 'clock', this.state.clockOffset)
       case 'expired': return archive.expire(this.state.now, frame.conversation_id)
       case 'answered':
         // The user still has to see what was refused.

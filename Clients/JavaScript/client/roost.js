@@ -45,7 +45,7 @@ export class Roost extends Live {
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt) => this.#statusChanged(status, retryAt),
       arrived: (message, conversation) => this.emit('message', message, conversation),
-      gone: gone => queueMicrotask(() => this.emit('gone', gone)),
+      outdated: (event, what) => queueMicrotask(() => this.emit(event, what)),
     })
     this.#conversations = new Conversations(this.#core)
   }
@@ -189,17 +189,17 @@ export class Roost extends Live {
   /** @param {string} userId */
   async block(userId) {
     await this.#core.http.put(`/blocks/${userId}`, {})
-    await this.#core.loadBlocked()
+    await this.#core.catalog.loadBlocked()
   }
 
   /** @param {string} userId */
   async unblock(userId) {
     await this.#core.http.delete(`/blocks/${userId}`)
-    await this.#core.loadBlocked()
+    await this.#core.catalog.loadBlocked()
   }
 
   async blocked() {
-    return this.#people(await this.#core.loadBlocked())
+    return this.#people(await this.#core.catalog.loadBlocked())
   }
 
   /** @param {import('./people.js').Told[]} users */

@@ -10,7 +10,8 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
   await Promise.all([...ids].map(id => core.catalog.know(id)))
   const messages = page.messages.flatMap(({ excerpt, ...found }) => core.state.upToDate([found])
     .filter(message => !message.deleted && core.views.isThere(message))
-    .map(message => ({ ...core.views.message(message), excerpt })))
+    // An edit may have overtaken the answer.
+    .map(message => ({ ...core.views.message(message), ...(message.content === found.content && { excerpt }) })))
   return { messages, cursor: page.next_cursor ?? null }
 }
 

@@ -66,9 +66,11 @@ export class State {
   /**
    * @param {() => number} date the device's clock, in milliseconds
    * @param {(gone: import('../client').Gone) => void} onGone messages were deleted or cleared
+   * @param {(edit: Change) => void} onEdited
    */
-  constructor(date = () => 0, onGone = () => {}) {
+  constructor(date = () => 0, onGone = () => {}, onEdited = () => {}) {
     this.onGone = onGone
+    this.onEdited = onEdited
     this.date = date
   }
 
@@ -153,6 +155,7 @@ export class State {
   #change(change) {
     const { kind, conversation_id: id, target } = change
     if (kind === 'delete') this.#gone(id, target, target)
+    if (kind === 'edit') this.onEdited(change)
     this.#changes.push(change)
     if (this.#changes.length > 256) this.#changes.shift()
     if (target) this.timelines.get(id)?.update(target, message => withChange(message, change, this.me))
@@ -238,7 +241,8 @@ export class State {
     this.cursor = undefined
     for (const [id, known] of this.conversations) {
       const members = (known.members ?? []).map(member => ({ ...member, delivered_seq: 0, read_seq: 0 }))
-      const blank = { last_seq: 0, read_seq: 0, cleared_to: 0, unread: 0, mentions: 0, counted: [], marks: {} }
+      const seqs = { last_seq: 0, read_seq: 0, cleared_to: 0, whole_to: 0 }
+      const blank = { ...seqs, unread: 0, mentions: 0, counted: [], marks: {} }
       if (this.timelines.has(id)) this.conversations.set(id, { ...known, ...blank, members, last_message: undefined })
       else this.conversations.delete(id)
     }

@@ -42,18 +42,19 @@ export class Timeline {
    */
   missing(now) {
     const answered = this.messages.flatMap(({ reply_to: seq }) => seq ?? [])
-    const early = this.#all.filter(message => message.deleted && message.expires_at && !hasExpired(message, now))
+    const early = this.all.filter(message => message.deleted && message.expires_at && !hasExpired(message, now))
     const unknown = [...new Set(answered)].filter(seq => !this.quoted.has(seq) && !this.find(seq))
     return [...early.map(({ seq }) => seq), ...unknown]
   }
 
   /** When the next message disappears, in seconds. */
   get expiresAt() {
-    const there = this.#all.filter(({ deleted }) => !deleted)
+    const there = this.all.filter(({ deleted }) => !deleted)
     return there.reduce((next, { expires_at: at = Infinity }) => Math.min(next, at), Infinity)
   }
 
-  get #all() {
+  /** Whatever is held, in any order. */
+  get all() {
     return [...this.messages, ...this.#beyond, ...this.quoted.values()].flatMap(message => message ?? [])
   }
 
@@ -105,7 +106,7 @@ export class Timeline {
 
   /** @param {number} now */
   expire(now) {
-    const due = this.#all.filter(message => !message.deleted && hasExpired(message, now))
+    const due = this.all.filter(message => !message.deleted && hasExpired(message, now))
     for (const { seq } of due) this.update(seq, message => erased(message, now))
   }
 

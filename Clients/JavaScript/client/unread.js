@@ -20,6 +20,13 @@ export const isMentioned = ({ mentions = [] }, me) => mentions.includes(me) || m
 export const stillCounted = ({ counted = [] }) => counted.filter(({ gone }) => !gone)
 
 /**
+ * The read mark and the counts to show. Nodes take no read marks from former members, so their devices could agree on
+ * nothing but that all is read.
+ * @param {Partial<ConversationRecord>} conversation @returns {Partial<ConversationRecord>}
+ */
+export const reading = conversation => (conversation.left ? { read_seq: conversation.last_seq } : conversation)
+
+/**
  * After a message has been seen.
  * @param {ConversationRecord} conversation @param {MessageRecord} message @param {string} me
  * @param {boolean} isNews the numbers do not have it yet @returns {ConversationRecord}

@@ -3,7 +3,7 @@ import { RoostError } from './errors.js'
 import { timeOf } from './ids.js'
 import { Memo } from './memo.js'
 import { asChange, asMessage, reactionsOf, withChange } from './message-changes.js'
-import { isMentioned } from './unread.js'
+import { isMentioned, reading } from './unread.js'
 
 /**
  * @typedef {import('./wire').MessageRecord} MessageRecord
@@ -104,6 +104,11 @@ export class Views {
     return this.#quotes.get(record, [sender], () => this.#make(record, sender, { state: 'sent' }))
   }
 
+  /** @param {import('./wire').Change} change @returns {import('../client').Edited} */
+  edit({ conversation_id: conversationId, target: seq, type, content, sent_at }) {
+    return { conversationId, seq, type, content, text: textOf(content), editedAt: milliseconds(sent_at) ?? 0 }
+  }
+
   /** @param {string} conversation @returns {Message[]} */
   #pendingMessages(conversation) {
     return [...this.state.pending.values()]
@@ -162,7 +167,7 @@ export class Views {
       sentAt: milliseconds(record.sent_at) ?? 0,
       type: record.type,
       content: record.content ?? null,
-      text: typeof record.content === 'string' ? record.content : '',
+      text: textOf(record.content),
       replyTo: record.reply_to ? { seq: record.reply_to, message: replyTo ?? null } : null,
       attachments: record.attachments?.map(attachment) ?? [],
       mentions: record.mentions ?? [],
@@ -192,6 +197,7 @@ export class Views {
     return this.#conversations.get(record, [peer, last, blocked, ...names, '', ...typing], () => {
       const member = record.members.find(({ user_id }) => user_id === this.state.me)
       const role = record.left ? null : member?.role ?? 'member'
+      const { read_seq = 0, unread = 0, mentions = 0 } = reading(record)
       const mutedUntil = milliseconds(record.muted_until)
       return {
         id,
@@ -201,10 +207,10 @@ export class Views {
         peer,
         lastMessage: last,
         activeAt: Math.max(last?.sentAt ?? 0, told?.sentAt ?? 0) || Date.parse(record.created_at),
-        readSeq: record.read_seq ?? 0,
+        readSeq: read_seq,
         clearedTo: record.cleared_to ?? 0,
-        unread: record.unread ?? 0,
-        mentions: record.mentions ?? 0,
+        unread,
+        mentions,
         typing,
         muted: mutedUntil !== null && mutedUntil > this.now(),
         mutedUntil: record.muted_until === FOREVER ? Infinity : mutedUntil,
@@ -249,6 +255,9 @@ export class Views {
 const attachment = ({ file_id: id, preview, ...rest }) =>
   // The sender chooses the preview: an address of theirs would tell them who looks at it.
   ({ ...rest, id, preview: /^data:image\/\w+;base64,[\w+/=]+$/.test(preview ?? '') ? preview : undefined })
+
+/** @param {unknown} content */
+const textOf = content => (typeof content === 'string' ? content : '')
 
 /** @param {number | null | undefined} seconds */
 const milliseconds = seconds => (seconds == null ? null : Math.round(seconds * 1_000))

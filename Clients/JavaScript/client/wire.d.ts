@@ -96,6 +96,8 @@ export interface ConversationRecord {
   counted?: Counted[]
   /** Ours: how far each of the others has received and read. */
   marks?: Record<string, Mark>
+  /** Ours: no change up to this `seq` is missing from the messages on this device. */
+  whole_to?: number
   /** Ours: all from this `seq` on is stored on this device. */
   stored_from?: number
 }

@@ -100,6 +100,55 @@ suite('the devices of a real cluster', { skip }, () => {
     await until(chat, ({ conversation }) => conversation.canSend)
   })
 
+  test('delete for themselves together while the other is blocked: open, away, and away until unblocked', async () => {
+    const [ann, bob] = [await device('ann'), await device('bob')]
+    const hers = await ann.roost.openDirect(bob.id)
+    const [here, away, longAway] = [await device(bob), await device(bob), await device(bob)]
+    const [his, chat] = [await bob.roost.open(hers.id), await here.roost.open(hers.id)]
+    const [first, , last] = [await hers.send('secret'), await hers.send('stays'), await hers.send('secret too')]
+    await Promise.all([here, away, longAway].map(each => each.keepsMessage('secret too')))
+    await Promise.all([away, longAway].map(({ roost }) => roost.close()))
+    const gone = []
+    here.roost.on('gone', ({ from }) => gone.push(from))
+    await bob.roost.block(ann.id)
+    for (const message of [first, last]) await his.delete(message, { for: 'me' })
+    await shows(chat, 'stays')
+    await away.restart()
+    await away.forgets('secret')
+    for (const { roost } of [bob, here, away]) {
+      await until(roost.conversations(), list => list.get(hers.id).lastMessage?.text === 'stays')
+    }
+    await bob.roost.unblock(ann.id)
+    await longAway.restart()
+    for (const each of [here, away, longAway]) {
+      await each.forgets('secret')
+      await each.restart({ isOffline: true })
+      assert.deepEqual(texts(await each.roost.open(hers.id)), ['stays'])
+    }
+    assert.deepEqual(gone, [first.seq, last.seq])
+  })
+
+  test('have nothing unread in a group that the user has left, and can open it if they are new', async () => {
+    const { bob, hers, his, id } = await group()
+    const other = await device(bob)
+    await hers.send({ text: 'one', mentions: [bob.id] })
+    await hers.send('two')
+    const both = (...expected) => Promise.all([bob, other].map(each => counts(each, id, ...expected)))
+    await both(2, 1)
+    await hers.removePerson(bob.id)
+    await both(0, 0)
+    his.markRead()
+    assert.equal((await other.roost.open(id)).firstUnread, null)
+    const chat = await (await device(bob)).roost.open(id)
+    await shows(chat, 'one', 'two')
+    const { title, role, unread, canSend } = chat.conversation
+    assert.deepEqual([title, role, unread, canSend], ['Former group', null, 0, false])
+    await assert.rejects((await device('cem')).roost.open(id), { retryable: false })
+    await hers.addPeople([bob.id])
+    await both(2, 1)
+    await until(chat, ({ conversation }) => conversation.title === 'Tea' && conversation.unread === 2)
+  })
+
   test('show a new name in open chats and quotes, and keep it', async () => {
     const { ann, bob, hers, his, id } = await group()
     const other = await device(ann)
@@ -197,6 +246,31 @@ suite('the devices of a real cluster', { skip }, () => {
     assert.deepEqual(texts(await fast.roost.open(id)), [])
   })
 
+  test('keep the time of the cluster when their clock is set during a session', async () => {
+    const { bob, hers, his } = await group()
+    const isRight = () => Math.abs(bob.roost.now() - Date.now()) < 5_000
+    await hers.send({ text: 'for an hour', ttl: 3_600 })
+    await hers.send({ text: 'secret', ttl: 5 })
+    await bob.keepsMessage('secret')
+    bob.ahead = -2 * HOUR
+    assert.ok(isRight())
+    await shows(his, 'for an hour')
+    bob.ahead = 2 * HOUR
+    // The next heartbeat is later than that.
+    await eventually(isRight, { within: 15_000 })
+    await shows(his, 'for an hour')
+  })
+
+  test('keep it when their clock is set back without a connection, also after a restart', async () => {
+    const { bob } = await group()
+    await bob.keeps('Tea')
+    await bob.restart({ isOffline: true })
+    bob.ahead = -2 * HOUR
+    await eventually(async () => (await bob.store.read('account', 'clock', 'clock'))[0][1] > HOUR)
+    await bob.restart()
+    assert.ok(Math.abs(bob.roost.now() - Date.now()) < 5_000)
+  })
+
   test('get back what they erased while their clock was wrong', async () => {
     const { bob, hers, id } = await group()
     await hers.send({ text: 'secret', ttl: 3_600 })
@@ -285,6 +359,18 @@ suite('the devices of a real cluster', { skip }, () => {
     } while (cursor)
     assert.deepEqual(found.map(({ text }) => text), ['apple 3', 'apple 2', 'apple 1'])
     assert.deepEqual([found[0].excerpt.join(''), found[0].excerpt[1].slice(0, 4)], ['apple 3', 'appl'])
+  })
+
+  test('tell of edits, and give no excerpt of the text before one that overtook a search', async () => {
+    const { ann, bob, hers, id } = await group()
+    const sent = await hers.send('apple secret')
+    await eventually(async () => (await bob.roost.search('appl')).length === 1)
+    const edits = [ann, bob].map(({ roost }) => new Promise(resolve => roost.on('edited', resolve)))
+    bob.beforeAnswer = url => url.includes('/search') && Promise.all([hers.edit(sent, 'apple pie'), ...edits])
+    const [found] = await bob.roost.search('appl')
+    assert.deepEqual([found.text, found.excerpt], ['apple pie', undefined])
+    const edited = { conversationId: id, seq: sent.seq, type: 'text', content: 'apple pie', text: 'apple pie' }
+    for (const edit of edits) assert.deepEqual(await edit, { ...edited, editedAt: found.editedAt })
   })
 
   test('open at the first unread, however far back, and page forwards from there', async () => {

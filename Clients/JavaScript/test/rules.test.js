@@ -66,6 +66,7 @@ suite('vectors: conversations', () => {
           last: lastMessage?.content ? lastMessage.seq : null,
           placeholders: views.messages('c').filter(({ deleted }) => deleted).map(({ seq }) => seq),
           last_is_placeholder: Boolean(lastMessage?.deleted),
+          texts: views.messages('c').map(({ text }) => text),
           shown: state.timeline('c').messages.filter(({ content }) => content).map(({ seq }) => seq),
         }
         assert.deepEqual(Object.fromEntries(Object.keys(expect).map(key => [key, seen[key]])), expect, `step ${index + 1}`)

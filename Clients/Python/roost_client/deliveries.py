@@ -34,7 +34,7 @@ class Deliveries:
     """Hands events to the loops of the application. Each conversation keeps its order, with one event at a time.
 
     There are never many: a node sends at most `window` messages before the first of them is acknowledged. What is
-    deleted, cleared or expires while it waits here is not handed out. `now` tells the cluster's time.
+    edited away, deleted, cleared or expires while it waits here is not handed out. `now` tells the cluster's time.
     """
 
     def __init__(self, on_handled: Callable[[Message | Change], None], now: Callable[[], float] = lambda: 0) -> None:
@@ -51,6 +51,15 @@ class Deliveries:
     @property
     def unhandled(self) -> list[Message | Change]:
         return [delivery.event for delivery in (*self._taken.values(), *self._waiting)]
+
+    @property
+    def contents(self) -> dict[str, set[int]]:
+        """The messages of which a content is not handled yet, by conversation and `seq`."""
+        seqs: dict[str, set[int]] = {}
+        for event in self.unhandled:
+            if seq := (event.seq if isinstance(event, Message) else event.kind == "edit" and event.target):
+                seqs.setdefault(event.conversation_id, set()).add(seq)
+        return seqs
 
     # From the connection
 

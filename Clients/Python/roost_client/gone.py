@@ -5,26 +5,34 @@ from dataclasses import replace
 from typing import TypeVar
 
 from .events import Change
-from .message_changes import tombstone
+from .message_changes import changed, tombstone
 from .records import Conversation, Message
 
 MAX_REMEMBERED = 4_096
 """Of each kind of fact; the oldest are forgotten. Far fewer events than that wait for the application."""
+MAX_EDITS = 1_024
+"""These have a content, so fewer are remembered."""
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")
 
 
 class Gone:
-    """Knows which messages were deleted or cleared, and when others expire. Times are the cluster's."""
+    """Knows which messages were edited, deleted or cleared, and when others expire. Times are the cluster's."""
 
     def __init__(self) -> None:
         self._ends: dict[tuple[str, int], float] = {}
         """From when on a message, by conversation and `seq`, counts as deleted."""
         self._hidden: dict[tuple[str, int], bool] = {}
         self._cleared: dict[str, int] = {}
+        self._edits: dict[tuple[str, int], Change] = {}
+        """The latest of each message."""
 
     def learn(self, event: Message | Change) -> None:
+        if isinstance(event, Message) and event.edited_at:
+            # No change follows a message that has the edit already.
+            conversation, at = event.conversation_id, event.edited_at
+            self.learn(Change(kind="edit", seq=0, target=event.seq, conversation_id=conversation, sent_at=at))
         match event:
             case Message(deleted=True):
                 _remember(self._ends, (event.conversation_id, event.seq), -math.inf)
@@ -32,9 +40,15 @@ class Gone:
                 place = event.conversation_id, event.seq
                 _remember(self._ends, place, min(end, self._ends.get(place, math.inf)))
             case Change(kind="delete", target=int(target), for_me=True):
-                _remember(self._hidden, (event.conversation_id, target), True)
+                self.hide(event.conversation_id, target)
             case Change(kind="delete", target=int(target)):
                 _remember(self._ends, (event.conversation_id, target), -math.inf)
+            case Change(kind="edit", target=int(target)) if not self._is_overtaken(event, target):
+                _remember(self._edits, (event.conversation_id, target), event, MAX_EDITS)
+
+    def hide(self, conversation: str, seq: int) -> None:
+        """Not even a placeholder is left of it."""
+        _remember(self._hidden, (conversation, seq), True)
 
     def clear(self, conversation: str, to: int) -> None:
         if to > self._cleared.get(conversation, 0):
@@ -47,7 +61,8 @@ class Gone:
         if event.kind != "edit" or event.target is None:
             return event
         place = event.conversation_id, event.target
-        return None if self._is_hidden(place) or self._has_ended(place, now) else event
+        is_gone = self._is_hidden(place) or self._has_ended(place, now) or self._is_overtaken(event, event.target)
+        return None if is_gone else event
 
     def conversation(self, conversation: Conversation, now: float) -> Conversation:
         """With what is left of its last message."""
@@ -59,7 +74,13 @@ class Gone:
         if self._is_hidden(place):
             return None
         has_expired = message.expires_at is not None and now >= message.expires_at
-        return tombstone(message) if not message.deleted and (has_expired or self._has_ended(place, now)) else message
+        if not message.deleted and (has_expired or self._has_ended(place, now)):
+            return tombstone(message)
+        return changed(message, self._edits[place], me="") if place in self._edits else message
+
+    def _is_overtaken(self, edit: Change, target: int) -> bool:
+        latest = self._edits.get((edit.conversation_id, target), edit)
+        return (edit.sent_at, edit.seq) < (latest.sent_at, latest.seq)
 
     def _is_hidden(self, place: tuple[str, int]) -> bool:
         conversation, seq = place
@@ -69,8 +90,8 @@ class Gone:
         return now >= self._ends.get(place, math.inf)
 
 
-def _remember(facts: dict[Key, Value], key: Key, value: Value) -> None:
+def _remember(facts: dict[Key, Value], key: Key, value: Value, limit: int = MAX_REMEMBERED) -> None:
     facts.pop(key, None)
     facts[key] = value
-    if len(facts) > MAX_REMEMBERED:
+    if len(facts) > limit:
         del facts[next(iter(facts))]

@@ -6,6 +6,7 @@ from .api import Api
 from .records import Message, Reaction, Receipt
 
 PAGE = 100
+MAX_SEQS = 50
 
 
 class History:

@@ -22,10 +22,10 @@ from .conversations import Conversations
 from .deliveries import Deliveries, Delivery
 from .emoji import distinct
 from .errors import Closed, Replaced, RoostError, SignedOut
-from .events import Change, Event, StatusChanged, signal_of
+from .events import Change, ConversationChanged, Event, StatusChanged, signal_of
 from .files import Files
 from .frames import Frame, Json, repaired
-from .history import History
+from .history import MAX_SEQS, History
 from .http_calls import Http
 from .ids import answer_id, new_id
 from .message_changes import changed
@@ -226,9 +226,7 @@ class Roost:
         """On all of the user's devices. The other members keep the message."""
         path = f"/conversations/{message.conversation_id}/messages/{message.seq}"
         await self.api.call("DELETE", path, query={"for": "me"})
-        self._deliveries.gone.learn(
-            Change(kind="delete", seq=0, target=message.seq, conversation_id=message.conversation_id, for_me=True)
-        )
+        self._deliveries.gone.hide(message.conversation_id, message.seq)
 
     async def react(self, message: Message, *emoji: str) -> Message:
         """Replaces all of the user's reactions to the message."""
@@ -295,8 +293,7 @@ class Roost:
             case "welcome":
                 self._keep_bookmark()
                 self._store.set("cluster", frame.get("cluster_id", ""))
-                if waiting := {each.conversation_id for each in self._deliveries.unhandled}:
-                    self._connection.start(self._ask_what_was_cleared(waiting))
+                self._connection.start(self._ask_what_is_gone(self._deliveries.contents))
             case "caught_up":
                 self._keep_bookmark()
             case "subscribed":
@@ -304,6 +301,9 @@ class Roost:
             case _:
                 if signal := signal_of(frame):
                     self._deliveries.add_signal(signal)
+                if isinstance(signal, ConversationChanged) and signal.conversation.type == "direct":
+                    id = signal.conversation.id
+                    self._connection.start(self._ask_what_is_gone({id: self._deliveries.contents.get(id, set())}))
 
     def _handled(self, event: Message | Change) -> None:
         self._store.handle(event.conversation_id, event.seq)
@@ -318,13 +318,19 @@ class Roost:
             if value is not None:
                 self._store.set(name, str(value))
 
-    async def _ask_what_was_cleared(self, conversations: set[str]) -> None:
-        """No frame tells what the user has cleared while there was no session."""
+    async def _ask_what_is_gone(self, contents: dict[str, set[int]]) -> None:
+        """No frame tells what the user has cleared while there was no session, or deleted where they block somebody."""
+        gone = self._deliveries.gone
         try:
-            for conversation in sorted(conversations):
-                await self.conversations.own(conversation)
+            for conversation, waiting in sorted(contents.items()):
+                seqs = sorted(waiting)
+                for start in range(0, len(seqs), MAX_SEQS):
+                    asked = seqs[start : start + MAX_SEQS]
+                    there = {each.seq for each in await self.history.get(conversation, asked)}
+                    for seq in set(asked) - there:
+                        gone.hide(conversation, seq)
         except RoostError as error:
-            log.info("cannot find out what was cleared: %s", error)
+            log.info("cannot find out what is gone: %s", error)
 
     def _cleared(self, conversation_id: str, to: int) -> None:
         self._deliveries.gone.clear(conversation_id, to)

@@ -300,6 +300,28 @@ def test_half_an_emoji_arrives_as_a_replacement_character(cluster: Cluster) -> N
     run(test())
 
 
+def test_what_is_deleted_for_the_user_in_a_blocked_conversation_is_not_handed_out(cluster: Cluster) -> None:
+    async def test() -> None:
+        name = somebody("bob")
+        async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, name) as bob:
+            chat = await talk(ann, bob)
+            async with sign_in(cluster, name) as other:
+                secret = await ann.send(chat.id, "secret")
+                await ann.send(chat.id, "stays")
+                while "stays" not in [each.content for each in other._deliveries.unhandled]:
+                    await asyncio.sleep(0.01)
+                await bob.people.block(ann.user_id)
+                await bob.delete_for_me(secret)
+                while other._deliveries.gone.left_of(secret, other.now()):
+                    await asyncio.sleep(0.01)
+                async for message in other.messages():
+                    assert message.text != "secret"
+                    if message.text == "stays":
+                        break
+
+    run(test())
+
+
 def test_mentions_counts_reactions_and_excerpts(cluster: Cluster) -> None:
     async def test() -> None:
         async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:

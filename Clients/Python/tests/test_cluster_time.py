@@ -37,7 +37,7 @@ class Queue:
     """What waits for an application that takes nothing before `drain`."""
 
     def __init__(self, steps: list[dict[str, Any]]) -> None:
-        self.now, clock = 1000, Clock()
+        self.now, clock, newest = 1000, Clock(), 0
         self.deliveries = Deliveries(lambda _: None, lambda: clock.at(self.now))
         for step in steps:
             self.now = step.get("clock", self.now)
@@ -45,7 +45,9 @@ class Queue:
             frame = step.get("receive", told)
             clock.received(frame, self.now)
             if frame["op"] in ("message", "changed"):
-                self.deliveries.add((Message if frame["op"] == "message" else Change).of(frame), again=False)
+                event = (Message if frame["op"] == "message" else Change).of(frame)
+                self.deliveries.add(event, again=event.seq <= newest)
+                newest = max(newest, event.seq)
             elif signal := signal_of(frame):
                 self.deliveries.add_signal(signal)
 
@@ -58,18 +60,26 @@ class Queue:
 
 
 # This client keeps no counts and no last message. What it shows is what it still hands to the application.
-SHOWN = [
-    pytest.param(case["steps"][: index + 1], step["expect"]["shown"], id=f"{case['name']}, step {index + 1}")
-    for case in vectors("conversations")
-    for index, step in enumerate(case["steps"])
-    if "shown" in step.get("expect", {})
-]
+def expecting(key: str) -> list[Any]:
+    return [
+        pytest.param(case["steps"][: index + 1], step["expect"][key], id=f"{case['name']}, step {index + 1}")
+        for case in vectors("conversations")
+        for index, step in enumerate(case["steps"])
+        if key in step.get("expect", {})
+    ]
 
 
-@pytest.mark.parametrize(("steps", "shown"), SHOWN)
+@pytest.mark.parametrize(("steps", "shown"), expecting("shown"))
 def test_conversation_vector(steps: list[dict[str, Any]], shown: list[int]) -> None:
     events = asyncio.run(Queue(steps).drain())
     assert [event.seq for event in events if isinstance(event, Message) and event.content] == shown
+
+
+@pytest.mark.parametrize(("steps", "texts"), expecting("texts"))
+def test_edit_vector(steps: list[dict[str, Any]], texts: list[str]) -> None:
+    events = asyncio.run(Queue(steps).drain())
+    assert [event.content for event in events if isinstance(event, Message)] == texts
+    assert all(event.content in texts for event in events)
 
 
 MESSAGE = {"op": "message", "id": "m", "conversation_id": "c", "seq": 1, "sender_id": "bob", "sent_at": 1000}
@@ -80,6 +90,7 @@ CHANGE = {"op": "changed", "conversation_id": "c", "target": 1, "sent_at": 1000}
     "end",
     [
         {"clock": 1060},
+        {"receive": CHANGE | {"kind": "edit", "seq": 3, "content": "new"}},
         {"receive": CHANGE | {"kind": "delete", "seq": 3}},
         {"receive": CHANGE | {"kind": "delete", "for": "me", "seq": 3}},
         {"told": {"cleared_to": 1}},
@@ -88,6 +99,9 @@ CHANGE = {"op": "changed", "conversation_id": "c", "target": 1, "sent_at": 1000}
 )
 def test_no_event_keeps_the_text_of_a_message_that_is_gone(end: dict[str, Any]) -> None:
     message = MESSAGE | {"content": "secret", "meta": {"a": "secret"}, "expires_at": 1060}
+    if end.get("receive", {}).get("kind") == "edit":
+        # An edit keeps it.
+        del message["meta"]
     edit = CHANGE | {"kind": "edit", "seq": 2, "content": "secret too"}
     steps: list[dict[str, Any]] = [{"told": {"last_message": message}}, {"receive": message}, {"receive": edit}]
 

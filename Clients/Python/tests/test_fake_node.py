@@ -80,11 +80,22 @@ def test_what_was_cleared_during_a_lost_connection_is_asked_for() -> None:
             session = await node.session()
             await session.message(1)
             await session.message(2)
-            node.answers["/api/conversations/c/me"] = {"id": "c", "cleared_to": 1}
+            left = {"id": "m2", "conversation_id": "c", "seq": 2, "sender_id": "bob", "sent_at": 1000}
+            node.answers["/api/conversations/c/messages"] = [left]
             await session.socket.close(code=1012)
             await round_trip(roost, await node.session())
             await asyncio.gather(*roost._connection._tasks)
             assert (await anext(roost.messages())).seq == 2
+
+    asyncio.run(test())
+
+
+def test_setting_the_machines_clock_changes_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token) as roost:
+            await round_trip(roost, await node.session(time=1000))
+            monkeypatch.setattr("time.time", lambda: 0)
+            assert 1000 <= roost.now() < 1030
 
     asyncio.run(test())
 

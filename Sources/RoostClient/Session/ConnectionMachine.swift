@@ -27,6 +27,8 @@ package struct ConnectionMachine: Sendable {
         case renewalFailed
         /// The user has cleared a conversation up to this seq.
         case cleared(ConversationID, UInt64)
+        /// A node's history does not have these messages for the user any more.
+        case missing([UInt64], in: ConversationID)
         case send(OutgoingSend)
         /// Whom to watch from now on; replaces the former list.
         case watch([UserID])
@@ -137,6 +139,7 @@ package struct ConnectionMachine: Sendable {
             actions.append(.write(ClientToken(id: id, token: token).text))
         case .renewalFailed: renewal.failed(now: now)
         case .cleared(let conversation, let seq): inbox.clear(conversation, to: seq)
+        case .missing(let seqs, let conversation): inbox.hide(seqs, in: conversation)
         case .connected:
             guard phase == .dialing else { return }
             phase = .open(since: now, welcomed: false)
@@ -326,7 +329,7 @@ package struct ConnectionMachine: Sendable {
             clock.passed(message.sentAt, now: now)
             bookmark.arrived(sentAt: message.sentAt)
         case .accepted(let accepted):
-            if let send = outbox.accepted(accepted, into: &actions) { inbox.accepted(send) }
+            if let send = outbox.accepted(accepted, into: &actions) { inbox.accepted(send, as: accepted) }
             clock.passed(accepted.sentAt, now: now)
             bookmark.saw(accepted.sentAt)
             outbox.pump(now: now, into: &actions)

@@ -1,9 +1,19 @@
 internal import NIOCore
 internal import RoostModel
 
-/// Knows which messages were deleted or cleared, and when others expire, so that the consumer is not given their
-/// content afterwards. Times are the cluster's, in microseconds.
+/// Knows which messages were edited, deleted or cleared, and when others expire, so that the consumer is not given their
+/// former content afterwards. Times are the cluster's, in microseconds.
 struct GoneMessages: Sendable {
+    struct Edit {
+        var time: Int64
+        /// 0 if only the edited message has told of it.
+        var seq: UInt64
+        var type: String
+        var content: ByteBuffer
+        /// Nil keeps them.
+        var mentions: [UserID]?
+    }
+
     private struct Place: Hashable {
         var conversation: ConversationID
         var seq: UInt64
@@ -18,10 +28,18 @@ struct GoneMessages: Sendable {
 
     private var fates: [Place: Fate] = [:]
     private var cleared: [ConversationID: UInt64] = [:]
+    /// The latest of each message.
+    private var edits: [Place: Edit] = [:]
 
-    var count: Int { fates.count + cleared.count }
+    var count: Int { fates.count + cleared.count + edits.count }
 
     mutating func learn(_ event: Message) {
+        if let time = event.change?.kind == .edit ? event.sentAt : event.state?.editedAt {
+            let edit = Edit(
+                time: time, seq: event.change == nil ? 0 : event.seq, type: event.type, content: event.content,
+                mentions: event.change == nil ? event.details?.mentions ?? [] : event.details?.mentions)
+            learn(edit, of: Self.place(of: event).seq, in: event.conversation)
+        }
         if let change = event.change { return learn(change.kind, of: change.target, in: event.conversation) }
         guard let end = event.state?.isDeleted == true ? .min : event.expiresAt else { return }
         let place = Place(conversation: event.conversation, seq: event.seq)
@@ -34,6 +52,17 @@ struct GoneMessages: Sendable {
         if change == .hide { fates[place, default: Fate()].isHidden = true }
     }
 
+    mutating func learn(_ edit: Edit, of seq: UInt64, in conversation: ConversationID) {
+        let place = Place(conversation: conversation, seq: seq)
+        let known = edits[place]
+        if let known, (known.time, known.seq) > (edit.time, edit.seq) { return }
+        edits[place] = edit
+        edits[place]?.mentions = edit.mentions ?? known?.mentions
+    }
+
+    /// For when nothing waits: their contents may be large.
+    mutating func forgetEdits() { edits.removeAll() }
+
     mutating func clear(_ conversation: ConversationID, to seq: UInt64) {
         if seq > cleared[conversation] ?? 0 { cleared[conversation] = seq }
     }
@@ -43,6 +72,7 @@ struct GoneMessages: Sendable {
         let places = Set(events.map(Self.place))
         let conversations = Set(places.map(\.conversation))
         fates = fates.filter { places.contains($0.key) }
+        edits = edits.filter { places.contains($0.key) }
         cleared = cleared.filter { conversations.contains($0.key) }
     }
 
@@ -52,7 +82,11 @@ struct GoneMessages: Sendable {
         let place = Self.place(of: event)
         let fate = fates[place] ?? Fate()
         if fate.isHidden || place.seq <= cleared[place.conversation] ?? 0 { return nil }
-        guard time >= fate.end, event.state?.isDeleted != true else { return event }
+        guard event.state?.isDeleted != true else { return event }
+        guard time >= fate.end else {
+            guard let edit = edits[place] else { return event }
+            return Self.left(of: event, after: edit)
+        }
         guard event.change == nil else { return nil }
         var tombstone = event
         tombstone.type = "deleted"
@@ -60,6 +94,16 @@ struct GoneMessages: Sendable {
         tombstone.details = nil
         tombstone.state = MessageState(isDeleted: true)
         return tombstone
+    }
+
+    private static func left(of event: Message, after edit: Edit) -> Message? {
+        guard event.change == nil else { return (event.sentAt, event.seq) < (edit.time, edit.seq) ? nil : event }
+        var (message, details, state) = (event, event.details ?? MessageDetails(), event.state ?? MessageState())
+        details.mentions = edit.mentions ?? details.mentions
+        state.editedAt = edit.time
+        (message.type, message.content) = (edit.type, edit.content)
+        (message.details, message.state) = (details.isEmpty ? nil : details, state)
+        return message
     }
 
     private static func place(of event: Message) -> Place {

@@ -4,7 +4,7 @@ internal import RoostProtocol
 
 /// Received messages on their way to the consumer: filters what came before in another session, and acknowledges what
 /// the consumer is done with. Bounded by the server's window: nothing is acknowledged that was not taken. What is
-/// deleted, cleared or expires while it waits here is not handed out.
+/// edited away, deleted, cleared or expires while it waits here is not handed out.
 struct Inbox: Sendable {
     enum Outcome: Equatable {
         case new
@@ -59,6 +59,12 @@ struct Inbox: Sendable {
     /// When the oldest message was sent that the consumer is not done with.
     var oldestWaiting: Int64? { [messages.lazy.map(\.sentAt).min(), handed?.sentAt].compactMap { $0 }.min() }
 
+    /// The messages of a conversation of which a content waits, ascending.
+    func waitingSeqs(in conversation: ConversationID) -> [UInt64] {
+        let contents = messages.filter { $0.conversation == conversation && ($0.change?.kind ?? .edit) == .edit }
+        return Set(contents.map { $0.change?.target ?? $0.seq }).sorted()
+    }
+
     mutating func connected(_ welcome: WelcomeFrame) {
         window = max(1, min(welcome.window, 65_536))
         guard welcome.clusterID != clusterID else { return }
@@ -105,6 +111,7 @@ struct Inbox: Sendable {
             }
             progress[waiting.conversation]?.consumed = waiting.seq
         }
+        gone.forgetEdits()
         return nil
     }
 
@@ -113,18 +120,27 @@ struct Inbox: Sendable {
         forgetSomeOfWhatIsGone()
     }
 
-    /// A node does not tell a device of its own changes.
-    mutating func accepted(_ send: OutgoingSend) {
-        guard send.isChange, case .change(let change)? = try? ClientFrame(parsing: send.frame, contentLimit: .max),
-            change.kind == .delete
-        else { return }
-        gone.learn(.delete, of: change.target, in: change.conversation)
+    mutating func hide(_ seqs: [UInt64], in conversation: ConversationID) {
+        for seq in seqs { gone.learn(.hide, of: seq, in: conversation) }
         forgetSomeOfWhatIsGone()
     }
 
-    /// Each waiting message keeps two facts at most, so this leaves room for many more.
+    /// A node does not tell a device of its own changes.
+    mutating func accepted(_ send: OutgoingSend, as answer: AcceptedFrame) {
+        guard send.isChange, case .change(let change)? = try? ClientFrame(parsing: send.frame, contentLimit: .max)
+        else { return }
+        if change.kind == .delete { gone.learn(.delete, of: change.target, in: change.conversation) }
+        if case .edit(let type, let content) = change.kind, !messages.isEmpty {
+            let edit = GoneMessages.Edit(
+                time: answer.sentAt, seq: answer.seq, type: type, content: content, mentions: change.mentions)
+            gone.learn(edit, of: change.target, in: change.conversation)
+        }
+        forgetSomeOfWhatIsGone()
+    }
+
+    /// Each waiting message keeps three facts at most, so this leaves room for many more.
     private mutating func forgetSomeOfWhatIsGone() {
-        if gone.count > 4_096 + 2 * messages.count { gone.keep(for: messages) }
+        if gone.count > 4_096 + 3 * messages.count { gone.keep(for: messages) }
     }
 
     /// Sends an acknowledgement if many messages are consumed, and otherwise sets a timer.

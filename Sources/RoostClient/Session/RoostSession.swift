@@ -16,7 +16,9 @@ public actor RoostSession {
 
     private let began = ContinuousClock.now
     private var machine: ConnectionMachine
-    private var askingWhatWasCleared: Task<Void, Never>?
+    /// The conversations whose waiting messages a node is to be asked about.
+    private var doubted: Set<ConversationID> = []
+    private var askingWhatIsGone: Task<Void, Never>?
     private var connection: SessionConnection?
     private var promises: [MessageID: EventLoopPromise<Accepted>] = [:]
     private var wakeTask: Scheduled<Void>?
@@ -179,8 +181,8 @@ public actor RoostSession {
     /// acknowledges the previous one, so a slow consumer slows the server's deliveries. Ends at `close()`, and throws
     /// if the session cannot continue.
     ///
-    /// A message that is deleted or expires while it waits for the consumer comes without its content. One that the user
-    /// clears or deletes for themselves does not come at all.
+    /// A message that is deleted or expires while it waits for the consumer comes without its content, and one that is
+    /// edited with its new content. One that the user clears or deletes for themselves does not come at all.
     public nonisolated var messages: Messages { Messages(session: self) }
 
     public struct Messages: AsyncSequence, Sendable {
@@ -260,12 +262,12 @@ public actor RoostSession {
                 case .failure(let error): promise.fail(error)
                 }
             case .notify(let notice):
-                if case .connected = notice { askWhatWasCleared() }
+                askWhatIsGone(after: notice)
                 noticeSink.yield(notice)
             case .tell(let frame): presenceSink.yield(UserPresence(user: frame.user, status: frame.status))
             case .finish(let error):
                 end = error.map { .failure($0) } ?? .success(())
-                askingWhatWasCleared?.cancel()
+                askingWhatIsGone?.cancel()
                 noticeSink.finish()
                 presenceSink.finish()
                 wakeConsumer()
@@ -327,17 +329,34 @@ public actor RoostSession {
         }
     }
 
-    /// No frame tells what the user has cleared while there was no connection.
-    private func askWhatWasCleared() {
-        askingWhatWasCleared?.cancel()
-        let waiting = machine.inbox.waitingConversations
-        guard !waiting.isEmpty, let token = token?.token else { return }
-        askingWhatWasCleared = Task {
-            for id in waiting {
-                // A node of version 1.0 does not have this call.
-                guard let settings = try? await client.settings(of: id, token: token), !Task.isCancelled else { return }
-                feed(.cleared(id, settings.clearedTo))
+    /// No frame tells what the user has cleared while there was no connection, or deleted where they block somebody.
+    private func askWhatIsGone(after notice: SessionNotice) {
+        switch notice {
+        case .connected: break
+        case .conversation(let conversation) where conversation.type == "direct": doubted.insert(conversation.id)
+        default: return
+        }
+        guard askingWhatIsGone == nil, !doubted.isEmpty else { return }
+        askingWhatIsGone = Task {
+            while machine.isOpen, let id = doubted.min() {
+                doubted.remove(id)
+                await askWhatIsGone(in: id)
             }
+            askingWhatIsGone = nil
+        }
+    }
+
+    private func askWhatIsGone(in id: ConversationID) async {
+        let cluster = machine.inbox.clusterID
+        var rest = machine.inbox.waitingSeqs(in: id)[...]
+        while !rest.isEmpty, let token = token?.token {
+            let asked = Array(rest.prefix(50))
+            rest = rest.dropFirst(asked.count)
+            // A restored cluster gives these seqs to other messages.
+            guard let there = try? await client.messages(asked, in: id, token: token),
+                cluster == machine.inbox.clusterID
+            else { return }
+            feed(.missing(asked.filter { seq in !there.contains { $0.seq == seq } }, in: id))
         }
     }
 
@@ -346,6 +365,7 @@ public actor RoostSession {
             feed(.dialFailed(.refused(status: 401, body: "", retryAfterSeconds: nil)))
             return
         }
+        doubted = Set(machine.inbox.waitingConversations)
         let target = "/api/ws/\(token.userID)?device_id=\(device)&start=\(machine.start.query)&features=changes,signals"
         // A cluster may allow 2 MiB of content. A message that did not fit would end each session.
         let request = DialRequest(

@@ -23,6 +23,8 @@ export class Device {
   /** By how many milliseconds its clock is ahead. */
   ahead = 0
   isOffline = false
+  /** Holds back the answer to a call of this address until it resolves. */
+  beforeAnswer = _url => {}
 
   /** @param {string[]} nodes @param {string | Device} who a name for a new account, or another device of the user */
   static async of(nodes, who, fields = {}) {
@@ -79,8 +81,10 @@ export class Device {
   }
 
   #world() {
-    const world = { ...environment(), date: () => Date.now() + this.ahead }
-    if (!this.isOffline) return world
+    const date = () => Date.now() + this.ahead
+    const world = { ...environment(), date, drift: () => date() - performance.now() }
+    const held = (url, options) => fetch(url, options).finally(() => this.beforeAnswer(url))
+    if (!this.isOffline) return { ...world, fetch: held }
     const fail = () => { throw new TypeError('no network') }
     return { ...world, fetch: async () => fail(), webSocket: async () => class { constructor() { fail() } } }
   }
