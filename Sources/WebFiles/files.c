@@ -46,6 +46,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/clock.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/clock.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/connection.js"
         };
         return (struct web_file){"Clients/JavaScript/client/connection.js", bytes, sizeof bytes};
@@ -91,6 +97,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/files.js"
         };
         return (struct web_file){"Clients/JavaScript/client/files.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/gaps.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/gaps.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -622,30 +634,6 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Web/chat/settings/account.js"
-        };
-        return (struct web_file){"Web/chat/settings/account.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Web/chat/settings/devices.js"
-        };
-        return (struct web_file){"Web/chat/settings/devices.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Web/chat/settings/privacy.js"
-        };
-        return (struct web_file){"Web/chat/settings/privacy.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Web/chat/settings/profile.js"
-        };
-        return (struct web_file){"Web/chat/settings/profile.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
 #embed "../../Web/chat/shortcuts.js"
         };
         return (struct web_file){"Web/chat/shortcuts.js", bytes, sizeof bytes};
@@ -673,12 +661,6 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/sidebar/hits.js"
         };
         return (struct web_file){"Web/chat/sidebar/hits.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
-#embed "../../Web/chat/sidebar/result-rows.js"
-        };
-        return (struct web_file){"Web/chat/sidebar/result-rows.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

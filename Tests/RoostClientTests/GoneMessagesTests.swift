@@ -40,7 +40,8 @@ import Testing
     }
 
     @Test mutating func thisDeviceEditsIt() throws {
-        let change = ClientChange(id: nil, conversation: MachineHarness.conversation, target: 1, kind: .edit(text: "new"))
+        let change = ClientChange(
+            id: nil, conversation: MachineHarness.conversation, target: 1, kind: .edit(text: "new"))
         harness.feed(.send(try OutgoingSend(change, id: MachineHarness.id(3))))
         var answer = MachineHarness.accepted(3)
         answer.sentAt = 1_001_000_000

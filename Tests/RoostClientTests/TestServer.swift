@@ -166,7 +166,8 @@ private final class CallHandler: ChannelInboundHandler, RemovableChannelHandler 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if case .head(let head) = unwrapInboundIn(data) { calls.yield(head.uri) }
         guard case .end = unwrapInboundIn(data) else { return }
-        let head = HTTPResponseHead(version: .http1_1, status: status, headers: ["content-length": "\(body.readableBytes)"])
+        let head = HTTPResponseHead(
+            version: .http1_1, status: status, headers: ["content-length": "\(body.readableBytes)"])
         context.write(wrapOutboundOut(.head(head)), promise: nil)
         context.write(wrapOutboundOut(.body(.byteBuffer(body))), promise: nil)
         context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)

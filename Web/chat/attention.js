@@ -29,6 +29,8 @@ roost.on('message', (message, conversation) => {
   if (!watching) notifications.show(`${message.sender.name}${where}`, words, message).then(closeOutdated)
 })
 
+roost.on('edited', edited => notifications.close((id, seq) => id === edited.conversationId && seq === edited.seq))
+
 function announce(text) {
   const announcer = document.getElementById('announcer')
   announcer.textContent = text

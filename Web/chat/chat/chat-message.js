@@ -1,6 +1,7 @@
 import '../attachments/message-file.js'
 import { arrange, copy, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
+import { roost } from '../roost.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
 import { summary } from '../text/summary.js'
@@ -32,7 +33,7 @@ export class ChatMessage extends HTMLElement {
     const joined = !newDay && !unread && goesOn(before, message)
     const introduced = group && !message.mine && !joined
     this.#parts.day.hidden = !newDay
-    if (newDay) write(this.#parts.day, day(message.sentAt))
+    if (newDay) write(this.#parts.day, day(message.sentAt, roost.now()))
     this.#parts.unread.hidden = !unread
     this.classList.toggle('mine', message.mine)
     this.classList.toggle('group', group)

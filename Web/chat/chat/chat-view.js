@@ -121,12 +121,12 @@ async function loadToUnread(chat) {
   if (hasEarlierUnread(chat)) await chat.jumpTo(chat.conversation.readSeq)
 }
 
-function statusOf({ type, typing, peer, memberCount }) {
+function statusOf({ type, typing, peer, role, memberCount }) {
   if (typing.length) return type === 'direct' ? 'typing…' : `${names(typing)} typing…`
   if (type === 'self') return 'Notes to yourself'
-  if (type !== 'direct') return howMany(memberCount)
+  if (type !== 'direct') return role ? howMany(memberCount) : ''
   if (peer?.online) return 'online'
-  return peer?.lastSeen ? lastSeen(peer.lastSeen) : ''
+  return peer?.lastSeen ? lastSeen(peer.lastSeen, roost.now()) : ''
 }
 
 customElements.define('chat-view', ChatView)

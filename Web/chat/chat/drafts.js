@@ -14,6 +14,17 @@ const MAX_STORED_BYTES = 100e6
 const store = indexedDBStore(own('roost-drafts'))
 const NO_EXTRAS = { replyTo: null, files: [], asFiles: false }
 const extras = new Map()
+const otherTabs = new BroadcastChannel(KEY)
+
+/** Calls the listener with the conversation whose draft another tab has changed, or sent. */
+export function followDrafts(listener) {
+  addEventListener('storage', ({ key }) => key?.startsWith(KEY) && listener(key.slice(KEY.length)))
+  otherTabs.onmessage = ({ data: [id, kept] }) => {
+    extras.delete(id)
+    if (kept) extras.set(id, kept)
+    listener(id)
+  }
+}
 
 export async function loadDrafts() {
   for (const [id, stored] of await store.read('drafts', '', '~').catch(() => [])) {
@@ -42,6 +53,7 @@ function keepExtras(id, kept) {
   const isEmpty = !kept.replyTo && !kept.files.length
   if (!extras.delete(id) && isEmpty) return
   if (!isEmpty) extras.set(id, kept)
+  otherTabs.postMessage([id, !isEmpty && kept])
   const files = kept.files.filter(({ size }) => size <= MAX_STORED_BYTES)
   store.write([['drafts', id, isEmpty ? null : { ...kept, files }]]).catch(() => {})
   if (extras.size > MAX_EXTRAS) keepExtras(extras.keys().next().value, NO_EXTRAS)

@@ -5,7 +5,7 @@ import { attempt } from '../errors.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
 import { lifetime } from '../text/summary.js'
-import { addToDraft, draftOf, dropDraft, keepDraft } from './drafts.js'
+import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
 import { MentionList } from './mention-list.js'
 import { edit, learnPeople, peopleIn, send } from './outgoing.js'
 import { placeholderOf } from './unstarted-chat.js'
@@ -36,6 +36,7 @@ export class MessageComposer extends HTMLElement {
       this.#grow()
       this.focus()
     })
+    followDrafts(id => id === this.#chat?.id && this.restore())
   }
 
   /** A chat, or null for none. */

@@ -49,7 +49,7 @@ function showPerson(chat) {
 }
 
 function onePerson(person) {
-  const seen = person.online ? 'online' : person.lastSeen ? lastSeen(person.lastSeen) : ''
+  const seen = person.online ? 'online' : person.lastSeen ? lastSeen(person.lastSeen, roost.now()) : ''
   return element('ul', {}, personRow(person, [`@${person.username}`, seen].filter(Boolean).join(' · ')))
 }
 

@@ -1,6 +1,7 @@
 import { copy, element, parts, write } from '../dom.js'
 import { lastWords, names } from '../text/summary.js'
 import { brief } from '../text/time.js'
+import { roost } from '../roost.js'
 import { addressOf } from '../route.js'
 
 /** One conversation in the list: who, what was said last, and what is unread. */
@@ -18,7 +19,7 @@ export class ConversationRow extends HTMLElement {
     this.link.href = addressOf(conversation.id)
     avatar.show(conversation)
     write(title, conversation.title)
-    write(time, brief(conversation.activeAt))
+    write(time, brief(conversation.activeAt, roost.now()))
     writeLine(last, conversation.typing.length ? { words: [typing(conversation)] } : lastWords(conversation))
     last.classList.toggle('typing', conversation.typing.length > 0)
     timer.toggleAttribute('hidden', !conversation.ttl)

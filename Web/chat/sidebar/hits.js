@@ -8,7 +8,10 @@ const LARGEST_PAGE = 50
 const MAX_HITS = 1000
 const EXPIRY_CHECK_MS = 1000
 
-/** The messages that a search has found, page by page. What is deleted, cleared or expires meanwhile goes. */
+/**
+ * The messages that a search has found, page by page. What is deleted, cleared or expires meanwhile goes, and what is
+ * edited keeps its place with its new words.
+ */
 export class Hits {
   isAnswered = false
   /** @type {unknown} Why the last request has failed. */
@@ -23,10 +26,13 @@ export class Hits {
   #wantsMore = false
   #isClosed = false
   #timer = setInterval(() => this.#prune(), EXPIRY_CHECK_MS)
-  #stop = roost.on('gone', gone => {
-    this.#gone.push(gone)
-    this.#prune()
-  })
+  #stops = [
+    roost.on('gone', gone => {
+      this.#gone.push(gone)
+      this.#prune()
+    }),
+    roost.on('edited', edited => this.#edit(edited)),
+  ]
   #text
   #conversationId
   #changed
@@ -55,7 +61,16 @@ export class Hits {
   close() {
     this.#isClosed = true
     clearInterval(this.#timer)
-    this.#stop()
+    for (const stop of this.#stops) stop()
+  }
+
+  /** @param {import('/client.js').Edited} edited */
+  #edit(edited) {
+    const index = this.#found.findIndex(({ conversationId, seq, editedAt }) =>
+      conversationId === edited.conversationId && seq === edited.seq && (editedAt ?? 0) < edited.editedAt)
+    if (index < 0) return
+    this.#found[index] = { ...this.#found[index], ...edited, excerpt: undefined }
+    this.#changed()
   }
 
   #prune() {

@@ -1,11 +1,14 @@
 import { arrowKeys } from '../arrow-keys.js'
-import { element, write } from '../dom.js'
+import { addressFor } from '../chat/unstarted-chat.js'
+import { arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { roost } from '../roost.js'
 import { go } from '../route.js'
 import { searchable } from '../text/names.js'
+import { lastWords, nearMatch, speaker, summary } from '../text/summary.js'
+import { brief } from '../text/time.js'
+import { writeLine } from './conversation-row.js'
 import { Hits } from './hits.js'
-import { chatRow, messageRow, personRow, section } from './result-rows.js'
 
 const PAUSE_MS = 200
 
@@ -33,7 +36,10 @@ export class SearchResults extends HTMLElement {
       this.#timer = setTimeout(() => this.#search(), PAUSE_MS)
     })
     for (const place of [this.#field, this]) place.addEventListener('keydown', event => this.#key(event))
-    this.addEventListener('click', ({ target }) => target.closest('.result') && this.close())
+    // The messages stay, since the first one opened is often not the one that was wanted.
+    for (const { root } of [this.#sections.chats, this.#sections.people]) {
+      root.addEventListener('click', ({ target }) => target.closest('.result') && this.close())
+    }
     this.#more.addEventListener('click', () => this.#hits.loadMore())
     roost.conversations().on('change', () => this.#text && this.#draw())
   }
@@ -113,6 +119,49 @@ function remark({ problem, isFull, hasMore }, isEmpty) {
   if (problem && (isEmpty || problem.retryable)) return explain(problem)
   if (isFull) return 'There are more. Add a word to find older ones.'
   return isEmpty && !hasMore ? 'Nothing found.' : ''
+}
+
+/** A heading with what was found; nothing where there is nothing. `describe` says what stands in a row. */
+function section(title, describe) {
+  const list = element('ul')
+  const root = element('section', { hidden: true }, element('h2', {}, title), list)
+  const show = items => {
+    root.hidden = !items.length
+    arrange(list, items, emptyRow, (row, item) => fill(row.firstChild, describe(item)))
+  }
+  return { root, show }
+}
+
+const chatRow = chat => ({ who: chat, ...lastWords(chat), open: () => go(chat.id) })
+
+const personRow = person => ({
+  who: person,
+  words: [person.id === roost.me.id ? 'You: notes to yourself' : `@${person.username}`],
+  open: () => go(addressFor(person)),
+})
+
+function messageRow(message) {
+  const chat = roost.conversations().get(message.conversationId)
+  return {
+    who: chat ?? message.sender,
+    by: speaker(chat?.type, message),
+    words: nearMatch(message.excerpt ?? [summary(message)]),
+    time: brief(message.sentAt, roost.now()),
+    open: () => document.querySelector('chat-view').jumpTo(message.conversationId, message.seq),
+  }
+}
+
+const emptyRow = () => element('li', {}, element('button', { type: 'button', className: 'result' },
+  element('user-avatar'), element('strong', { className: 'clip', dir: 'auto' }), element('time'),
+  element('span', { className: 'clip', dir: 'auto' })))
+
+function fill(button, { who, by, words, time = '', open }) {
+  const [avatar, title, when, detail] = button.children
+  button.onclick = open
+  avatar.show(who)
+  write(title, who.title ?? who.name)
+  write(when, time)
+  writeLine(detail, { by, words })
 }
 
 customElements.define('search-results', SearchResults)

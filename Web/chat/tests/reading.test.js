@@ -81,6 +81,34 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await scene.settle()
     const { seqs, unread } = await page.run(inView)
     assert.deepEqual([seqs.includes(sent[39].seq), unread], [true, 45])
+    await page.type('#search', Key.Escape)
+  })
+
+  test('search results stay when one is opened, and follow an edit', async () => {
+    const chat = await scene.group('Berries')
+    const [first] = [await chat.send('medlar secret'), await chat.send('medlar jam')]
+    while ((await ann.search('medlar')).length < 2);
+    await page.type('#search', 'medlar')
+    await page.click('.result', 'medlar jam')
+    await page.see('chat-message:focus', 'medlar jam')
+    await page.see('.result', 'medlar secret')
+    await chat.edit(first, 'medlar pie')
+    await page.seeNo('medlar secret')
+    await page.click('.result', 'medlar pie')
+    await page.see('chat-message:focus', 'medlar pie')
+    await page.type('#search', Key.Escape)
+  })
+
+  test('days are named by the time of the cluster', async () => {
+    await page.run(async () => {
+      const tomorrow = new Date().setHours(36)
+      ;(await import('/roost.js')).roost.now = () => tomorrow
+    })
+    const chat = await scene.openGroup('Calendar')
+    await chat.send('what day is it?')
+    await page.see('chat-message [data-part=day]', 'Yesterday')
+    await page.see('conversation-row:has([aria-current=page]) time', 'Yesterday')
+    await page.run(async () => { delete (await import('/roost.js')).roost.now })
   })
 
   test('each line has its own direction, and a block of code has no line for its language', async () => {
@@ -157,6 +185,10 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     const oops = await chat.send('oops')
     await shows('oops')
     await chat.delete(oops)
+    await shows()
+    const typo = await chat.send('typo')
+    await shows('typo')
+    await chat.edit(typo, 'fixed')
     await shows()
     await chat.send({ text: 'the code is 1234', ttl: 3600 })
     await shows('Disappearing message')

@@ -47,6 +47,21 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     assert.equal(String(await bytesOf(attachments[0])), 'milk')
   })
 
+  test('a draft that is sent in one tab goes from the other', async () => {
+    const chat = await scene.openGroup('Tabs')
+    await chat.send('who has the keys?')
+    await scene.press('who has the keys', 'Reply')
+    await page.type('textarea', 'I do')
+    await scene.drop('keys.txt', 'text/plain', Buffer.from('keys'))
+    await page.inAnotherTab(async () => {
+      await page.visit(`${scene.cluster.urls[0]}/#${chat.id}`)
+      await page.see('file-tray', 'keys.txt')
+      assert.equal((await scene.say(chat, '')).text, 'I do')
+    })
+    await page.until(() => !document.querySelector('textarea').value)
+    await page.see('message-composer:has(file-tray[hidden]):has(.about[hidden])')
+  })
+
   test('a photo is sent upright, smaller and without its place, unless it is sent as a file', async () => {
     const chat = await scene.openGroup('Photos')
     const plain = await page.run(paint, 'image/jpeg', 3000, 1500).then(data => Buffer.from(data, 'base64'))

@@ -7,7 +7,7 @@ const yearFormat = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'lo
 const shortFormat = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'numeric', year: '2-digit' })
 const exactFormat = new Intl.DateTimeFormat(undefined, { dateStyle: 'full', timeStyle: 'medium' })
 
-/** How many midnights lie between a time and now. */
+/** How many midnights lie between a time and now. Here `now` is always the cluster's time, as all other times are. */
 const daysAgo = (time, now) => Math.round((midnight(now) - midnight(time)) / DAY)
 
 const midnight = time => new Date(time).setHours(0, 0, 0, 0)
@@ -19,7 +19,7 @@ export const exact = time => exactFormat.format(time)
 export const sameDay = (one, other) => daysAgo(one, other) === 0
 
 /** "Today", "Yesterday", "Friday", "3 March", "3 March 2024". */
-export function day(time, now = Date.now()) {
+export function day(time, now) {
   const days = daysAgo(time, now)
   if (days === 0) return 'Today'
   if (days === 1) return 'Yesterday'
@@ -29,14 +29,14 @@ export function day(time, now = Date.now()) {
 }
 
 /** For lists, where there is little room: the time, the weekday or the date. */
-export function brief(time, now = Date.now()) {
+export function brief(time, now) {
   const days = daysAgo(time, now)
   if (days === 0) return clock(time)
   return days > 0 && days < 7 ? day(time, now) : shortFormat.format(time)
 }
 
 /** When somebody was there last. */
-export function lastSeen(time, now = Date.now()) {
+export function lastSeen(time, now) {
   const minutes = Math.floor((now - time) / 60_000)
   if (minutes < 1) return 'last seen just now'
   if (minutes < 60) return `last seen ${minutes} min ago`
