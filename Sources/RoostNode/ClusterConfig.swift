@@ -178,47 +178,6 @@ package struct ClusterConfig: Sendable, Equatable {
         package init() {}
     }
 
-    package struct Files: Sendable, Equatable {
-        /// 0 turns uploads off.
-        package var maxFileBytes = 104_857_600
-        /// In the whole cluster; 0: no limit.
-        package var bytesPerDayUser = 1_073_741_824
-        /// All file traffic of one node.
-        package var bytesPerSecond = 33_554_432
-        /// What files leave free on a node's disk, for the log.
-        package var minFreeBytes = 536_870_912
-        /// A file that was never sent is removed after so long.
-        package var unusedSeconds = 86_400
-        /// The pause between two looks at all files.
-        package var sweepSeconds = 900
-        /// Nil: files are kept on the nodes' disks.
-        package var s3: S3?
-        package init() {}
-    }
-
-    package struct S3: Sendable, Equatable {
-        package var endpoint: String
-        package var bucket: String
-        package var prefix: String
-        package var region: String
-        package var accessKey: String
-        package var secretKey: String
-        /// Comes with temporary keys.
-        package var sessionToken: String?
-        /// Whether requests name the bucket in the host instead of the path.
-        package var bucketInHost = false
-        package init(
-            endpoint: String, bucket: String, prefix: String, region: String, accessKey: String, secretKey: String
-        ) {
-            self.endpoint = endpoint
-            self.bucket = bucket
-            self.prefix = prefix
-            self.region = region
-            self.accessKey = accessKey
-            self.secretKey = secretKey
-        }
-    }
-
     package struct Durability: Sendable, Equatable {
         /// Under load a batch may gather this long before it is synced.
         package var gatherMicroseconds = 0
@@ -248,15 +207,10 @@ package struct ClusterConfig: Sendable, Equatable {
     package var timing: Timing
     package var security: Security
     package var auth = AuthConfig()
-    package var files = Files()
     package var durability: Durability
-    package var hooks: [HookConfig] = []
-    package var beforeSend: BeforeSendConfig?
-    /// Nanoseconds that the application has to judge a send, beyond the time of its call. Nil if it judges none.
-    var judgingTime: UInt64? { beforeSend.map { UInt64($0.timeoutMilliseconds) * 1_000_000 } }
+    package var features = FeatureSettings()
     /// Whether messages can be searched: every node then keeps an index of those it has.
     package var searches = true
-    package var push = PushConfig()
     /// What the operator should know about the file, such as keys that have no effect.
     package var warnings: [String] = []
     /// For simulations; nothing reads it from a file.

@@ -37,7 +37,7 @@ package final class NodeContext: Sendable {
         self.clock = clock
         self.transport = transport
         self.storage = storage
-        judgingTime = configuration.judgingTime
+        judgingTime = configuration.features.judgingTime
         self.logger = logger
         self.userID = userID
         self.secretBytes = secretBytes

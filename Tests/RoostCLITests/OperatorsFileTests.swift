@@ -56,10 +56,10 @@ import Testing
             "files": {"s3": {"endpoint": "https://s3.example", "bucket": "b", "access_key": "${A}", "secret_key": "${B}"}}
             """, ["TOKEN": Self.token, "HOST": "shop.example", "LONG": long, "A": #"a"\b"#, "B": "${A}"])
         #expect(config.security.adminToken == Self.token && config.security.adminTokens.map(\.token) == [Self.token])
-        #expect(config.hooks.first?.endpoint.url == "https://shop.example/hook")
+        #expect(config.features.hooks.first?.endpoint.url == "https://shop.example/hook")
         #expect(config.auth.issuers.first?.keys == .secrets([long]))
         // What a variable holds is neither JSON nor another reference.
-        #expect(config.files.s3?.accessKey == #"a"\b"# && config.files.s3?.secretKey == "${A}")
+        #expect(config.features.files.s3?.accessKey == #"a"\b"# && config.features.files.s3?.secretKey == "${A}")
     }
 
     @Test func aFilesPlaceMayComeFromAVariable() throws {

@@ -3,7 +3,7 @@ import RoostServer
 import Testing
 
 @Suite struct S3SettingsTests {
-    private func parse(_ members: String) throws -> ClusterConfig.S3 {
+    private func parse(_ members: String) throws -> S3Config {
         let nodes = (1...3).map { ConfigFileTests.node($0) }.joined(separator: ",")
         let text = ConfigFileTests.file(nodes, #","files":{"s3":{"bucket":"chat"\#(members)}}"#)
         return try #require(ConfigFile.parse(Array(text.utf8), name: "cluster.json", directory: "/etc/roost").files.s3)

@@ -10,7 +10,7 @@ import Testing
 /// Where the keys for S3 come from, and how they are renewed.
 @Suite final class AWSKeyTests: Sendable {
     private let home = NSTemporaryDirectory() + "roost-keys-\(UUID())"
-    private let settings = ClusterConfig.S3(
+    private let settings = S3Config(
         endpoint: "https://s3.example", bucket: "chat", prefix: "", region: "", accessKey: "", secretKey: "")
 
     init() throws { try FileManager.default.createDirectory(atPath: home + "/.aws", withIntermediateDirectories: true) }

@@ -17,7 +17,7 @@ import Testing
 
     /// The example "GET Object" in Amazon's description of Signature Version 4.
     @Test func signsAsAmazonDoes() async throws {
-        var settings = ClusterConfig.S3(
+        var settings = S3Config(
             endpoint: "https://s3.amazonaws.com", bucket: "examplebucket", prefix: "", region: "",
             accessKey: "AKIAIOSFODNN7EXAMPLE", secretKey: "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY")
         settings.bucketInHost = true

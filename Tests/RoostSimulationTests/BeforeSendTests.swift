@@ -65,7 +65,7 @@ import Testing
             return world.propose(.send(command))
         }
         let first = try send("darn", id: 1)
-        #expect(try send("spam", id: 2) == .rejected(.rejectedByHook))
+        #expect(try send("spam", id: 2) == .rejected(.screenedOut))
         world.cluster.features.webhooks.answer = { _ in
             Issue.record("the hook is asked")
             return nil

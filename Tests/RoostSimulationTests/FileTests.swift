@@ -82,7 +82,7 @@ import Testing
         }
         let group = try world.conversation(.group, "ada", "bob")
         let (cat, other) = (try world.upload(by: "ada"), try world.upload(by: "ada", preview: nil))
-        #expect(try world.send(cat, to: group, by: "ada") == .rejected(.rejectedByHook))
+        #expect(try world.send(cat, to: group, by: "ada") == .rejected(.screenedOut))
         try world.send(other, to: group, by: "ada")
         #expect(try world.readers(of: cat) == ["ada"])
         #expect(try world.read(FilesRead(among: [cat])).get().first?.uses == [])

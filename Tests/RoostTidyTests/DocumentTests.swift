@@ -22,7 +22,9 @@ import Testing
     @Test func knobsHaveTheirRow() throws {
         let knobs = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostServer/") }
             .map { try SourceTree.text($0.path) }.filter { $0.contains("[ConfigKnob<") }.joined()
-        let config = try SourceTree.text("Sources/RoostNode/ClusterConfig.swift")
+        let config = try ["ClusterConfig", "Files/FileConfig"].map {
+            try SourceTree.text("Sources/RoostNode/\($0).swift")
+        }.joined()
         let document = try SourceTree.text("docs/configuration.md")
         let found = knobs.matches(of: /\.init\("(\w+)", \\\.(\w+), ([\d_]+)\.\.\.([\d_]+)\)/)
         #expect(found.count > 20)

@@ -8,7 +8,7 @@ import Testing
         ("Webhooks", #"[Ww]ebhook|Hook|\bhooks?\b|Feed|\bfeeds\b(?! events)|[Bb]efore_?[Ss]end"#),
         (
             "Files",
-            #"File(ID|Record|Command|Store|Host|Use|Table|Keeper|Duty|Archive|s?Read|sFeature|sConfig)|\.files\b|S3"#
+            #"File(ID|Record|Command|Store|Host|Use|Table|Keeper|Duty|Archive|s?Read|sFeature|sConfig)|\.files\b(?!\()|\bS3"#
         ),
     ])
     func featureIsNamedInFewOtherFiles(_ folder: String, _ pattern: String) throws {

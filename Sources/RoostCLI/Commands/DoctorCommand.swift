@@ -43,7 +43,7 @@ struct DoctorCommand: AsyncParsableCommand {
             let openFiles = checks.openFiles(running: metrics?["process_max_fds"]?.intValue)
             sections.append((node.id.name, checks.disk() + [openFiles] + checks.certificates()))
         }
-        if let s3 = file.files.s3 { sections.append(("files", [Finding(await BucketCheck.run(s3))])) }
+        if let s3 = file.features.files.s3 { sections.append(("files", [Finding(await BucketCheck.run(s3))])) }
         sections.append(("cluster \(file.cluster)", cluster))
 
         let texts = sections.map { title, findings in ([title] + findings.map(\.lines)).joined(separator: "\n") }

@@ -31,8 +31,8 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case outdated = 17
     /// The user has the other one blocked.
     case blocked = 18
-    /// The application's `before_send` hook said no.
-    case rejectedByHook = 96
+    /// The application has looked at the message and said no.
+    case screenedOut = 96
     case unknownFile = 112
 
     /// The refusal for a conversation that does not exist. Anybody can compute the id of a direct conversation, so
@@ -49,7 +49,7 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
         case .notMember: (.notMember, "you are not a member of this conversation")
         case .notAllowed: (.notMember, "only the owner and admins may post in a channel")
         case .idReused: (.idReused, "id: this id was already used for another message")
-        case .rejectedByHook: (.rejected, "the message was rejected")
+        case .screenedOut: (.rejected, "the message was rejected")
         case .conflict, .invalid, .outdated: (.invalidField, "the frame contradicts itself")
         case .limitExceeded: (.invalidField, "a limit is reached: too many conversations, members or uses of a file")
         case .blocked: (.notAllowed, "you have blocked this user")

@@ -35,3 +35,13 @@ struct NodeFeatures {
         ]
     }
 }
+
+/// The features' sections of `cluster.json`.
+package struct FeatureSettings: Sendable, Equatable {
+    package var push = PushConfig()
+    package var files = FileConfig()
+    package var hooks: [HookConfig] = []
+    package var beforeSend: BeforeSendConfig?
+    /// Nanoseconds that the application has to judge a send, beyond the time of its call. Nil if it judges none.
+    var judgingTime: UInt64? { beforeSend.map { UInt64($0.timeoutMilliseconds) * 1_000_000 } }
+}

@@ -39,7 +39,7 @@ final class FileKeeper: NodeFeature {
     func hasHandedOver(ring version: UInt64) -> Bool { host?.hasHandedOver(ring: version) ?? true }
 
     func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] {
-        let settings = configuration.files
+        let settings = configuration.features.files
         return [Assignment(FileDuty(unusedSeconds: settings.unusedSeconds, sweepSeconds: settings.sweepSeconds))]
     }
 

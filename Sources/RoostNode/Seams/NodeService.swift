@@ -147,6 +147,11 @@ package enum TokenVerdict: Sendable {
         /// UNIX seconds.
         package var issued: Double
         package var expires: Double
+        package init(stamp: TokenStamp, issued: Double, expires: Double) {
+            self.stamp = stamp
+            self.issued = issued
+            self.expires = expires
+        }
     }
     /// Signed by the cluster, for this user and no other device, not expired.
     case holds(Token)

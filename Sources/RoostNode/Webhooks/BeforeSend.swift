@@ -56,7 +56,7 @@ enum BeforeSend: Sendable {
     func verdict(on send: SendCommand) -> Screening.Verdict {
         switch self {
         case .accept: return .accept(send)
-        case .reject(let detail): return .reject(.rejectedByHook, detail: detail)
+        case .reject(let detail): return .reject(.screenedOut, detail: detail)
         case .replace(let content):
             // The client does not know the new content, so a repeated send is still compared with the old.
             var replaced = send

@@ -30,7 +30,7 @@ final class WebhookPoster: NodeFeature {
 
     init(_ parts: FeatureParts) {
         (life, self.parts) = (parts.life, parts)
-        hooks = parts.life.context.configuration.hooks.filter(\.followsLog)
+        hooks = parts.life.context.configuration.features.hooks.filter(\.followsLog)
     }
 
     static func of(_ node: isolated Node) -> WebhookPoster { node.features.webhooks }
@@ -99,7 +99,9 @@ final class WebhookPoster: NodeFeature {
     // MARK: before_send
 
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
-        guard case .judge(let preview) = stage, let hook = configuration.beforeSend else { return done(.accept(send)) }
+        guard case .judge(let preview) = stage, let hook = configuration.features.beforeSend else {
+            return done(.accept(send))
+        }
         guard let sender else { return done(.settled(.rejected(.unavailable))) }
         guard screenings.take(1, for: send.sender) else { return done(.settled(.rejected(.rateLimited))) }
         // Not made from the message's id: a client could reuse that to get a cached answer for other content.
@@ -144,7 +146,7 @@ final class WebhookPoster: NodeFeature {
             }
             return MetricsView.Family(name: name, help: help, kind: kind, samples: samples)
         }
-        let outcomes = configuration.beforeSend == nil ? [] : ["accept", "reject", "replace", "failure"]
+        let outcomes = configuration.features.beforeSend == nil ? [] : ["accept", "reject", "replace", "failure"]
         let families = [
             perHook("roost_hook_events_total", .counter, "Events delivered.") { counts, _ in counts.events },
             perHook("roost_hook_failures_total", .counter, "Requests that failed.") { counts, _ in counts.failures },

@@ -8,7 +8,7 @@ extension ServerFeature {
 
 /// The section `files`.
 private enum FileKeys {
-    private static var knobs: [ConfigKnob<ClusterConfig.Files>] {
+    private static var knobs: [ConfigKnob<FileConfig>] {
         [
             .init("max_file_bytes", \.maxFileBytes, 0...4_294_967_296),
             .init("bytes_per_day_user", \.bytesPerDayUser, 0...1_099_511_627_776),
@@ -20,19 +20,19 @@ private enum FileKeys {
     }
 
     static func read(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
-        config.files = try root.confidential("files", files) ?? config.files
+        config.features.files = try root.confidential("files", files) ?? config.features.files
     }
 
-    private static func files(_ value: ConfigValue) throws(ConfigError) -> ClusterConfig.Files {
+    private static func files(_ value: ConfigValue) throws(ConfigError) -> FileConfig {
         let section = try value.section()
-        var files = ClusterConfig.Files()
+        var files = FileConfig()
         files.s3 = try section.take("s3").map(s3)
         try section.finish(reading: knobs, into: &files)
         return files
     }
 
     /// What it leaves out is empty here, and comes from the node's environment.
-    private static func s3(_ value: ConfigValue) throws(ConfigError) -> ClusterConfig.S3 {
+    private static func s3(_ value: ConfigValue) throws(ConfigError) -> S3Config {
         let section = try value.section()
         let endpoint = try section.take("endpoint")?.string(S3Address.endpointRule) { S3Address.parts(of: $0) != nil }
         let bucket = try section.require("bucket").string("must consist of letters, digits, '.', '_' and '-'") {
@@ -42,7 +42,7 @@ private enum FileKeys {
         let prefix = try section.take("prefix")?.string(rule) {
             !$0.hasPrefix("/") && $0.split(separator: "/").allSatisfy { PercentEncoding.encode(String($0)) == $0 }
         }
-        var settings = ClusterConfig.S3(
+        var settings = S3Config(
             endpoint: endpoint ?? "", bucket: bucket, prefix: prefix ?? "",
             region: try section.take("region")?.string() ?? "", accessKey: "", secretKey: "")
         settings.bucketInHost = try section.take("bucket_in_host")?.bool() ?? false
@@ -52,7 +52,7 @@ private enum FileKeys {
         return settings
     }
 
-    private static func readKeys(_ section: ConfigSection, into settings: inout ClusterConfig.S3) throws(ConfigError) {
+    private static func readKeys(_ section: ConfigSection, into settings: inout S3Config) throws(ConfigError) {
         let id = try section.take("access_key")?.string(isSecret: true)
         let secret = try section.take("secret_key")?.string(isSecret: true)
         let token = try section.take("session_token")?.string(isSecret: true)

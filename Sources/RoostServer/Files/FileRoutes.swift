@@ -24,7 +24,7 @@ struct FileRoutes: FeaturePart {
         let attachment = try Attachment(
             file: file, name: name, type: body.required("type"), size: body.required("size"),
             width: body.optional("width"), height: body.optional("height"), preview: body.optional("preview"))
-        let settings = node.configuration.files
+        let settings = node.configuration.features.files
         guard settings.maxFileBytes > 0 else { throw Problem.forbidden("uploads are turned off on this server") }
         let allowance = settings.bytesPerDayUser
         try attachment.check(maxSize: allowance > 0 ? min(settings.maxFileBytes, allowance) : settings.maxFileBytes)

@@ -66,7 +66,7 @@ extension FileStore {
             logger.warning(
                 "\(failures.count) files are not where they belong; trying again", metadata: ["first": "\(first)"])
         }
-        let (now, interval) = (node.now(), UInt64(node.configuration.files.sweepSeconds) * 1_000_000_000)
+        let (now, interval) = (node.now(), UInt64(node.configuration.features.files.sweepSeconds) * 1_000_000_000)
         state.withLockedValue { state in
             for survey in surveys {
                 let isDone = !undone.contains(survey.partition)

@@ -42,7 +42,7 @@ final class FileStore: Sendable {
     private let core: any EventLoop
 
     init(node: any NodeService, dataDirectory: String, core: any EventLoop, bucket: S3Bucket? = nil, logger: Logger) {
-        let settings = node.configuration.files
+        let settings = node.configuration.features.files
         self.node = node
         self.core = core
         self.logger = logger
@@ -57,7 +57,7 @@ final class FileStore: Sendable {
     convenience init(_ services: Services) throws(NodeRunError) {
         let node = services.node
         var bucket: S3Bucket?
-        if let settings = node.configuration.files.s3 {
+        if let settings = node.configuration.features.files.s3 {
             let environment = ProcessInfo.processInfo.environment
             do { bucket = try S3Bucket(settings, environment: environment, now: { node.wall() }) } catch {
                 throw NodeRunError(.configuration, "files.s3: \(error)")

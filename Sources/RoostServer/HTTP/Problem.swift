@@ -91,7 +91,7 @@ extension Problem {
         case .notAllowed:
             self.init(.forbidden, "not_allowed", "the member's role in the conversation does not allow this")
         case .idReused: self.init(.conflict, "id_reused", "the id is already used for something else")
-        case .rejectedByHook: self.init(.forbidden, "rejected", "the before_send hook did not accept the message")
+        case .screenedOut: self = .screenedOut
         case .conflict: self.init(.conflict, "conflict", "the name or id is already used with other parameters")
         case .limitExceeded: self = .limitExceeded("a limit of this cluster would be exceeded")
         case .invalid: self.init(.badRequest, "invalid_field", "the parameters contradict each other")

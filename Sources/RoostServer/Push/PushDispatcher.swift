@@ -7,7 +7,7 @@ internal import RoostNode
 internal import RoostProtocol
 internal import Synchronization
 
-/// Adds names and badges to the pushes that a node has decided on, and hands them to Web Push or the webhook.
+/// Adds names and badges to the pushes that a node has decided on, and hands them to their providers.
 struct PushDispatcher: FeaturePart {
     typealias Done = @Sendable (Push, Push.Outcome) -> Void
 
@@ -16,18 +16,15 @@ struct PushDispatcher: FeaturePart {
     private static let badgesARead = 128
 
     let services: Services
-    private let webhooks: SignedWebhookSender
-    private let webPush: WebPushClient
-    private let warnings: Warnings
+    private let providers: [PushSubscription.Provider: any PushProvider]
     private let task = NIOLockedValueBox<Task<Void, Never>?>(nil)
 
     init(services: Services) {
         let warnings = Warnings(services.logger)
         self.services = services
-        // An answer may list every token of its call.
-        webhooks = SignedWebhookSender(outbound: services.outbound, core: services.core, maxContent: 1 << 20)
-        self.warnings = warnings
-        webPush = WebPushClient(services.node.configuration.push, outbound: services.outbound) { warnings.add($0) }
+        providers = PushSubscription.Provider.allCases.reduce(into: [:]) {
+            $0[$1] = $1.sender.init(services, warn: warnings.add)
+        }
     }
 
     func start(at node: Node) async {
@@ -58,13 +55,8 @@ struct PushDispatcher: FeaturePart {
     private func send(_ pushes: [Push], key: ByteBuffer, _ done: @escaping Done) async {
         let payloads = await node.within(milliseconds: Self.lookupMilliseconds) { await lookUp(pushes) }
         await withDiscardingTaskGroup { group in
-            for push in pushes where push.subscription.provider == .webpush {
-                group.addTask {
-                    done(push, await webPush.send(push, payload: payloads.webPush(push), key: key, now: node.wall()))
-                }
-            }
-            for call in PushWebhook.calls(for: pushes.filter { $0.subscription.provider == .webhook }) {
-                group.addTask { for (push, outcome) in await post(call, payloads) { done(push, outcome) } }
+            for (kind, pushes) in Dictionary(grouping: pushes, by: \.subscription.provider) {
+                group.addTask { await providers[kind]?.send(pushes, payloads, key: key, done) }
             }
         }
     }
@@ -85,21 +77,6 @@ struct PushDispatcher: FeaturePart {
         return payloads
     }
 
-    private func post(_ call: PushWebhook, _ payloads: PushPayloads) async -> [(Push, Push.Outcome)] {
-        guard let hook = node.configuration.hooks.first(where: { $0.wants(call.subject.type) }) else {
-            if call.subject.message != nil { warnings.add(PushRoutes.noHook) }
-            return call.users.joined().map { ($0, .dropped) }
-        }
-        let now = node.wall()
-        switch await webhooks.send(call.request(to: hook, payloads, now: now), at: Int(now / 1_000_000)) {
-        case .success(let response):
-            if !response.isSuccess { warnings.add("hook \(hook.name) answered \(response.status)") }
-            return call.outcomes(response)
-        case .failure(let failure):
-            warnings.add("hook \(hook.name): \(failure.reason)")
-            return call.outcomes(nil)
-        }
-    }
 }
 
 /// Logs one line in ten seconds at most, since users can make pushes fail at will.

@@ -10,8 +10,8 @@ extension ServerFeature {
 /// The section `push`.
 enum PushKeys {
     static func read(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
-        config.push = try root.confidential("push", push) ?? config.push
-        config.warnings += warnings(about: config.push)
+        config.features.push = try root.confidential("push", push) ?? config.features.push
+        config.warnings += warnings(about: config.features.push)
     }
 
     private static func push(_ value: ConfigValue) throws(ConfigError) -> PushConfig {

@@ -11,21 +11,6 @@ struct PushPayloads: Sendable {
     /// Empty if any partition did not answer: no badge is better than a wrong one.
     var badges: [UserID: UInt64] = [:]
 
-    /// The `data` of a webhook. All pushes have the same subject, and those of a user stand together.
-    func webhook(_ users: [[Push]], about subject: Push) -> ByteBuffer {
-        JSONText.object { json in
-            write(subject: subject, cutTo: nil, into: &json)
-            json.objects("to", users) { json, pushes in
-                write(recipientOf: pushes, into: &json)
-                json.objects("devices", pushes) { json, push in
-                    json.field("device_id", push.target.device.text)
-                    json.field("provider", "\(push.subscription.provider)")
-                    json.field("token", push.subscription.token)
-                }
-            }
-        }.bytes
-    }
-
     /// What a service worker gets. It is shortened if it does not fit.
     func webPush(_ push: Push) -> ByteBuffer {
         func text(cutTo length: Int?) -> ByteBuffer {
@@ -44,7 +29,7 @@ struct PushPayloads: Sendable {
         return text(cutTo: 150)
     }
 
-    private func write(recipientOf pushes: [Push], into json: inout JSONText) {
+    func write(recipientOf pushes: [Push], into json: inout JSONText) {
         guard let first = pushes.first else { return }
         json.field("user_id", first.target.user.description)
         if let badge = badges[first.target.user] { json.field("badge", badge) }
@@ -52,7 +37,7 @@ struct PushPayloads: Sendable {
     }
 
     /// - Parameter length: Unicode scalars of the text. Each name gets a sixth of it.
-    private func write(subject push: Push, cutTo length: Int?, into json: inout JSONText) {
+    func write(subject push: Push, cutTo length: Int?, into json: inout JSONText) {
         guard var message = push.message else {
             json.field("conversation_id", push.target.conversation.description)
             return json.field("read", push.seq)

@@ -1,4 +1,3 @@
-internal import Foundation
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
@@ -8,8 +7,6 @@ internal import Synchronization
 
 /// `/push` and `/devices/{id}/push`: subscribing to push notifications.
 final class PushRoutes: FeaturePart {
-    static let noHook = "no hook takes push.message: add \"push.*\" to the events of one in cluster.json"
-    private static let maxTokenBytes = 2_048
 
     let services: Services
     /// All partitions are known to push. That never changes back.
@@ -43,11 +40,9 @@ final class PushRoutes: FeaturePart {
         try await node.apply(
             SubscribePushCommand(registration, subscription),
             explaining: [.limitExceeded: .limitExceeded("too many devices: remove one, or connect this one first")])
-        let isServed =
-            subscription.provider == .webpush || node.configuration.hooks.contains { $0.wants("push.message") }
         return .object {
             $0.field("status", "subscribed")
-            if !isServed { $0.field("warning", Self.noHook) }
+            $0.field("warning", ifPresent: subscription.provider.sender.lack(in: node.configuration))
         }
     }
 
@@ -79,34 +74,11 @@ final class PushRoutes: FeaturePart {
 
     private func subscription(_ body: JSONBody) throws -> PushSubscription {
         let clears: Bool? = try body.optional("clear")
-        switch try body.required("provider") as String {
-        case "webhook":
-            let token: String = try body.required("token")
-            guard (1...Self.maxTokenBytes).contains(token.utf8.count) else {
-                throw Problem.invalid("token must be a string of 1 to \(Self.maxTokenBytes) bytes")
-            }
-            return PushSubscription(.webhook, token: token, clears: clears ?? true)
-        case "webpush": return try subscription(body.required("token"), clears: clears)
-        default: throw Problem.invalid("provider must be webpush or webhook")
+        let (name, known) = (try body.required("provider") as String, PushSubscription.Provider.allCases)
+        guard let provider = known.first(where: { "\($0)" == name }) else {
+            throw Problem.invalid("provider must be " + known.map { "\($0)" }.joined(separator: " or "))
         }
+        return try provider.sender.subscription(body, clears: clears, node.configuration)
     }
 
-    /// - Parameter browser: what `PushSubscription.toJSON()` gives in a browser.
-    private func subscription(_ browser: JSONBody, clears: Bool?) throws -> PushSubscription {
-        let (url, given): (String, JSONBody) = try (browser.required("endpoint"), browser.required("keys"))
-        guard url.utf8.count <= Self.maxTokenBytes,
-            let endpoint = WebPushEndpoint(url, allowPrivate: node.configuration.push.allowsPrivate)
-        else {
-            throw Problem.invalid(
-                "token.endpoint must be a public https:// URL of at most \(Self.maxTokenBytes) bytes "
-                    + "(a private one needs push.allow_private in cluster.json)")
-        }
-        func bytes(_ text: String) -> Data { Base64URL.decode(text.utf8.prefix { $0 != UInt8(ascii: "=") }) ?? Data() }
-        guard let keys = try WebPushKeys(p256dh: bytes(given.required("p256dh")), auth: bytes(given.required("auth")))
-        else {
-            throw Problem.invalid("token.keys must be base64url: p256dh an uncompressed P-256 point, auth 16 bytes")
-        }
-        return PushSubscription(
-            .webpush, token: url, keys: keys.stored, clears: clears ?? endpoint.toleratesSilentPushes)
-    }
 }

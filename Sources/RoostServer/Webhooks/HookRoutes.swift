@@ -8,7 +8,7 @@ internal import RoostProtocol
 struct HookRoutes: FeaturePart {
     let services: Services
 
-    private var hooks: [HookConfig] { node.configuration.hooks.filter(\.followsLog) }
+    private var hooks: [HookConfig] { node.configuration.features.hooks.filter(\.followsLog) }
 
     func add(to table: RouteTable) {
         table.get("/admin/hooks", .admin) { _ in

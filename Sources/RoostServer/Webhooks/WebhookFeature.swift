@@ -1,4 +1,5 @@
 internal import Foundation
+internal import NIOHTTP1
 internal import RoostModel
 internal import RoostNode
 
@@ -23,8 +24,8 @@ private enum HookKeys {
     private static let maxHooks = 16
 
     static func read(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
-        config.hooks = try root.confidential("hooks", hooks) ?? []
-        config.beforeSend = try root.confidential("before_send", beforeSend)
+        config.features.hooks = try root.confidential("hooks", hooks) ?? []
+        config.features.beforeSend = try root.confidential("before_send", beforeSend)
     }
 
     private static func hooks(_ value: ConfigValue) throws(ConfigError) -> [HookConfig] {
@@ -84,5 +85,11 @@ private enum HookKeys {
         guard text.hasPrefix("whsec_"), let bytes = Data(base64Encoded: String(text.dropFirst(6))), bytes.count >= 16
         else { return nil }
         return Array(bytes)
+    }
+}
+
+extension Problem {
+    static var screenedOut: Problem {
+        Problem(.forbidden, "rejected", "the before_send hook did not accept the message")
     }
 }

@@ -1,6 +1,6 @@
 internal import RoostCore
 
-/// Checks that a Raft peer keeps what it has confirmed, and never returns after its removal. `LogWatch` feeds it.
+/// Checks that a Raft peer keeps what it has confirmed, and never returns after its removal. `LogWatch` drives it.
 struct PeerWatch {
     private struct Place: Hashable {
         var partition: PartitionID

@@ -1,6 +1,7 @@
 /// What a run checks: Roost's guarantees, and the Raft properties beneath them.
 package struct Promise: RawRepresentable, Sendable, Hashable, Codable, Comparable {
     package let rawValue: String
+    package init(rawValue: String) { self.rawValue = rawValue }
 
     /// Accepted means synced on a majority, and nothing accepted is ever lost.
     package static let durable = Self(rawValue: "durable")

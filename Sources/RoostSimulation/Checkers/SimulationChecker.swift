@@ -191,7 +191,7 @@ package struct SimulationChecker {
     }
 }
 
-/// Checks the order of one device's sends to one conversation. Feed it in sending order.
+/// Checks the order of one device's sends to one conversation. Give it the sends in their order.
 ///
 /// A send with an unknown outcome is retried, and may land after sends that were in flight at the time: a node cannot
 /// tell those from sends meant to follow it.

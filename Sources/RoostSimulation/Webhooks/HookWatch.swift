@@ -19,7 +19,7 @@ final class HookWatch: FeatureWatch {
         hook.timeoutMilliseconds = 2_000
         // Longer than any jump of the clocks.
         hook.holdSeconds = 1 << 32
-        configuration.hooks = [hook]
+        configuration.features.hooks = [hook]
     }
 
     private var isHealed = false

@@ -7,7 +7,7 @@ import RoostNode
 
 /// A bucket whose other end is a script, with a clock that only its pauses and the test move.
 final class FakeS3: Sendable {
-    static let settings = ClusterConfig.S3(
+    static let settings = S3Config(
         endpoint: "https://s3.example", bucket: "chat", prefix: "", region: "", accessKey: "id", secretKey: "secret")
 
     let outbound: FakeOutbound
@@ -27,8 +27,7 @@ final class FakeS3: Sendable {
 
     var requests: [OutboundRequest] { outbound.requests }
 
-    func bucket(_ settings: ClusterConfig.S3 = FakeS3.settings, environment: [String: String] = [:]) throws -> S3Bucket
-    {
+    func bucket(_ settings: S3Config = FakeS3.settings, environment: [String: String] = [:]) throws -> S3Bucket {
         try S3Bucket(
             settings, environment: environment, outbound: outbound, now: { self.clock.withLockedValue { $0 } },
             pause: { pause in self.pauses.withLockedValue { $0.append(pause) } })

@@ -35,7 +35,7 @@ enum AWSKeySource: Sendable, Equatable {
     private static let ecsAgent = "http://169.254.170.2"
 
     /// The keys of the settings, or else the first source that the environment names, in the order of AWS's own tools.
-    init(_ settings: ClusterConfig.S3, _ environment: AWSEnvironment, region: String) throws(S3Failure) {
+    init(_ settings: S3Config, _ environment: AWSEnvironment, region: String) throws(S3Failure) {
         let (id, secret) = (environment["AWS_ACCESS_KEY_ID"], environment["AWS_SECRET_ACCESS_KEY"])
         let profile = environment["AWS_PROFILE"]
         let usualFile = environment["HOME"].map { $0 + "/.aws/credentials" }

@@ -4,7 +4,7 @@ internal import RoostNode
 /// Tells what `--to` and `--from` name.
 enum BackupPlace {
     /// The settings of `s3://bucket/prefix`, which leave the rest to the environment. Nil for a local directory.
-    static func bucket(at location: String, for option: String) throws(NodeRunError) -> ClusterConfig.S3? {
+    static func bucket(at location: String, for option: String) throws(NodeRunError) -> S3Config? {
         guard location.hasPrefix("s3://") else {
             if let mistake = mistake(in: location) { throw LocalPath.refusal(location, for: option, mistake) }
             try LocalPath.check(location, for: option)
@@ -18,7 +18,7 @@ enum BackupPlace {
             throw LocalPath.refusal(
                 location, for: option, "use letters, digits, '.', '_' and '-' for bucket and prefix")
         }
-        return ClusterConfig.S3(
+        return S3Config(
             endpoint: "", bucket: name, prefix: parts.dropFirst().map { $0 + "/" }.joined(), region: "", accessKey: "",
             secretKey: "")
     }

@@ -13,7 +13,7 @@ package struct BucketCheck: Sendable, Equatable {
     package let remedy: String
 
     /// For another process than the node, which may lack the node's environment.
-    package static func run(_ settings: ClusterConfig.S3) async -> BucketCheck {
+    package static func run(_ settings: S3Config) async -> BucketCheck {
         do {
             return await run(try S3Bucket(settings, environment: ProcessInfo.processInfo.environment))
         } catch {

@@ -13,7 +13,7 @@ struct S3Address: Sendable, Equatable {
     let region: String
 
     /// What is empty in `settings` comes from `environment`, or else is that of AWS.
-    init(_ settings: ClusterConfig.S3, _ environment: AWSEnvironment) throws(S3Failure) {
+    init(_ settings: S3Config, _ environment: AWSEnvironment) throws(S3Failure) {
         // Settings with an endpoint and keys are complete. Variables meant for backups must not change them.
         let environment = settings.endpoint.isEmpty || settings.accessKey.isEmpty ? environment : AWSEnvironment([:])
         let region = settings.region.isEmpty ? environment.region : settings.region

@@ -24,7 +24,7 @@ struct S3Bucket: Sendable {
     ///   - environment: supplies the endpoint, the region and the keys if they are empty in `settings`.
     ///   - now: microseconds since 1970.
     init(
-        _ settings: ClusterConfig.S3, environment: [String: String], outbound: any OutboundHTTP = OutboundClient(),
+        _ settings: S3Config, environment: [String: String], outbound: any OutboundHTTP = OutboundClient(),
         now: @escaping @Sendable () -> Int64 = { Date().microseconds },
         pause: @escaping S3Client.Pause = { try await Task.sleep(for: $0) }
     ) throws(S3Failure) {

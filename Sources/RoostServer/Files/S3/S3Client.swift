@@ -33,7 +33,7 @@ struct S3Client: Sendable {
 
     /// - Parameter now: microseconds since 1970.
     init(
-        _ settings: ClusterConfig.S3, environment: AWSEnvironment, outbound: any OutboundHTTP,
+        _ settings: S3Config, environment: AWSEnvironment, outbound: any OutboundHTTP,
         now: @escaping @Sendable () -> Int64, pause: @escaping Pause
     ) throws(S3Failure) {
         let address = try S3Address(settings, environment)

@@ -66,3 +66,20 @@ struct PushWebhook: Sendable {
         }
     }
 }
+
+extension PushPayloads {
+    /// The `data` of a webhook. All pushes have the same subject, and those of a user stand together.
+    fileprivate func webhook(_ users: [[Push]], about subject: Push) -> ByteBuffer {
+        JSONText.object { json in
+            write(subject: subject, cutTo: nil, into: &json)
+            json.objects("to", users) { json, pushes in
+                write(recipientOf: pushes, into: &json)
+                json.objects("devices", pushes) { json, push in
+                    json.field("device_id", push.target.device.text)
+                    json.field("provider", "\(push.subscription.provider)")
+                    json.field("token", push.subscription.token)
+                }
+            }
+        }.bytes
+    }
+}
