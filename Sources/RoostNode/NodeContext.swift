@@ -48,7 +48,4 @@ package final class NodeContext: Sendable {
     var allPartitions: [PartitionID] { (0..<partitionCount).map { PartitionID(UInt16($0)) } }
     func partition<Kind>(of key: Identifier<Kind>) -> PartitionID { PartitionID(of: key.uuid, count: partitionCount) }
 
-    package func after(milliseconds: Int, _ body: @escaping @Sendable () -> Void) -> any ScheduledTimer {
-        clock.schedule(after: UInt64(max(0, milliseconds)) * 1_000_000, body)
-    }
 }

@@ -1,50 +1,67 @@
-package import Synchronization
+import Synchronization
 
 /// Counters for `/metrics`. Written on the core executor, read from anywhere.
 package final class NodeCounters: Sendable {
-    package let sessionsOpened = Atomic<UInt64>(0)
-    /// Told to come back later.
-    package let sessionsPutOff = Atomic<UInt64>(0)
-    /// Ended because their token was revoked.
-    package let sessionsRevoked = Atomic<UInt64>(0)
-    /// Sends refused because a device or user was too fast.
-    package let sendsLimited = Atomic<UInt64>(0)
-    package let sessionsReplaced = Atomic<UInt64>(0)
-    package let framesReceived = Atomic<UInt64>(0)
-    package let framesRejected = Atomic<UInt64>(0)
-    /// `accepted` frames owed to clients of this node.
-    package let accepted = Atomic<UInt64>(0)
-    package let delivered = Atomic<UInt64>(0)
-    /// Delivered from the log rather than from the stream.
-    package let redelivered = Atomic<UInt64>(0)
-    package let acknowledged = Atomic<UInt64>(0)
-    package let presenceTold = Atomic<UInt64>(0)
-    package let unavailable = Atomic<UInt64>(0)
-    package let elections = Atomic<UInt64>(0)
-    /// Times that another node was declared dead.
-    package let deaths = Atomic<UInt64>(0)
-    package let proposalsResent = Atomic<UInt64>(0)
-    package let streamsReopened = Atomic<UInt64>(0)
-    package let streamGaps = Atomic<UInt64>(0)
-    /// Bytes read from disk for lagging replicas.
-    package let catchUpBytes = Atomic<UInt64>(0)
-    /// Log rows found damaged, and rows repaired from another replica.
-    package let damagedRows = Atomic<UInt64>(0)
-    package let repairedRows = Atomic<UInt64>(0)
-    /// What the retention did in the log of partitions here: floors raised, contents and ids removed.
-    package let floorsRaised = Atomic<UInt64>(0)
-    package let messagesRemoved = Atomic<UInt64>(0)
-    package let idsForgotten = Atomic<UInt64>(0)
-    /// The sum of `StateRows.cost`.
-    package let stateRowsRead = Atomic<UInt64>(0)
-    /// Partitions whose tables were rebuilt from their log.
-    package let statesRebuilt = Atomic<UInt64>(0)
-    /// Impossible results of database reads and writes, which indicate a bug.
-    package let internalErrors = Atomic<UInt64>(0)
-}
+    let sessionsOpened = Counter("roost_sessions_opened_total", "Sessions opened.")
+    let sessionsPutOff = Counter(
+        "roost_sessions_put_off_total", "Sessions told to come back later, because too many came at once.")
+    let sessionsRevoked = Counter("roost_sessions_revoked_total", "Sessions ended because their token was revoked.")
+    let sendsLimited = Counter("roost_sends_limited_total", "Sends refused because a device or user was too fast.")
+    let sessionsReplaced = Counter("roost_sessions_replaced_total", "Sessions ended by a newer one of their device.")
+    let framesReceived = Counter("roost_frames_received_total", "Client frames received.")
+    let framesRejected = Counter("roost_frames_rejected_total", "Client frames that broke a rule.")
+    let accepted = Counter("roost_messages_accepted_total", "Sends of this node's sessions that were committed.")
+    let delivered = Counter("roost_messages_delivered_total", "Messages written to sessions.")
+    let redelivered = Counter(
+        "roost_messages_redelivered_total", "Delivered messages that were read from the log, not streamed.")
+    let acknowledged = Counter("roost_messages_acknowledged_total", "Deliveries acknowledged.")
+    let presenceTold = Counter("roost_presence_told_total", "Presence frames written to sessions.")
+    let unavailable = Counter("roost_sends_unavailable_total", "Sends whose outcome is unknown.")
+    let elections = Counter("roost_elections_total", "Elections this node stood in.")
+    let deaths = Counter("roost_deaths_total", "Times this node declared another one dead.")
+    let proposalsResent = Counter("roost_proposals_resent_total", "Proposals and reads sent again.")
+    let streamsReopened = Counter("roost_streams_reopened_total", "Streams opened again.")
+    let streamGaps = Counter("roost_stream_gaps_total", "Gaps noticed in streams.")
+    let catchUpBytes = Counter("roost_catch_up_bytes_total", "Bytes sent to replicas that were far behind.")
+    let internalErrors = Counter(
+        "roost_internal_errors_total", "Database reads and writes that failed because of a bug.")
+    let damagedRows = Counter("roost_storage_damaged_rows_total", "Rows found damaged.")
+    let repairedRows = Counter("roost_storage_repaired_rows_total", "Damaged rows that were repaired.")
+    package let statesRebuilt = Counter(
+        "roost_storage_rebuilt_partitions_total", "Partitions whose tables were rebuilt from the log.")
+    let floorsRaised = Counter(
+        "roost_retention_floors_raised_total", "Times that the floor of a conversation here was raised.")
+    package let messagesRemoved = Counter(
+        "roost_retention_messages_removed_total", "Messages here whose content was removed.")
+    let idsForgotten = Counter(
+        "roost_retention_ids_forgotten_total", "Removed messages here whose ids are no longer known.")
+    package let stateRowsRead = Counter(
+        "roost_cache_rows_read_total", "Rows read to load accounts and conversations; a lookup counts as 16.")
 
-extension Atomic where Value == UInt64 {
-    @inline(__always)
-    func increment(by amount: UInt64 = 1) { wrappingAdd(amount, ordering: .relaxed) }
-    package var value: UInt64 { load(ordering: .relaxed) }
+    var families: [MetricsView.Family] {
+        [
+            sessionsOpened.family, sessionsPutOff.family, sessionsRevoked.family, sendsLimited.family,
+            sessionsReplaced.family, framesReceived.family, framesRejected.family, accepted.family, delivered.family,
+            redelivered.family, acknowledged.family, presenceTold.family, unavailable.family, elections.family,
+            deaths.family, proposalsResent.family, streamsReopened.family, streamGaps.family, catchUpBytes.family,
+            internalErrors.family, damagedRows.family, repairedRows.family, statesRebuilt.family, floorsRaised.family,
+            messagesRemoved.family, idsForgotten.family, stateRowsRead.family,
+        ]
+    }
+
+    package struct Counter: ~Copyable, Sendable {
+        private let name: String
+        private let help: String
+        private let count = Atomic<UInt64>(0)
+
+        fileprivate init(_ name: String, _ help: String) {
+            self.name = name
+            self.help = help
+        }
+
+        @inline(__always)
+        func increment(by amount: UInt64 = 1) { count.wrappingAdd(amount, ordering: .relaxed) }
+        package var value: UInt64 { count.load(ordering: .relaxed) }
+        fileprivate var family: MetricsView.Family { .counter(name, help, value) }
+    }
 }

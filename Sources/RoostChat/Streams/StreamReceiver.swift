@@ -31,10 +31,6 @@ package struct StreamReceiver: Sendable {
         return true
     }
 
-    /// The known leader was wrong. The next answer decides who leads.
-    package mutating func leaderLost() {
-        close()
-    }
 
     package mutating func close() {
         phase = .closed

@@ -123,7 +123,7 @@ final class LeaderCalls: NodePart {
         case .applied(.rejected(.outOfOrder)):
             // An earlier send is missing from the log, or was answered without an entry. The next retry resends all of
             // them in order. If that keeps failing, the outcome is unknown.
-            if calls.outOfOrder(result.id) == nil { calls.remove(result.id)?.completion(.unavailable) }
+            if calls.outOfOrder(result.id) == nil { giveUp([result.id]) }
         case .applied(let answer):
             guard let call = calls.remove(result.id) else { return }
             if call.isScattered, case .rejected = answer { return call.completion(.unavailable) }
@@ -144,11 +144,8 @@ final class LeaderCalls: NodePart {
     /// nodes do not bounce a call between them.
     private func notLeader(_ id: UInt64, said node: NodeID, hint: NodeID?) {
         guard let call = calls[id] else { return }
-        guard call.target == nil else {
-            // It has no replica.
-            calls.remove(id)?.completion(.unavailable)
-            return
-        }
+        // The node that was asked has no replica.
+        guard call.target == nil else { return giveUp([id]) }
         calls.unsent(id)
         if let hint, hint != me, replicas[call.partition] == nil {
             streams.follow(hint, saidBy: node, in: call.partition)
@@ -157,13 +154,13 @@ final class LeaderCalls: NodePart {
 
     func retry() {
         let now = context.clock.now()
-        for id in calls.expired(at: now) { calls.remove(id)?.completion(.unavailable) }
+        giveUp(calls.expired(at: now))
         if configuration.planted.contains(.callsNeverRetried) { return }
         let retry = UInt64(configuration.timing.proposalRetryMilliseconds) * 1_000_000
         for partition in calls.waiting(since: now > retry ? now - retry : 0) { resend(of: partition) }
     }
 
-    /// Fails calls that their session has abandoned, in order.
+    /// Fails the calls, in order.
     func giveUp(_ ids: [UInt64]) {
         for id in ids { calls.remove(id)?.completion(.unavailable) }
     }

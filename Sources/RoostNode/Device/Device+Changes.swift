@@ -18,21 +18,17 @@ extension Device {
         pendingSends += 1
         node.onCore {
             _ = $0.leaders.call(.propose(.send(command))) { [weak self] outcome in
-                self?.onCore { $0.changeAnswered(outcome, id, given: given) }
+                self?.onCore { $0.changeAnswered(outcome.result, id, given: given) }
             }
         }
     }
 
-    private func changeAnswered(_ outcome: CallOutcome, _ id: MessageID, given: MessageID?) {
+    private func changeAnswered(_ result: CommandResult, _ id: MessageID, given: MessageID?) {
         pendingSends -= 1
         defer { resumeReading() }
         guard socket != nil else { return }
-        switch outcome {
-        case .applied(.rejected(.notAllowed)):
-            refuse(.notAllowed, "seq: this message is not yours to change", id: given)
-        case .applied(let result): tell(result, id: id, given: given, answerWanted: given != nil)
-        default: tell(.rejected(.unavailable), id: id, given: given, answerWanted: true)
-        }
+        guard result == .rejected(.notAllowed) else { return tell(result, id: id, given: given, isChange: true) }
+        refuse(.notAllowed, "seq: this message is not yours to change", id: given)
     }
 
     /// Gathered and committed as acknowledgements are.

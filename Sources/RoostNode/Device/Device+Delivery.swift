@@ -92,9 +92,10 @@ extension Device {
         }
         let head = window.head(of: conversation)
         chargeBacklog(min(limit, Int(clamping: head - min(head, after))))
-        node.onCore { [user, startAt] in
-            $0.backlog(conversation, user: user.id, after: after, head: head, since: startAt, limit: limit) {
-                [weak self] backlog in self?.onCore { $0.backlogRead(conversation, after: after, backlog) }
+        let read = BacklogRead(of: conversation, for: user.id, after: after, since: startAt, limit: UInt32(limit))
+        node.onCore {
+            $0.backlog(read, head: head) { [weak self] backlog in
+                self?.onCore { $0.backlogRead(conversation, after: after, backlog) }
             }
         }
     }

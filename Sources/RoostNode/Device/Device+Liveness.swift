@@ -1,39 +1,47 @@
 import NIOCore
 internal import RoostChat
 
-/// Pings, and the timers that end a session whose client is silent or whose token has expired.
+/// One counter for heartbeats, barriers and acknowledgements, because a client may answer only the latest ping.
+struct Pings {
+    private(set) var last: UInt64 = 0
+    /// The pong of this ping acknowledges deliveries up to `n`.
+    private var acknowledging: (ping: UInt64, n: UInt64)?
+    /// Since the last heartbeat.
+    var hasHeard = true
+
+    var isAcknowledging: Bool { acknowledging != nil }
+
+    mutating func next(acknowledging n: UInt64?) -> UInt64 {
+        last += 1
+        if let n { acknowledging = (last, n) }
+        return last
+    }
+
+    /// Returns the delivery that the pong acknowledges, if any.
+    mutating func pong(_ ping: UInt64) -> UInt64? {
+        guard let known = acknowledging, known.ping <= ping else { return nil }
+        acknowledging = nil
+        return known.n
+    }
+}
+
+/// Pings, and the timers that end a session whose client is silent or reads nothing.
 extension Device {
-    func ping() {
-        lastPing += 1
-        pipelines.barriers.wrote(ping: lastPing)
-        socket?.ping(ByteBuffer(integer: lastPing))
+    func ping(acknowledging n: UInt64? = nil) {
+        let ping = pings.next(acknowledging: n)
+        pipelines.barriers.wrote(ping: ping)
+        socket?.ping(ByteBuffer(integer: ping))
     }
 
     /// `ack=auto`: a pong proves that everything written before its ping has arrived.
     func acknowledgeByPong() {
-        guard !request.clientAcks, acknowledging == nil, window.unacknowledged > 0, socket != nil else { return }
-        ping()
-        acknowledging = (lastPing, window.lastNumber)
-    }
-
-    /// Sets a timer if the token needs attention before the next heartbeat, which may be a little late.
-    func scheduleTokenTimer() {
-        tokenTimer?.cancel()
-        tokenTimer = nil
-        let due = max(0, tokenDue)
-        guard socket != nil, due < Double(context.configuration.timing.heartbeatSeconds + 1) else { return }
-        tokenTimer = schedule(afterMilliseconds: Int(due * 1_000) + 1) { session in
-            if session.judgeToken() { session.scheduleTokenTimer() }
-        }
+        guard !request.clientAcks, !pings.isAcknowledging, window.unacknowledged > 0, socket != nil else { return }
+        ping(acknowledging: window.lastNumber)
     }
 
     func heartbeat() {
         guard socket != nil, judgeToken() else { return }
-        guard heardSinceHeartbeat else {
-            close(code: 4408, reason: "no answer to a ping")
-            return
-        }
-        heardSinceHeartbeat = false
+        guard exchange(&pings.hasHeard, with: false) else { return close(code: 4408, reason: "no answer to a ping") }
         // What was written before it goes out first.
         flush()
         ping()
@@ -43,8 +51,7 @@ extension Device {
     private func writability() {
         guard let socket else { return }
         judgeRoom()
-        writeTimer?.cancel()
-        writeTimer = nil
+        writeTimer.take()?.cancel()
         guard !socket.isWritable else { return }
         writeTimer = schedule(afterMilliseconds: context.configuration.timing.writeTimeoutMilliseconds) { session in
             guard let socket = session.socket, !socket.isWritable else { return }
@@ -53,18 +60,17 @@ extension Device {
     }
 
     private func socketPong(_ payload: ByteBuffer) {
-        heardSinceHeartbeat = true
-        guard let ping = payload.getInteger(at: payload.readerIndex, as: UInt64.self), ping <= lastPing else { return }
+        pings.hasHeard = true
+        guard let ping = payload.getInteger(at: payload.readerIndex, as: UInt64.self), ping <= pings.last else { return }
         pipelines.barriers.pong(ping)
-        guard let known = acknowledging, known.ping <= ping else { return }
-        acknowledging = nil
-        _ = acknowledge(known.n)
+        guard let n = pings.pong(ping) else { return }
+        _ = acknowledge(n)
         // If frames are queued, `flush` sends the next ping after them.
-        if outbound.isEmpty { acknowledgeByPong() }
+        if flow.isEmpty { acknowledgeByPong() }
     }
 
     private func socketReceived(_ frames: [ByteBuffer]) {
-        heardSinceHeartbeat = true
+        pings.hasHeard = true
         for frame in frames where socket != nil { handle(frame) }
     }
 }

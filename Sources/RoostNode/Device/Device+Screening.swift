@@ -41,9 +41,7 @@ extension Device {
             switch verdict {
             case .accept(let command): pass(command, given: item.given)
             case .reject(_, let detail): refuse(.rejected, detail, id: item.given)
-            case .settled(let result):
-                let answerWanted = item.given != nil || request.speaksRoostV1
-                tell(result, id: item.command.id, given: item.given, answerWanted: answerWanted)
+            case .settled(let result): tell(result, id: item.command.id, given: item.given)
             }
         }
         resumeReading()

@@ -38,8 +38,7 @@ extension Device {
             return
         }
         guard let peer = UserID(name) ?? context.userID(name) else {
-            refuse(.unknownUser, "to_user: this is not a valid username", id: send.id)
-            return
+            return refuse(.unknownUser, "to_user: this is not a valid username", id: send.id)
         }
         let conversation = ConversationID(direct: request.user, peer)
         guard send.conversation == nil || send.conversation == conversation else {
@@ -59,17 +58,12 @@ extension Device {
             noteRefused(send.id, .rateLimited, in: conversation)
             return refuse(for: .rateLimited, id: send.id)
         }
-        if held[conversation] != nil {
-            pendingSends += send.weight
-            held[conversation]?.append(HeldSend(frame: send, peer: peer))
-            return
-        }
+        if held[conversation] != nil { return hold(send, to: conversation, peer: peer) }
         if let peer, peer != request.user, !pipelines.knows(conversation),
             !node.onCore({ $0.knowsConversation(conversation) })
         {
             // The user's leader is asked once; what follows to the same conversation waits behind it.
-            pendingSends += send.weight
-            held[conversation] = [HeldSend(frame: send, peer: peer)]
+            hold(send, to: conversation, peer: peer)
             node.onCore { [request] in
                 Contacts.of($0).knock(request.user, at: peer) { [weak self] answer in
                     self?.onCore { $0.checked(conversation, answer) }
@@ -98,6 +92,11 @@ extension Device {
             .rateLimited, "the user sends more messages or bytes a second than allowed", id: id,
             retryAfter: UInt32(clamping: wait / 1_000_000 + 1))
         return false
+    }
+
+    private func hold(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
+        pendingSends += send.weight
+        held[conversation, default: []].append(HeldSend(frame: send, peer: peer))
     }
 
     private func checked(_ conversation: ConversationID, _ answer: Reception) {
@@ -138,7 +137,6 @@ extension Device {
         var send = send
         send.order = order
         let command = Command.send(send)
-        let answerWanted = given != nil || request.speaksRoostV1
         let call = node.onCore {
             $0.leaders.call(
                 .propose(command),
@@ -146,9 +144,7 @@ extension Device {
             ) { [weak self] outcome in
                 self?.onCore {
                     $0.pendingSends -= weight
-                    $0.answered(
-                        outcome, id: id, given: given, conversation: conversation, counter: order.counter,
-                        answerWanted: answerWanted)
+                    $0.answered(outcome.result, id: id, given: given, in: conversation, counter: order.counter)
                 }
             }
         }
@@ -157,38 +153,31 @@ extension Device {
     }
 
     private func answered(
-        _ outcome: CallOutcome, id: MessageID, given: MessageID?, conversation: ConversationID, counter: UInt64,
-        answerWanted: Bool
+        _ result: CommandResult, id: MessageID, given: MessageID?, in conversation: ConversationID, counter: UInt64
     ) {
         defer { resumeReading() }
-        let result = outcome.result
         let reason = SendHalt.Reason(result)
         let behind = reason == nil ? [] : screening.takeAll(in: conversation)
         let abandoned = pipelines.answered(counter, in: conversation, retry: reason)
         if let reason, socket != nil { noteRefused(given, reason, in: conversation) }
-        if socket != nil { tell(result, id: id, given: given, answerWanted: answerWanted) }
+        if socket != nil { tell(result, id: id, given: given) }
         // Each abandoned send returns here as unavailable, in order.
         if !abandoned.isEmpty { node.onCore { $0.leaders.giveUp(abandoned) } }
         if let reason { turnBack(behind, reason) }
     }
 
-    func tell(_ result: CommandResult, id: MessageID, given: MessageID?, answerWanted: Bool) {
+    func tell(_ result: CommandResult, id: MessageID, given: MessageID?, isChange: Bool = false) {
         switch result {
         case .sent(let conversation, let seq, let sentAt):
             context.counters.accepted.increment()
             trace("accepted", id, ["conversation_id": "\(conversation)", "seq": "\(seq)"])
-            if answerWanted {
+            if given != nil || request.speaksRoostV1 && !isChange {
                 write(AcceptedFrame(id: id, conversation: conversation, seq: seq, sentAt: sentAt))
             }
         case .rejected(let rejection):
             let (code, detail) = rejection.toldToDevice
             if code == .unavailable { context.counters.unavailable.increment() }
-            let retryAfter: UInt32? =
-                switch code {
-                case .unavailable: 500
-                case .rateLimited: 1_000
-                default: nil
-                }
+            let retryAfter: UInt32? = code == .unavailable ? 500 : code == .rateLimited ? 1_000 : nil
             refuse(code, detail, id: given, retryAfter: retryAfter)
         case .created, .conversation, .done: refuse(for: .unavailable, id: given)
         }

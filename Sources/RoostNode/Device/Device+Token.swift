@@ -12,6 +12,7 @@ struct SessionTokenState {
     var isTold = false
     /// How many seconds before expiry to warn: a minute, or a tenth of a short lifetime.
     var notice: Double
+    var timer: (any ScheduledTimer)?
 
     init(_ request: SessionRequest) {
         expires = request.tokenExpires
@@ -23,17 +24,21 @@ struct SessionTokenState {
 }
 
 extension Device {
-    private var wallSeconds: Double { Double(context.clusterTime) / 1e6 }
+    private var secondsOfToken: Double { token.expires - Double(context.clusterTime) / 1e6 }
 
-    /// When to look at the token next, in seconds from now.
-    var tokenDue: Double {
-        let left = token.expires - wallSeconds
-        return token.isTold ? left : left - token.notice
+    /// Sets a timer if the token needs attention before the next heartbeat, which may be a little late.
+    func scheduleTokenTimer() {
+        token.timer.take()?.cancel()
+        let due = max(0, secondsOfToken - (token.isTold ? 0 : token.notice))
+        guard socket != nil, due < Double(context.configuration.timing.heartbeatSeconds + 1) else { return }
+        token.timer = schedule(afterMilliseconds: Int(due * 1_000) + 1) {
+            if $0.judgeToken() { $0.scheduleTokenTimer() }
+        }
     }
 
     /// Returns false if the token has expired, which closes the session.
     func judgeToken() -> Bool {
-        let left = token.expires - wallSeconds
+        let left = secondsOfToken
         guard left > 0 else {
             close(code: 4401, reason: "the token has expired")
             return false
@@ -73,30 +78,27 @@ extension Device {
     /// The user's partition says whether it is revoked, and remembers that this device has it.
     private func register(_ fresh: TokenVerdict.Token, _ id: MessageID?) {
         token.pending = fresh.stamp
-        let command = Command(
-            RegisterDeviceCommand(
-                user: request.user, device: request.device, startAt: startAt, token: fresh.stamp))
+        let command = RegisterDeviceCommand(user: user.id, device: self.id, startAt: startAt, token: fresh.stamp)
         node.onCore {
-            _ = $0.leaders.call(.propose(command)) { [weak self] outcome in
-                self?.onCore { $0.registered(outcome, fresh, id) }
+            _ = $0.leaders.call(.propose(Command(command))) { [weak self] outcome in
+                self?.onCore { $0.registered(outcome.result, fresh, id) }
             }
         }
     }
 
-    private func registered(_ outcome: CallOutcome, _ fresh: TokenVerdict.Token, _ id: MessageID?) {
+    private func registered(_ result: CommandResult, _ fresh: TokenVerdict.Token, _ id: MessageID?) {
         token.isChecking = false
         token.pending = nil
         guard socket != nil else { return }
-        switch outcome {
-        case .applied(.done):
+        switch result {
+        case .done:
             token.expires = fresh.expires
             token.stamp = fresh.stamp
             token.notice = SessionTokenState.notice(lifetime: fresh.expires - fresh.issued)
             token.isTold = false
             write(TokenAcceptedFrame(expiresAt: Int64(fresh.expires), id: id))
             scheduleTokenTimer()
-        case .applied(.rejected(.tokenRevoked)), .applied(.rejected(.accountDisabled)),
-            .applied(.rejected(.unknownUser)):
+        case .rejected(.tokenRevoked), .rejected(.accountDisabled), .rejected(.unknownUser):
             refuse(.invalidField, "token: it is revoked", id: id)
         default: refuse(.unavailable, "the token cannot be checked right now", id: id, retryAfter: 500)
         }

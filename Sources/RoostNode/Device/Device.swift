@@ -18,13 +18,7 @@ actor Device: CoreActor {
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
     private(set) var socket: (any SessionSocket)?
-    /// A blocked socket gets no more messages. Once this many bytes of answers pile up, it is no longer read either.
-    private static let maxBufferedBytes = 262_144
-    private(set) var outbound: [ByteBuffer] = []
-    private var outboundBytes = 0
-    /// Written since the socket's buffer was full.
-    private var stuckBytes = 0
-    private var marked = false
+    var flow = SocketFlow()
     var window: DeliveryWindow
     var windowActions: [DeliveryWindow.Action] = []
     /// Partitions whose leaders have not said yet what is unread.
@@ -38,10 +32,6 @@ actor Device: CoreActor {
     var pendingSends = 0
     /// Whether the client has ever sent a `traceparent`.
     var hasTraced = false
-    /// Why the socket is not read: too many sends without an answer; a client that does not read its answers.
-    private var pausedBySends = false
-    private var pausedByAnswers = false
-    private var isReading = true
     private var messageIDs: SeededGenerator
     /// Rate-limited sends since the last accepted one.
     var refusedInARow = 0
@@ -59,13 +49,8 @@ actor Device: CoreActor {
     var news = ConversationNewsQueue()
 
     // Liveness.
-    var tokenTimer: (any ScheduledTimer)?
     var writeTimer: (any ScheduledTimer)?
-    var heardSinceHeartbeat = true
-    /// One counter for heartbeats, barriers and acknowledgements, because a client may answer only the latest ping.
-    var lastPing: UInt64 = 0
-    /// The pong of this ping acknowledges deliveries up to `n`.
-    var acknowledging: (ping: UInt64, n: UInt64)?
+    var pings = Pings()
     /// Some partition has had no leader for too long to wait for it.
     var isLateToOpen = false
 
@@ -100,7 +85,6 @@ actor Device: CoreActor {
                     time: node.onCore { $0.clock.time }))
         }
         scheduleTokenTimer()
-        mark()
         schedule(afterMilliseconds: 5_000) { $0.openIncomplete() }
     }
 
@@ -118,27 +102,17 @@ actor Device: CoreActor {
 
     func write(_ frame: ByteBuffer) {
         guard socket != nil else { return }
-        outbound.append(frame)
-        outboundBytes += frame.readableBytes
-        if outboundBytes >= Self.maxBufferedBytes { window.hold() }
-        mark()
-    }
-
-    private func mark() {
-        guard !marked else { return }
-        marked = true
-        node.onCore { $0.users.mark(self) }
+        if flow.isEmpty { node.onCore { $0.users.mark(self) } }
+        flow.add(frame)
+        if flow.isFull { window.hold() }
     }
 
     /// End of the turn: everything gathered goes out with one flush.
     func flush() {
-        marked = false
-        guard let socket, !outbound.isEmpty else { return }
-        let frames = exchange(&outbound, with: [])
-        let bytes = outboundBytes
-        outboundBytes = 0
+        guard let socket, !flow.isEmpty else { return }
+        let (frames, bytes) = flow.take()
         socket.write(frames)
-        if !socket.isWritable { stuckBytes += bytes }
+        if !socket.isWritable { flow.stuck(bytes: bytes) }
         judgeRoom()
         if pipelines.barriers.needsPing { ping() }
         acknowledgeByPong()
@@ -148,15 +122,14 @@ actor Device: CoreActor {
     func judgeRoom() {
         guard let socket else { return }
         if socket.isWritable {
-            stuckBytes = 0
-            if outboundBytes < Self.maxBufferedBytes {
+            flow.unstuck()
+            if !flow.isFull {
                 window.release(into: &windowActions)
                 performWindowActions()
             }
         } else {
             window.hold()
         }
-        pausedByAnswers = stuckBytes >= Self.maxBufferedBytes
         judgeReading()
     }
 
@@ -166,24 +139,19 @@ actor Device: CoreActor {
     func addPending(_ weight: Int) {
         pendingSends += weight
         guard pendingSends >= context.configuration.limits.maxPendingSends else { return }
-        pausedBySends = true
+        flow.isPausedBySends = true
         judgeReading()
     }
 
     func resumeReading() {
-        guard pausedBySends, pendingSends <= context.configuration.limits.maxPendingSends / 2 else { return }
-        pausedBySends = false
+        guard flow.isPausedBySends, pendingSends <= context.configuration.limits.maxPendingSends / 2 else { return }
+        flow.isPausedBySends = false
         judgeReading()
     }
 
-    private func judgeReading() {
-        let wanted = !pausedBySends && !pausedByAnswers
-        guard wanted != isReading else { return }
-        isReading = wanted
-        socket?.setReading(wanted)
-    }
+    private func judgeReading() { if let wanted = flow.takeReading() { socket?.setReading(wanted) } }
 
-    /// Closes the socket from this side; `ended` follows when it is gone.
+    /// Closes the socket from this side; `closed` follows when it is gone.
     func close(code: UInt16, reason: String) {
         guard let socket else { return }
         flush()
@@ -201,8 +169,8 @@ actor Device: CoreActor {
     func end() {
         guard socket != nil else { return }
         socket = nil
-        for timer in [tokenTimer, writeTimer] { timer?.cancel() }
-        outbound.removeAll()
+        for timer in [token.timer, writeTimer] { timer?.cancel() }
+        _ = flow.take()
         held.removeAll()
         screening.removeAll()
         // Stop retrying: the device will resend, perhaps elsewhere, and a leftover send must not overtake an earlier
@@ -221,7 +189,7 @@ actor Device: CoreActor {
 
     /// Whether the socket has room that no message needs.
     var hasRoomForPresence: Bool {
-        guard let socket, socket.isWritable, outbound.isEmpty else { return false }
+        guard let socket, socket.isWritable, flow.isEmpty else { return false }
         return (window.isCaughtUp || isLateToOpen) && !(window.hasRoom && window.hasBacklog)
     }
 }

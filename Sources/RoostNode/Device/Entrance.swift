@@ -26,15 +26,10 @@ final class Entrance: NodePart {
     func admit(_ request: SessionRequest, to node: isolated Node) async -> Result<any PendingSession, SessionRefusal> {
         if let refusal = refusalNow { return .failure(refusal) }
         let delay = admission.delay(of: request.user, now: now)
-        if delay > 0 {
-            await turn(after: delay, at: node)
-            if let refusal = refusalNow { return .failure(refusal) }
-        }
+        if let refusal = await turn(after: delay, at: node) { return .failure(refusal) }
         switch admission.admit(request.user, now: now, using: &life.generator) {
-        case .admitted(after: 0): break
         case .admitted(let wait):
-            await turn(after: wait, at: node)
-            if let refusal = refusalNow { return .failure(refusal) }
+            if let refusal = await turn(after: wait, at: node) { return .failure(refusal) }
         case .later(let milliseconds):
             context.counters.sessionsPutOff.increment()
             return .failure(.tooMany(afterMilliseconds: milliseconds))
@@ -48,11 +43,9 @@ final class Entrance: NodePart {
                 return .success(
                     AdmittedSession(node: node, request: request, grant: grant, slot: slot, session: session))
             case .success(nil):
-                let command = Command(
-                    RegisterDeviceCommand(
-                        user: request.user, device: request.device, startAt: startAt(request.start),
-                        token: request.token))
-                switch await node.propose(command) {
+                let command = RegisterDeviceCommand(
+                    user: request.user, device: request.device, startAt: startAt(request.start), token: request.token)
+                switch await node.propose(Command(command)) {
                 case .rejected(.limitExceeded):
                     guard await makeRoom(for: request, at: node) else { return .failure(.unavailable) }
                 case .rejected(.unknownUser), .rejected(.accountDisabled): return .failure(.disabled)
@@ -81,17 +74,19 @@ final class Entrance: NodePart {
             return await node.propose(Command(ForgetDevicesCommand([sighting]))) == .done
         }
         guard let oldest = devices.min(by: { $0.seenAt < $1.seenAt }) else { return false }
-        return await node.propose(
-            Command(RevokeTokensCommand(user: user, .device(oldest.device, keeping: request.token?.id))))
-            == .done
+        let revocation = RevokeTokensCommand(user: user, .device(oldest.device, keeping: request.token?.id))
+        return await node.propose(Command(revocation)) == .done
     }
 
-    private func turn(after nanoseconds: UInt64, at node: isolated Node) async {
+    /// Returns a refusal if one has become due meanwhile.
+    private func turn(after nanoseconds: UInt64, at node: isolated Node) async -> SessionRefusal? {
+        guard nanoseconds > 0 else { return nil }
         count += 1
         await withCheckedContinuation { [count] continuation in
             waiting[count] = continuation
-            context.clock.schedule(after: nanoseconds, callback { $0.waiting.removeValue(forKey: count)?.resume() })
+            schedule(after: nanoseconds) { $0.waiting.removeValue(forKey: count)?.resume() }
         }
+        return refusalNow
     }
 
     /// Wakes all waiting sessions, so that they are refused at once.

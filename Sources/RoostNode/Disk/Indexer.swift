@@ -35,35 +35,30 @@ final class Indexer: NodePart {
     func renewNames() {
         guard mayRenewNames, !writer.isFull, life.phase == .serving else { return }
         mayRenewNames = false
-        readStorage({ (store: any NodeStore) throws(StoreError) -> PartitionID? in try store.partitionWithStaleNames() }
-        ) { indexer, result in
-            switch result {
-            case .success(nil): break
-            case .success(let partition?):
-                var write = PartitionWrite(partition: partition)
-                write.renewsNames = true
-                indexer.writer.write(write, .soon, completion: indexer.callback { $0.mayRenewNames = true })
-            case .failure(let error): indexer.storageFailed(error, doing: "renewing the index of names")
-            }
+        readStorage(doing: "renewing the index of names") { store throws(StoreError) in
+            try store.partitionWithStaleNames()
+        } then: { indexer, partition in
+            guard let partition else { return }
+            var write = PartitionWrite(partition: partition)
+            write.renewsNames = true
+            indexer.writer.write(write, .soon, completion: indexer.callback { $0.mayRenewNames = true })
         }
     }
 
     private func index(_ room: Int) {
         guard room > 0, writer.hasTimeToSpare, let partition = unindexed.popFirst() else { return }
         isIndexing = true
-        readStorage({ (store: any NodeStore) throws(StoreError) -> Int in
+        readStorage(doing: "indexing messages for searches") { store throws(StoreError) -> Int in
             let bytes = try store.indexMessages(of: partition, maxBytes: Self.indexedAtOnce)
             guard bytes <= Self.indexedAtOnce / 2 else { return bytes }
             return try store.tidyIndex(of: partition, maxBytes: Self.indexedAtOnce) ? Self.indexedAtOnce : bytes
-        }) { indexer, result in
+        } then: { indexer, bytes in
             indexer.isIndexing = false
-            switch result {
-            case .success(let bytes):
-                // A step that large may have left more.
-                if bytes > Self.indexedAtOnce / 2 { indexer.unindexed.append(partition) }
-                indexer.index(room - bytes)
-            case .failure(let error): indexer.storageFailed(error, doing: "indexing messages for searches")
-            }
+            // A step that large may have left more.
+            if bytes > Self.indexedAtOnce / 2 { indexer.unindexed.append(partition) }
+            indexer.index(room - bytes)
+        } failed: { indexer, _ in
+            indexer.isIndexing = false
         }
     }
 }

@@ -19,7 +19,7 @@ final class ClusterClock {
 
     /// The time used to decide what is old enough to remove. Nil until a peer's clock is known, if there are peers.
     var removalTime: Int64? {
-        guard !links.others.isEmpty else { return time }
+        guard links.hasOthers else { return time }
         return clocks.removalTime(own: context.clock.wall(), now: context.clock.now())
     }
 

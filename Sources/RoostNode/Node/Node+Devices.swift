@@ -61,30 +61,19 @@ extension Node {
 
     /// Reads from the local replica if it has everything up to `head`, otherwise from the leader: a lagging replica
     /// would show outdated messages. Nil if neither can be read right now.
-    func backlog(
-        _ conversation: ConversationID, user: UserID, after: UInt64, head: UInt64, since: Int64, limit: Int,
-        _ completion: @escaping @Sendable (Backlog?) -> Void
-    ) {
-        let partition = context.partition(of: conversation)
-        let read = BacklogRead(
-            of: conversation, for: user, after: after, since: since, limit: UInt32(limit))
-        if let replica = replicas[partition], !repairs.isRepairing(partition),
+    func backlog(_ read: BacklogRead, head: UInt64, _ completion: @escaping @Sendable (Backlog?) -> Void) {
+        let (conversation, partition) = (read.conversation, context.partition(of: read.conversation))
+        let askLeader = leaders.callback { $0.ask(read) { completion(try? $0.get()) } }
+        guard let replica = replicas[partition], !repairs.isRepairing(partition),
             replica.onCore({ $0.state.isCached(conversation) && $0.state.lastSeq(of: conversation) ?? 0 >= head })
-        {
-            replica.onCore { replica in
-                replica.perform(read.answer(in: replica.replicaView)) { [weak self] replica, answer in
-                    let backlog = try? answer?.get()
-                    // The local tables lack it, and may for a while if the disk is full.
-                    if backlog == nil, !replica.isLeader, let self {
-                        self.onCore { _ = $0.leaders.ask(read) { completion(try? $0.get()) } }
-                    } else {
-                        completion(backlog)
-                    }
-                }
+        else { return askLeader() }
+        replica.onCore {
+            $0.perform(read.answer(in: $0.replicaView)) { replica, answer in
+                let backlog = try? answer?.get()
+                // The local tables lack it, and may for a while if the disk is full.
+                if backlog == nil, !replica.isLeader { askLeader() } else { completion(backlog) }
             }
-            return
         }
-        leaders.ask(read) { completion(try? $0.get()) }
     }
 
     /// Whether the conversation is in the state applied here; then both users of a direct one are known to exist.

@@ -9,9 +9,7 @@ extension Node {
     package func checkInvariants() -> [String] {
         var broken = gossip.presence.checkInvariants() + watchers.watch.checkInvariants()
         for partition in replicas.all {
-            let found = partition.onCore { partition in
-                partition.raft.checkInvariants() + partition.state.checkInvariants()
-            }
+            let found = partition.onCore { $0.raft.checkInvariants() + $0.state.checkInvariants() }
             broken += found.map { "partition \(partition.id): \($0)" }
         }
         return (broken + users.checkInvariants()).map { "\(context.id): \($0)" }
@@ -69,14 +67,12 @@ extension Node {
     package func ledMessages() -> [ConversationID: [LedMessage]] {
         var found: [ConversationID: [LedMessage]] = [:]
         let store = context.storage.store
-        for partition in replicas.all {
+        for partition in replicas.led {
             partition.onCore { partition in
-                guard partition.isLeader else { return }
                 for row in partition.state.snapshot().conversations {
                     let messages = try? store.messages(
                         partition: partition.id, conversation: row.id, after: 0, before: row.lastSeq + 1,
-                        descending: false,
-                        skip: 0, limit: 1 << 20, maxBytes: 1 << 30)
+                        descending: false, skip: 0, limit: 1 << 20, maxBytes: 1 << 30)
                     let stored = (messages ?? []).map(\.message).filter { $0.seq > row.retention.floor }
                     let bySeq = Dictionary(stored.map { ($0.seq, $0) }) { first, _ in first }
                     found[row.id] = (0..<row.lastSeq).map { place in
@@ -130,11 +126,8 @@ extension Node {
         return found
     }
 
-    package func raftView(of partition: PartitionID, at index: UInt64) -> RaftView? {
-        replicas[partition]?.onCore { partition in
-            RaftView(
-                leads: partition.isLeader, term: partition.raft.term, entryTerm: partition.raft.term(at: index))
-        }
+    package func raftView(of id: PartitionID, at index: UInt64) -> RaftView? {
+        replicas[id]?.onCore { RaftView(leads: $0.isLeader, term: $0.raft.term, entryTerm: $0.raft.term(at: index)) }
     }
 
     /// Describes work in progress. Empty once the cluster is at rest.

@@ -9,49 +9,15 @@ extension Node {
 
     package func metrics() async -> MetricsView {
         let ofFeatures = features.all.flatMap(\.metrics)
-        return MetricsView(families: sessionFamilies + clusterFamilies + ofFeatures + storageFamilies + cacheFamilies)
+        return MetricsView(families: context.counters.families + gauges + clusterFamilies + ofFeatures + storageFamilies)
     }
 
-    private var sessionFamilies: [Family] {
-        let counters = context.counters
-        return [
+    private var gauges: [Family] {
+        [
             .gauge("roost_sessions", "Sessions on this node.", Double(users.deviceCount)),
-            .counter("roost_sessions_opened_total", "Sessions opened.", counters.sessionsOpened.value),
-            .counter(
-                "roost_sessions_put_off_total", "Sessions told to come back later, because too many came at once.",
-                counters.sessionsPutOff.value),
-            .counter(
-                "roost_sessions_revoked_total", "Sessions ended because their token was revoked.",
-                counters.sessionsRevoked.value),
-            .counter(
-                "roost_sends_limited_total", "Sends refused because a device or user was too fast.",
-                counters.sendsLimited.value),
-            .counter(
-                "roost_sessions_replaced_total", "Sessions ended by a newer one of their device.",
-                counters.sessionsReplaced.value),
-            .counter("roost_frames_received_total", "Client frames received.", counters.framesReceived.value),
-            .counter("roost_frames_rejected_total", "Client frames that broke a rule.", counters.framesRejected.value),
-            .counter(
-                "roost_messages_accepted_total", "Sends of this node's sessions that were committed.",
-                counters.accepted.value),
-            .counter("roost_messages_delivered_total", "Messages written to sessions.", counters.delivered.value),
-            .counter(
-                "roost_messages_redelivered_total", "Delivered messages that were read from the log, not streamed.",
-                counters.redelivered.value),
-            .counter("roost_messages_acknowledged_total", "Deliveries acknowledged.", counters.acknowledged.value),
-            .counter("roost_presence_told_total", "Presence frames written to sessions.", counters.presenceTold.value),
             .gauge(
                 "roost_presence_subscriptions", "Pairs of a session here and a user it watches.",
                 Double(watchers.watch.subscriptions)),
-            .counter("roost_sends_unavailable_total", "Sends whose outcome is unknown.", counters.unavailable.value),
-            .counter("roost_elections_total", "Elections this node stood in.", counters.elections.value),
-            .counter("roost_deaths_total", "Times this node declared another one dead.", counters.deaths.value),
-            .counter("roost_proposals_resent_total", "Proposals and reads sent again.", counters.proposalsResent.value),
-            .counter("roost_streams_reopened_total", "IncomingStreams opened again.", counters.streamsReopened.value),
-            .counter("roost_stream_gaps_total", "Gaps noticed in streams.", counters.streamGaps.value),
-            .counter(
-                "roost_catch_up_bytes_total", "Bytes sent to replicas that were far behind.",
-                counters.catchUpBytes.value),
             .gauge(
                 "roost_replicas_unfilled", "Replicas here that are being filled and have no vote.",
                 Double(mover.unfilled)),
@@ -112,7 +78,7 @@ extension Node {
     }
 
     private var storageFamilies: [Family] {
-        let (metrics, view, counters) = (context.storage.metrics(), storageView, context.counters)
+        let (metrics, view) = (context.storage.metrics(), storageView)
         return [
             .histogram("roost_commit_batch_writes", "Writes gathered in one transaction.", metrics.batchSize),
             .histogram("roost_commit_seconds", "Time of a transaction with its sync.", metrics.commitSeconds),
@@ -123,18 +89,10 @@ extension Node {
             .gauge("roost_storage_queue_writes", "Writes waiting.", Double(metrics.queuedWrites)),
             .gauge("roost_storage_queue_bytes", "Bytes waiting to be written.", Double(metrics.queuedBytes)),
             .gauge("roost_storage_queue_reads", "Reads waiting.", Double(metrics.queuedReads)),
-            .counter(
-                "roost_internal_errors_total", "Database reads and writes that failed because of a bug.",
-                counters.internalErrors.value),
             .gauge("roost_storage_full", "1 while the disk is full or read-only.", view.isFull ? 1 : 0),
-            .counter("roost_storage_damaged_rows_total", "Rows found damaged.", view.damagedRows),
-            .counter("roost_storage_repaired_rows_total", "Damaged rows that were repaired.", view.repairedRows),
             .gauge(
                 "roost_storage_waiting_rows", "Damaged rows of the log not yet repaired from another replica.",
                 Double(view.waitingRows)),
-            .counter(
-                "roost_storage_rebuilt_partitions_total", "Partitions whose tables were rebuilt from the log.",
-                view.statesRebuilt),
             .counter("roost_scrub_rows_total", "Rows read and checked in the background.", view.scrubbedRows),
             .gauge("roost_scrub_progress", "Part of the pass that is done, 0 to 1.", view.scrubProgress),
             .gauge(
@@ -142,29 +100,12 @@ extension Node {
                 "When the last full scrub ended; 0 if none has since the start.",
                 Double(view.lastScrubAt ?? 0) / 1e6),
             .counter(
-                "roost_retention_floors_raised_total", "Times that the floor of a conversation here was raised.",
-                counters.floorsRaised.value),
-            .counter(
-                "roost_retention_messages_removed_total", "Messages here whose content was removed.",
-                counters.messagesRemoved.value),
-            .counter(
-                "roost_retention_ids_forgotten_total", "Removed messages here whose ids are no longer known.",
-                counters.idsForgotten.value),
-            .counter(
                 "roost_storage_given_back_bytes_total", "Bytes of the database given back to the file system.",
                 context.storage.store.bytesGivenBack),
             .gauge("roost_storage_size_bytes", "Size of the database at the last scrub step.", Double(scrub.bytes)),
-        ]
-    }
-
-    private var cacheFamilies: [Family] {
-        [
             .gauge(
-                "roost_cache_bytes", "Estimated size of the accounts and conversations in memory.", Double(caches.bytes)
-            ),
-            .counter(
-                "roost_cache_rows_read_total", "Rows read to load accounts and conversations; a lookup counts as 16.",
-                context.counters.stateRowsRead.value),
+                "roost_cache_bytes", "Estimated size of the accounts and conversations in memory.",
+                Double(replicas.cachedBytes)),
         ]
     }
 }

@@ -20,14 +20,27 @@ extension Node {
         users.flush()
         if links.hasFrames || replicas.hasMarked || users.hasMarked || !writer.writes.isEmpty { life.needTurn() }
         writer.scheduleRows()
-        caches.trimIfGrown()
+        replicas.trimIfGrown()
     }
 
-    /// Every 100 ms.
+    /// Every 100 ms, until the node stops.
+    func scheduleTick(_ ticks: UInt64) {
+        let period: UInt64 = 100_000_000
+        let due = now() + period
+        schedule(after: period) { node in
+            guard !node.life.isStopped else { return }
+            node.tick(ticks, lag: Int(clamping: (max(node.now(), due) - due) / period))
+            node.scheduleTick(ticks + 1)
+        }
+    }
+
     /// - Parameter lag: by how many periods it is late.
-    func tick(_ ticks: UInt64, lag: Int) {
-        // A late event loop may have missed the answer to a probe.
-        if lag > 0 { gossip.tell(.localHealth(penalty: lag)) }
+    private func tick(_ ticks: UInt64, lag: Int) {
+        if lag > 0 {
+            recent.lateTicks += 1
+            // A late event loop may have missed the answer to a probe.
+            gossip.tell(.localHealth(penalty: lag))
+        }
         leaders.retry()
         users.sendHeartbeats()
         if ticks % 5 == 0 { streams.reopen() }
@@ -40,6 +53,7 @@ extension Node {
             keeper.askForRemovals()
         }
         startup.advance(hasKeys: !signing.keys.isEmpty)
+        if ticks % RecentActivity.ticksASample == 0 { recent.sample(context) }
         if ticks % 600 == 50 {
             // Repeats itself, because these problems last until somebody reads about them.
             for line in problems { context.logger.error("\(line)") }
@@ -50,7 +64,7 @@ extension Node {
             signing.ensureKey()
             ring.ensureInLog()
             ring.announceOwn()
-            if life.phase != .draining || departure.isLeaving { mover.mend(isLoading: keeper.isBusy) }
+            if life.phase != .draining || ring.isLeaving { mover.mend(isLoading: keeper.isBusy) }
             departure.leaveOn { features.all.allSatisfy { $0.hasHandedOver(ring: ring.version) } }
         }
         let all = replicas.all
@@ -58,7 +72,7 @@ extension Node {
             partition.onCore { $0.tickDuties(ticks, place: place, of: all.count) }
         }
         for feature in features.all { feature.tick(ticks) }
-        caches.trim(tick: ticks)
+        replicas.trim(tick: ticks)
         indexer.renewNames()
         if ticks % 5 == 0 {
             repairs.tick()

@@ -14,7 +14,7 @@ package actor Node: CoreActor {
     package nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
 
     let life: NodeLife
-    let ticker: Ticker
+    var recent = RecentActivity()
     let startup: Startup
     let departure: Departure
     package let signing: SigningKeys
@@ -42,7 +42,6 @@ package actor Node: CoreActor {
     let keeper: ReplicaKeeper
     let mover: ReplicaMover
     let fitness: Fitness
-    let caches: CacheBudget
     /// Whom the partitions that this node leads stream to.
     var subscriptions = SubscriptionTable()
 
@@ -60,13 +59,11 @@ package actor Node: CoreActor {
         self.context = context
         let members = RingKeeper.members(facts, context.configuration)
         life = NodeLife(context: context, facts: facts, seed: seed, onFailure: onFailure)
-        ticker = Ticker(life)
         links = Links(life, to: members.map(\.node))
         clock = ClusterClock(context, links)
         tracer = Tracer(life, links)
         users = Users(life)
         replicas = Replicas(life)
-        caches = CacheBudget(context, replicas)
         fitness = Fitness(context, links, replicas)
         writer = Writer(life, replicas)
         indexer = Indexer(life, writer)
@@ -94,7 +91,7 @@ package actor Node: CoreActor {
         context.storage.onStall(writer.callback { $0.stalled($1) })
         startup.start()
         gossip.start()
-        ticker.start()
+        scheduleTick(1)
     }
 
     func founded(_ record: FoundingRecord) {
@@ -113,7 +110,6 @@ package actor Node: CoreActor {
         watchers.stop()
         acks.stop()
         writer.stop()
-        ticker.stop()
         links.stop()
         users.stop()
         leaders.stop()

@@ -29,17 +29,29 @@ extension NodePart {
         { [weak node = life.node] value in node?.onCore { body(Self.of($0), value) } }
     }
 
-    @discardableResult
-    func schedule(afterMilliseconds delay: Int, _ body: @escaping @Sendable (Self) -> Void) -> any ScheduledTimer {
-        context.after(milliseconds: delay, callback(body))
+    func schedule(after nanoseconds: UInt64, _ body: @escaping @Sendable (Self) -> Void) {
+        context.clock.schedule(after: nanoseconds, callback(body))
     }
 
-    /// Runs `job` on a reader thread, then `body` on this part.
+    func schedule(afterMilliseconds delay: Int, _ body: @escaping @Sendable (Self) -> Void) {
+        schedule(after: UInt64(max(0, delay)) * 1_000_000, body)
+    }
+
+    /// Runs `job` on a reader thread, then `body` on this part. A failure goes to `failed`, then to the node.
     func readStorage<Value: Sendable>(
-        _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> Value,
-        _ body: @escaping @Sendable (Self, Result<Value, StoreError>) -> Void
+        doing what: String, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> Value,
+        then body: @escaping @Sendable (Self, Value) -> Void,
+        failed: @escaping @Sendable (Self, StoreError) -> Void = { _, _ in }
     ) {
-        context.storage.read(job, completion: callback(body))
+        let done = callback { (part, result: Result<Value, StoreError>) in
+            switch result {
+            case .success(let value): body(part, value)
+            case .failure(let error):
+                failed(part, error)
+                part.storageFailed(error, doing: what)
+            }
+        }
+        context.storage.read(job, completion: done)
     }
 
     func storageFailed(_ error: StoreError, doing what: String) { report { $0.storageFailed(error, doing: what) } }

@@ -66,21 +66,14 @@ package struct SurvivorSurvey: Sendable, Equatable {
         load: (PartitionID) throws(StoreError) -> RestoredPartition
     ) throws(StoreError) {
         guard let facts, let record = facts.founded else { return nil }
-        let layout = Placement.layout(
-            partitions: Int(record.partitions), among: record.members.map(\.node), count: Int(record.replication))
-        let founders = Dictionary(uniqueKeysWithValues: record.members.map { ($0.node, $0.store) })
         var replicas: [Replica] = []
-        for number in layout.indices {
+        for (number, founded) in record.configurations.enumerated() {
             let id = PartitionID(UInt16(number))
             let restored = try load(id)
             // An unfinished deletion resumes at the next start.
             let isBeingDeleted = facts.givenBack.contains { $0.partition == id && $0.isBeingDeleted }
             guard restored.lastIndex > 0, !isBeingDeleted else { continue }
-            var configuration = RaftConfiguration(
-                voters: layout[number].compactMap { node in founders[node].map { RaftPeer(node: node, store: $0) } })
-            for entry in restored.configurations {
-                if let later = entry.configuration { configuration = later }
-            }
+            let configuration = restored.configurations.compactMap(\.configuration).last ?? founded
             let lastTerm = restored.termRuns.last?.term ?? 0
             let wholeIndex = restored.missing.map { $0.index - 1 }.min() ?? restored.lastIndex
             let wholeTerm = restored.termRuns.last { $0.firstIndex <= wholeIndex }?.term ?? 0

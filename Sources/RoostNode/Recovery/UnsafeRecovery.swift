@@ -62,10 +62,8 @@ package struct UnsafeRecovery: Sendable {
             }
         }
         guard lacking.isEmpty else {
-            let layout = Placement.layout(
-                partitions: Int(first.record.partitions), among: first.record.members.map(\.node),
-                count: Int(first.record.replication))
-            throw .lacks(lacking, Set(lacking.flatMap { layout[Int($0.value)] }).sorted())
+            let founded = first.record.configurations
+            throw .lacks(lacking, Set(lacking.flatMap { founded[Int($0.value)].voters.map(\.node) }).sorted())
         }
         self.surveys = surveys
         self.choices = choices

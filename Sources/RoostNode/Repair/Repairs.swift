@@ -84,7 +84,8 @@ final class Repairs: NodePart {
     func answer(_ id: PartitionID, _ indices: [UInt64], to node: NodeID) {
         let known = replicas[id]?.onCore { min($0.raft.commitIndex, $0.raft.persistedIndex) }
         let wanted = indices.prefix(RepairTable.batch)
-        readStorage({ (store: any NodeStore) throws(StoreError) -> ([RepairRow], [LogDamage]) in
+        typealias Found = (rows: [RepairRow], damage: [LogDamage])
+        readStorage(doing: "reading the log of partition \(id)") { store throws(StoreError) -> Found in
             let limit = if let known { known } else { try store.appliedIndex(id) }
             var rows: [RepairRow] = []
             var damage: [LogDamage] = []
@@ -103,14 +104,9 @@ final class Repairs: NodePart {
                 }
             }
             return (rows, damage)
-        }) { me, result in
-            switch result {
-            case .success(let (rows, damage)):
-                for own in damage { me.damaged(own) }
-                me.links.send(stream: .repair(.rows(partition: id, rows: rows)), to: node)
-            case .failure(let error):
-                me.storageFailed(error, doing: "reading the log of partition \(id)")
-            }
+        } then: { me, found in
+            for own in found.damage { me.damaged(own) }
+            me.links.send(stream: .repair(.rows(partition: id, rows: found.rows)), to: node)
         }
     }
 
@@ -135,7 +131,7 @@ final class Repairs: NodePart {
     private func compare(_ id: PartitionID, _ entries: [RaftEntry], from node: NodeID) {
         let asked = Set(repairs.indices(of: id))
         guard !asked.isEmpty, !entries.isEmpty else { return }
-        readStorage({ (store: any NodeStore) throws(StoreError) -> RepairPlan in
+        readStorage(doing: "reading the log of partition \(id)") { store throws(StoreError) -> RepairPlan in
             func term(_ index: UInt64) throws(StoreError) -> UInt64? {
                 do throws(StoreError) {
                     return try store.entries(partition: id, from: index, through: index, maxBytes: .max).first?.term
@@ -152,14 +148,10 @@ final class Repairs: NodePart {
                 rows.append(.init(entry: entry, own: try term(entry.index), before: before))
             }
             return RepairPlan(rows, applied: applied ?? 0)
-        }) { me, result in
+        } then: { me, plan in
             // It may have begun to run, or be emptied, meanwhile.
             guard me.replicas[id] == nil, !me.replicas.loading.contains(id), me.isRepairing(id) else { return }
-            switch result {
-            case .success(let plan): me.carryOut(plan, of: id, from: node)
-            case .failure(let error):
-                me.storageFailed(error, doing: "reading the log of partition \(id)")
-            }
+            me.carryOut(plan, of: id, from: node)
         }
     }
 

@@ -26,31 +26,26 @@ final class Scrub: NodePart {
     func step() {
         guard writer.hasTimeToSpare, let step = scrubber.nextStep(wall: context.clock.wall(), size: bytes)
         else { return }
-        readStorage({ (store: any NodeStore) throws(StoreError) -> (ScrubStep, UInt64) in
+        readStorage(doing: "checking the database") { store throws(StoreError) -> (ScrubStep, UInt64) in
             var found = try store.scrub(step.place, limit: step.limit, maxBytes: Scrubber.maxBytes)
             // An empty table is not worth a second.
             while found.rows == 0, found.isClean, let next = found.next {
                 found = try store.scrub(next, limit: step.limit, maxBytes: Scrubber.maxBytes)
             }
             return (found, try store.size())
-        }) { $0.ended($1) }
+        } then: {
+            $0.ended($1.0, size: $1.1)
+        } failed: { scrub, _ in
+            scrub.scrubber.ended(nil, wall: scrub.context.clock.wall())
+        }
     }
 
-    private func ended(_ result: Result<(ScrubStep, UInt64), StoreError>) {
-        let wall = context.clock.wall()
-        switch result {
-        case .success(let (found, size)):
-            bytes = size
-            let before = scrubber.passes
-            scrubber.ended(found, wall: wall)
-            heal(found)
-            if scrubber.passes > before {
-                context.logger.debug("every row of the database was read and checked")
-            }
-        case .failure(let error):
-            scrubber.ended(nil, wall: wall)
-            storageFailed(error, doing: "checking the database")
-        }
+    private func ended(_ found: ScrubStep, size: UInt64) {
+        bytes = size
+        let before = scrubber.passes
+        scrubber.ended(found, wall: context.clock.wall())
+        heal(found)
+        if scrubber.passes > before { context.logger.debug("every row of the database was read and checked") }
     }
 
     private func heal(_ found: ScrubStep) {

@@ -16,8 +16,8 @@ final class ReplicaKeeper: NodePart {
     private let ring: RingKeeper
     private let repairs: Repairs
     private let fitness: Fitness
-    /// The nodes that held each partition at the founding.
-    private var founding: [[NodeID]] = []
+    /// By partition.
+    private var founding: [RaftConfiguration] = []
     /// The replica identities under which leaders have addressed this node.
     private var wanted: [PartitionID: StoreID] = [:]
     /// Replicas that failed to load. Leaders' messages do not trigger another attempt until the pause is over.
@@ -47,8 +47,7 @@ final class ReplicaKeeper: NodePart {
 
     /// Loads the replicas that this node has or that the record gives it, and resumes interrupted deletions.
     func start(_ record: FoundingRecord) {
-        founding = Placement.layout(
-            partitions: Int(record.partitions), among: record.members.map(\.node), count: Int(record.replication))
+        founding = record.configurations
         for id in deleting { continueDeleting(id) }
         for id in context.allPartitions { load(id) }
     }
@@ -56,7 +55,7 @@ final class ReplicaKeeper: NodePart {
     /// Handles a message for a replica that does not exist here under that identity: a leader has just added it.
     func consider(_ envelope: RaftEnvelope) {
         let id = envelope.partition
-        guard envelope.message.isOfLeader, ring.record != nil, Int(id.value) < context.partitionCount,
+        guard envelope.message.isOfLeader, Int(id.value) < founding.count,
             let number = number(of: envelope.toStore), !replicas.loading.contains(id), rebuilding[id] == nil,
             !repairs.isRepairing(id)
         else { return }
@@ -80,32 +79,37 @@ final class ReplicaKeeper: NodePart {
     /// of other replicas first; damaged tables are cleared, and the log is replayed. Nothing is loaded that is about
     /// to be cleared or deleted.
     func load(_ id: PartitionID) {
-        guard ring.record != nil, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true, !clearing.contains(id),
+        guard Int(id.value) < founding.count, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true, !clearing.contains(id),
             !resting.contains(id), replicas.beginLoading(id)
         else { return }
-        readStorage({ (store: any NodeStore) throws(StoreError) in try store.loadPartition(id) }) { $0.loaded(id, $1) }
+        readStorage(doing: "loading partition \(id)") { store throws(StoreError) in
+            try store.loadPartition(id)
+        } then: {
+            $0.loaded(id, $1)
+        } failed: {
+            $0.rest(id, forMilliseconds: $1.isFull ? 1_000 : 30_000)
+        }
     }
 
-    private func loaded(_ id: PartitionID, _ result: Result<RestoredPartition, StoreError>) {
+    private func loaded(_ id: PartitionID, _ restored: RestoredPartition) {
         replicas.endLoading(id)
-        switch result {
-        case .success(let restored):
-            guard repairs.allowsStart(of: id, restored) else { return }
-            if let damage = restored.stateDamage { clearState(of: id, because: damage) } else { start(id, restored) }
-        case .failure(let error):
-            storageFailed(error, doing: "loading partition \(id)")
-            resting.insert(id)
-            schedule(afterMilliseconds: error.isFull ? 1_000 : 30_000) {
-                $0.resting.remove(id)
-                $0.load(id)
-            }
+        guard repairs.allowsStart(of: id, restored) else { return }
+        if let damage = restored.stateDamage { clearState(of: id, because: damage) } else { start(id, restored) }
+    }
+
+    private func rest(_ id: PartitionID, forMilliseconds pause: Int) {
+        replicas.endLoading(id)
+        resting.insert(id)
+        schedule(afterMilliseconds: pause) {
+            $0.resting.remove(id)
+            $0.load(id)
         }
     }
 
     private func start(_ id: PartitionID, _ restored: RestoredPartition) {
         guard replicas[id] == nil, let identity = identity(of: id, restored), let node = life.node else { return }
         let partition = Partition(
-            id: id, me: RaftPeer(node: me, store: identity), founding: foundingConfiguration(of: id),
+            id: id, me: RaftPeer(node: me, store: identity), founding: founding[Int(id.value)],
             restored: restored, node: node, context: context, seed: life.generator.next())
         replicas.add(partition)
         if id == 0 {
@@ -127,22 +131,13 @@ final class ReplicaKeeper: NodePart {
         fitness.tellUnfit(partition)
     }
 
-    /// As founded: the configuration before any entry of the log.
-    private func foundingConfiguration(of id: PartitionID) -> RaftConfiguration {
-        guard let record = ring.record, Int(id.value) < founding.count else { return RaftConfiguration(voters: []) }
-        let stores = Dictionary(uniqueKeysWithValues: record.members.map { ($0.node, $0.store) })
-        return RaftConfiguration(
-            voters: founding[Int(id.value)].compactMap { node in
-                stores[node].map { RaftPeer(node: node, store: $0) }
-            })
-    }
 
     /// The local replica's identity, from its log and the leader. Nil if this node should have no replica: there is no
     /// data, the founding placed it elsewhere, and no leader has asked for it.
     private func identity(of id: PartitionID, _ restored: RestoredPartition) -> StoreID? {
         let given = givenBack(id)?.number ?? 0
         let founder = RaftPeer(node: me, store: life.facts.store)
-        let configurations = [foundingConfiguration(of: id)] + restored.configurations.compactMap(\.configuration)
+        let configurations = [founding[Int(id.value)]] + restored.configurations.compactMap(\.configuration)
         let mentioned = configurations.flatMap { $0.voters + $0.learners + $0.tombstones }
             .compactMap { $0.node == me ? number(of: $0.store) : nil }.max()
         let asked = wanted[id].flatMap { number(of: $0) }
@@ -243,13 +238,10 @@ final class ReplicaKeeper: NodePart {
     }
 
     private func continueDeleting(_ id: PartitionID) {
-        readStorage({ (store: any NodeStore) throws(StoreError) -> UInt64 in
+        readStorage(doing: "deleting partition \(id)") { store throws(StoreError) in
             try store.loadPartition(id).lastIndex
-        }) { keeper, result in
-            switch result {
-            case .success(let last): keeper.delete(id, last: last)
-            case .failure(let error): keeper.storageFailed(error, doing: "deleting partition \(id)")
-            }
+        } then: {
+            $0.delete(id, last: $1)
         }
     }
 

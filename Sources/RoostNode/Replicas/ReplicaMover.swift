@@ -86,13 +86,9 @@ final class ReplicaMover: NodePart {
 
     var filling: [NodeView.Filling] {
         var found: [NodeID: NodeView.Filling] = [:]
-        for partition in replicas.all {
-            for (node, missing) in partition.onCore({ $0.learners }) {
-                var item = found[node] ?? NodeView.Filling(node: node, replicas: 0, missingEntries: 0)
-                item.replicas += 1
-                item.missingEntries += missing
-                found[node] = item
-            }
+        for (node, missing) in replicas.all.flatMap({ $0.onCore { $0.learners } }) {
+            found[node, default: .init(node: node, replicas: 0, missingEntries: 0)].replicas += 1
+            found[node]?.missingEntries += missing
         }
         return found.values.sorted { $0.node < $1.node }
     }

@@ -1,8 +1,11 @@
 import RoostCore
 import RoostModel
 
-/// The replicas that run on this node, and what they have collected in this turn.
+/// The replicas that run on this node, the budgets that they share, and what they have collected in this turn.
 final class Replicas {
+    /// Two rounds of each cache's hand: enough to evict every small value that is written.
+    private static let evictionSteps = 32
+
     private let life: NodeLife
     private var running: [PartitionID: Partition] = [:] {
         didSet { all = running.values.sorted { $0.id < $1.id } }
@@ -15,6 +18,9 @@ final class Replicas {
     /// Partitions whose state rows are not with the writer yet.
     private var unflushed: Set<PartitionID> = []
     private var catchUp: CatchUpBudget
+    /// As of the last trim.
+    private(set) var cachedBytes = 0
+    private var rowsRead: UInt64 = 0
 
     init(_ life: NodeLife) {
         self.life = life
@@ -51,6 +57,28 @@ final class Replicas {
     func stop() {
         for partition in all { partition.onCore { $0.stop() } }
         (running, marked, unflushed) = ([:], [], [])
+    }
+
+    // MARK: Caches
+
+    /// All share it, so that one with a huge channel can have more than the others.
+    private var cacheLimit: Int { life.context.configuration.durability.cacheBytes }
+
+    /// Called at the end of a turn. At 64 bytes a row, it trims once the caches have grown by a sixty-fourth.
+    func trimIfGrown() { if life.context.counters.stateRowsRead.value - rowsRead > cacheLimit / (64 * 64) { trim() } }
+
+    /// Cached values grow without any read too, but slowly.
+    func trim(tick: UInt64) { if tick % 50 == 0 || cachedBytes > cacheLimit { trim() } }
+
+    private func trim() {
+        // A failed load that no answer depended on is noticed here at the latest.
+        let trusted = all.filter { partition in partition.onCore { !$0.abandonsDistrusted() } }
+        rowsRead = life.context.counters.stateRowsRead.value
+        for step in 0...Self.evictionSteps {
+            if step > 0 { for partition in trusted { partition.onCore { $0.state.evict() } } }
+            cachedBytes = trusted.reduce(0) { $0 + $1.onCore { inPlace(&$0.state) { $0.cachedBytes } } }
+            if cachedBytes <= cacheLimit { return }
+        }
     }
 
     // MARK: The end of the turn

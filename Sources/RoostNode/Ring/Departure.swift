@@ -22,7 +22,6 @@ final class Departure: NodePart {
     private var isPolling = false
     /// Drained, and saying goodbye.
     private var isParting = false
-    private var hasBegunLeaving = false
     private(set) var isRemoved = false
     /// The last logged number of remaining replicas.
     private var saidReplicas = -1
@@ -40,7 +39,7 @@ final class Departure: NodePart {
     // MARK: Draining
 
     func drain(on node: isolated Node) async {
-        guard life.phase != .draining || isLeaving else { return }
+        guard life.phase != .draining || ring.isLeaving else { return }
         if life.phase != .draining { beginDraining() }
         await withCheckedContinuation { continuation in
             waiters.append(continuation)
@@ -116,14 +115,11 @@ final class Departure: NodePart {
 
     // MARK: Leaving
 
-    /// The ring lists, or listed, this node as leaving.
-    var isLeaving: Bool { hasBegunLeaving || ring.wasLeaving }
 
     /// Twice a second: sessions and leaderships go first, then the replicas go, then it is removed.
     /// - Parameter hasHandedOver: whether the other nodes have what is kept here beside the replicas.
     func leaveOn(hasHandedOver: () -> Bool) {
         guard ring[me]?.state == .leaving, !life.hasFailed else { return }
-        hasBegunLeaving = true
         if life.phase != .draining {
             guard life.phase == .serving || life.phase == .starting && replicas.loading.isEmpty else { return }
             context.logger.notice("this node is leaving the cluster: its replicas move to the other nodes")
@@ -140,7 +136,7 @@ final class Departure: NodePart {
     func wasRemoved() {
         guard !isRemoved, !life.isStopped else { return }
         isRemoved = true
-        guard isLeaving || ring[me]?.state == .leaving else {
+        guard ring.isLeaving else {
             return life.fail(
                 "this node was removed from the cluster. Its data directory can be deleted. To join again, start it "
                     + "with an empty one and --join; otherwise remove it from cluster.json"

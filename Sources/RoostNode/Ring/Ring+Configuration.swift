@@ -1,5 +1,15 @@
 import RoostCore
 
+extension FoundingRecord {
+    /// By partition: the configuration before any entry of the log.
+    var configurations: [RaftConfiguration] {
+        let stores = Dictionary(uniqueKeysWithValues: members.map { ($0.node, $0.store) })
+        return Placement.layout(partitions: Int(partitions), among: members.map(\.node), count: Int(replication)).map {
+            RaftConfiguration(voters: $0.compactMap { node in stores[node].map { RaftPeer(node: node, store: $0) } })
+        }
+    }
+}
+
 extension Ring {
     init(founding record: FoundingRecord, _ configuration: ClusterConfig) {
         self.init(

@@ -21,14 +21,13 @@ struct RingChanges: NodePart {
             return done(.failure(RingRefusal("this node is not serving", retry: true)))
         }
         if links.isUp(member.node) || member.node == me {
-            return done(
-                .failure(
-                    RingRefusal("\(member.node) is in the cluster already, and alive: is the id right?", retry: true)))
+            let reason = "\(member.node) is in the cluster already, and alive: is the id right?"
+            return done(.failure(RingRefusal(reason, retry: true)))
         }
         leaders.call(
             .propose(Command(RingChange.join(member))),
             callback { changes, outcome in
-                guard case .applied(.done) = outcome else { return done(.failure(Self.refusal(outcome))) }
+                guard case .applied(.done) = outcome else { return done(.failure(Self.refusal(outcome.result))) }
                 changes.leaders.ask(RingRead(), changes.callback { done($0.grant(to: member.node, by: $1)) })
             })
     }
@@ -71,15 +70,12 @@ struct RingChanges: NodePart {
             return .failure(
                 RingRefusal("\(node) is alive: use \"roost leave\", or remove it with --force", retry: false))
         }
-        guard case .success(let ring?) = await service.read(RingRead()) else {
-            return .failure(Self.isSilent)
-        }
+        guard case .success(let ring?) = await service.read(RingRead()) else { return .failure(Self.isSilent) }
         guard ring[node].map({ $0.state != .removed }) == true else {
             return Self.outcome(await service.propose(Command(RingChange.remove(node))))
         }
-        if let refusal = Self.speaksAgainstRemoving(
-            node, of: ring, voters: await service.readAll(VotersRead()), force: force)
-        {
+        let voters = await service.readAll(VotersRead())
+        if let refusal = Self.speaksAgainstRemoving(node, of: ring, voters: voters, force: force) {
             return .failure(refusal)
         }
         return Self.outcome(await service.propose(Command(RingChange.removeAt(version: ring.version, node))))
@@ -115,18 +111,18 @@ struct RingChanges: NodePart {
     private static let isSilent = RingRefusal("partition 0 does not answer", retry: true)
 
     private static func outcome(_ result: CommandResult) -> Result<Void, RingRefusal> {
-        result == .done ? .success(()) : .failure(refusal(.applied(result)))
+        result == .done ? .success(()) : .failure(refusal(result))
     }
 
-    private static func refusal(_ outcome: CallOutcome) -> RingRefusal {
-        switch outcome {
-        case .applied(.rejected(.invalid)): RingRefusal("there is no such node in the cluster", retry: false)
-        case .applied(.rejected(.notAllowed)): RingRefusal("it is the last node that holds replicas", retry: false)
-        case .applied(.rejected(.conflict)):
+    private static func refusal(_ result: CommandResult) -> RingRefusal {
+        switch result {
+        case .rejected(.invalid): RingRefusal("there is no such node in the cluster", retry: false)
+        case .rejected(.notAllowed): RingRefusal("it is the last node that holds replicas", retry: false)
+        case .rejected(.conflict):
             RingRefusal("it is already leaving, or another change came first: try again", retry: true)
-        case .applied(.rejected(.limitExceeded)):
+        case .rejected(.limitExceeded):
             RingRefusal("the cluster has \(Ring.maxMembers) nodes already", retry: false)
-        case .applied(.rejected(.outdated)):
+        case .rejected(.outdated):
             RingRefusal("its build is older than the cluster's: install the version that the others have", retry: false)
         default: isSilent
         }

@@ -17,8 +17,8 @@ final class RingKeeper: NodePart {
     private(set) var newest: Ring?
     /// By partition: the nodes that should hold it, the one that should lead it first.
     private(set) var layout: [[NodeID]] = []
-    /// An earlier ring listed this node as leaving.
-    private(set) var wasLeaving = false
+    /// The ring lists, or listed, this node as leaving.
+    private(set) var isLeaving = false
     private var isProposing = false
     /// The new addresses that peers have announced.
     private var announced: [NodeID: String] = [:]
@@ -48,7 +48,6 @@ final class RingKeeper: NodePart {
     /// Adopts a ring from the log, a peer or the disk, if it is newer.
     func learned(_ newer: Ring) {
         guard let record, newer.version > version else { return }
-        if self[me]?.state == .leaving { wasLeaving = true }
         life.saveFacts({ $0.ring = newer })
         logChanges(from: newest, to: newer)
         follow(newer, record)
@@ -58,6 +57,7 @@ final class RingKeeper: NodePart {
     /// Brings links, SWIM and the wanted replicas in line.
     private func follow(_ ring: Ring, _ record: FoundingRecord) {
         newest = ring
+        if ring[me]?.state == .leaving { isLeaving = true }
         links.spoken = ring.speaks
         guard ring.speaks <= configuration.speaks else {
             return life.fail(
@@ -158,15 +158,11 @@ final class RingKeeper: NodePart {
             others[node] = addresses.first
             if addresses.count > 1 { alternatives[node] = Array(addresses.dropFirst()) }
         }
-        var identity = LinkIdentity(
+        return LinkIdentity(
             cluster: configuration.cluster, clusterID: life.facts.founded?.clusterID ?? .zero, node: me,
-            store: life.facts.store,
-            epoch: life.facts.epoch, address: configuration.node(me)?.peerAddress ?? "", peers: others,
+            store: life.facts.store, epoch: life.facts.epoch, address: configuration.node(me)?.peerAddress ?? "",
+            hasMoved: hasMoved, speaks: configuration.speaks, peers: others, alternatives: alternatives,
             removed: (newest?.removed ?? []).filter { !links.knows($0) })
-        identity.alternatives = alternatives
-        identity.hasMoved = hasMoved
-        identity.speaks = configuration.speaks
-        return identity
     }
 
     /// Where a node may be, the likeliest first.

@@ -66,7 +66,7 @@ final class IncomingStreams: NodePart {
     /// The local replica knows of no leader, or has ended.
     func leaderUnknown(of partition: PartitionID) {
         let (index, former) = (Int(partition.value), leader(of: partition) ?? me)
-        if index < receivers.count, former == me || !links.isReachable(former) { receivers[index].leaderLost() }
+        if index < receivers.count, former == me || !links.isReachable(former) { receivers[index].close() }
     }
 
     /// The supposed leader names another one.
@@ -76,7 +76,7 @@ final class IncomingStreams: NodePart {
     }
 
     func lostTouch(with node: NodeID) {
-        for index in receivers.indices where receivers[index].leader == node { receivers[index].leaderLost() }
+        for index in receivers.indices where receivers[index].leader == node { receivers[index].close() }
         for (id, open) in underWay {
             let rest = open.unanswered.filter { leader(of: $0.key) != node }
             if rest.isEmpty { underWay[id] = nil } else { underWay[id]?.unanswered = rest }
@@ -86,7 +86,10 @@ final class IncomingStreams: NodePart {
     // MARK: Opening
 
     /// It joins the streams when the turn ends.
-    func join(_ device: Device) { joining.append(device.slot) }
+    func join(_ device: Device) {
+        joining.append(device.slot)
+        life.needTurn()
+    }
 
     func leave(_ device: Device) {
         joining.removeAll { $0 == device.slot }
@@ -105,12 +108,10 @@ final class IncomingStreams: NodePart {
             return openNewSessions()
         }
         guard !exchange(&isWaiting, with: true) else { return }
-        context.clock.schedule(
-            after: notBefore - now,
-            callback {
-                $0.isWaiting = false
-                $0.life.needTurn()
-            })
+        schedule(after: notBefore - now) {
+            $0.isWaiting = false
+            $0.life.needTurn()
+        }
     }
 
     /// To every leader: one frame per node.

@@ -31,10 +31,9 @@ struct UserRates: Sendable {
     mutating func takeMessage(of size: Int, _ limits: ClusterConfig.Limits, now: UInt64) -> UInt64? {
         let messageLimit = RateLimit(limits.messagesPerSecondUser, atOnce: 5)
         let byteLimit = RateLimit(limits.bytesPerSecondUser, atOnce: 2)
-        let waits = [
-            messageLimit.flatMap { messages.wait($0, now: now) }, byteLimit.flatMap { bytes.wait($0, now: now) },
-        ]
-        if let wait = waits.compactMap(\.self).max() { return wait }
+        let messageWait = messageLimit.flatMap { messages.wait($0, now: now) } ?? 0
+        let wait = max(messageWait, byteLimit.flatMap { bytes.wait($0, now: now) } ?? 0)
+        guard wait == 0 else { return wait }
         if let messageLimit { messages.take(1, of: messageLimit, now: now) }
         if let byteLimit { bytes.take(size, of: byteLimit, now: now) }
         return nil
