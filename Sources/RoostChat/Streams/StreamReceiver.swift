@@ -31,7 +31,6 @@ package struct StreamReceiver: Sendable {
         return true
     }
 
-
     package mutating func close() {
         phase = .closed
         joining = 0

@@ -61,7 +61,9 @@ extension Device {
 
     private func socketPong(_ payload: ByteBuffer) {
         pings.hasHeard = true
-        guard let ping = payload.getInteger(at: payload.readerIndex, as: UInt64.self), ping <= pings.last else { return }
+        guard let ping = payload.getInteger(at: payload.readerIndex, as: UInt64.self), ping <= pings.last else {
+            return
+        }
         pipelines.barriers.pong(ping)
         guard let n = pings.pong(ping) else { return }
         _ = acknowledge(n)

@@ -58,20 +58,28 @@ extension Device {
             noteRefused(send.id, .rateLimited, in: conversation)
             return refuse(for: .rateLimited, id: send.id)
         }
-        if held[conversation] != nil { return hold(send, to: conversation, peer: peer) }
-        if let peer, peer != request.user, !pipelines.knows(conversation),
-            !node.onCore({ $0.knowsConversation(conversation) })
-        {
-            // The user's leader is asked once; what follows to the same conversation waits behind it.
-            hold(send, to: conversation, peer: peer)
-            node.onCore { [request] in
-                Contacts.of($0).knock(request.user, at: peer) { [weak self] answer in
-                    self?.onCore { $0.checked(conversation, answer) }
-                }
+        var command = SendCommand(
+            conversation: conversation, peer: peer, sender: request.user, device: request.device,
+            id: send.id ?? makeMessageID(), type: send.type, content: send.content, order: .none, details: send.details)
+        if send.id == nil { beginTrace(send.trace, of: command.id) }
+        let isBehind = held[conversation] != nil
+        guard isBehind || mustKnock(at: peer, in: conversation) else { return submit(command, given: send.id) }
+        // Copy the content, so that it does not keep the socket's whole buffer alive.
+        command.content = ByteBuffer(buffer: command.content)
+        pendingSends += command.weight
+        held[conversation, default: []].append((command, send.id))
+        // The user's leader is asked once; what follows to the same conversation waits behind it.
+        guard !isBehind, let peer else { return }
+        node.onCore { [user] in
+            Contacts.of($0).knock(user.id, at: peer) { [weak self] answer in
+                self?.onCore { $0.checked(conversation, answer) }
             }
-            return
         }
-        propose(send, to: conversation, peer: peer)
+    }
+
+    private func mustKnock(at peer: UserID?, in conversation: ConversationID) -> Bool {
+        guard let peer, peer != user.id, !pipelines.knows(conversation) else { return false }
+        return !node.onCore { $0.knowsConversation(conversation) }
     }
 
     /// A client that ignores this many refusals in a row is disconnected.
@@ -94,23 +102,18 @@ extension Device {
         return false
     }
 
-    private func hold(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
-        pendingSends += send.weight
-        held[conversation, default: []].append(HeldSend(frame: send, peer: peer))
-    }
-
     private func checked(_ conversation: ConversationID, _ answer: Reception) {
         guard socket != nil, let waiting = held.removeValue(forKey: conversation) else { return }
-        for item in waiting {
-            pendingSends -= item.frame.weight
+        for (command, given) in waiting {
+            pendingSends -= command.weight
             switch answer {
-            case .welcome: propose(item.frame, to: conversation, peer: item.peer)
-            case .refused: refuse(.notAllowed, "to_user: they do not accept messages from you", id: item.frame.id)
-            case .blocked: refuse(.notAllowed, "you have blocked this user", id: item.frame.id)
-            case .unknownUser: refuse(.unknownUser, "to_user: there is no such user", id: item.frame.id)
+            case .welcome: submit(command, given: given)
+            case .refused: refuse(.notAllowed, "to_user: they do not accept messages from you", id: given)
+            case .blocked: refuse(.notAllowed, "you have blocked this user", id: given)
+            case .unknownUser: refuse(.unknownUser, "to_user: there is no such user", id: given)
             case .unavailable:
-                noteRefused(item.frame.id, .unavailable, in: conversation)
-                refuse(for: .unavailable, id: item.frame.id)
+                noteRefused(given, .unavailable, in: conversation)
+                refuse(for: .unavailable, id: given)
             }
         }
         resumeReading()
@@ -120,14 +123,6 @@ extension Device {
     func noteRefused(_ id: MessageID?, _ reason: SendHalt.Reason, in conversation: ConversationID) {
         guard !pipelines.halt(conversation, at: id, reason, now: context.clock.now()) else { return }
         close(code: 4429, reason: "too many conversations with refused sends")
-    }
-
-    private func propose(_ send: ClientSend, to conversation: ConversationID, peer: UserID?) {
-        let command = SendCommand(
-            conversation: conversation, peer: peer, sender: request.user, device: request.device,
-            id: send.id ?? makeMessageID(), type: send.type, content: send.content, order: .none, details: send.details)
-        if send.id == nil { beginTrace(send.trace, of: command.id) }
-        submit(command, given: send.id)
     }
 
     /// Gives a message its place in the session's order.
@@ -198,11 +193,7 @@ extension Device {
     }
 }
 
-extension ClientSend {
-    /// Large sends count more against `maxPendingSends`.
-    fileprivate var weight: Int { 1 + content.readableBytes / 4_096 }
-}
-
 extension SendCommand {
+    /// Large sends count more against `maxPendingSends`.
     var weight: Int { 1 + content.readableBytes / 4_096 }
 }

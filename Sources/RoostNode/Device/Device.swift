@@ -27,7 +27,7 @@ actor Device: CoreActor {
     // Sends.
     var pipelines = SendPipelines()
     /// Sends that wait until it is known that the other user exists.
-    var held: [ConversationID: [HeldSend]] = [:]
+    var held: [ConversationID: [(command: SendCommand, given: MessageID?)]] = [:]
     var screening = ScreeningQueue()
     var pendingSends = 0
     /// Whether the client has ever sent a `traceparent`.

@@ -60,16 +60,3 @@ struct SendPipeline: Sendable {
         return calls
     }
 }
-
-/// A send that waits for the answer whether the other user exists.
-struct HeldSend: Sendable {
-    var frame: ClientSend
-    var peer: UserID?
-
-    init(frame: ClientSend, peer: UserID?) {
-        self.frame = frame
-        // Copy the content, so that it does not keep the socket's whole buffer alive.
-        self.frame.content = ByteBuffer(buffer: frame.content)
-        self.peer = peer
-    }
-}

@@ -9,7 +9,8 @@ extension Node {
 
     package func metrics() async -> MetricsView {
         let ofFeatures = features.all.flatMap(\.metrics)
-        return MetricsView(families: context.counters.families + gauges + clusterFamilies + ofFeatures + storageFamilies)
+        return MetricsView(
+            families: context.counters.families + gauges + clusterFamilies + ofFeatures + storageFamilies)
     }
 
     private var gauges: [Family] {

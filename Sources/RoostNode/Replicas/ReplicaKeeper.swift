@@ -79,7 +79,8 @@ final class ReplicaKeeper: NodePart {
     /// of other replicas first; damaged tables are cleared, and the log is replayed. Nothing is loaded that is about
     /// to be cleared or deleted.
     func load(_ id: PartitionID) {
-        guard Int(id.value) < founding.count, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true, !clearing.contains(id),
+        guard Int(id.value) < founding.count, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true,
+            !clearing.contains(id),
             !resting.contains(id), replicas.beginLoading(id)
         else { return }
         readStorage(doing: "loading partition \(id)") { store throws(StoreError) in
@@ -130,7 +131,6 @@ final class ReplicaKeeper: NodePart {
         }
         fitness.tellUnfit(partition)
     }
-
 
     /// The local replica's identity, from its log and the leader. Nil if this node should have no replica: there is no
     /// data, the founding placed it elsewhere, and no leader has asked for it.

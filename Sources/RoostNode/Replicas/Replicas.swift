@@ -1,3 +1,4 @@
+internal import RoostChat
 import RoostCore
 import RoostModel
 

@@ -115,7 +115,6 @@ final class Departure: NodePart {
 
     // MARK: Leaving
 
-
     /// Twice a second: sessions and leaderships go first, then the replicas go, then it is removed.
     /// - Parameter hasHandedOver: whether the other nodes have what is kept here beside the replicas.
     func leaveOn(hasHandedOver: () -> Bool) {

@@ -89,16 +89,14 @@ final class RingKeeper: NodePart {
 
     private func logChanges(from former: Ring?, to newer: Ring) {
         for member in newer.members where former?[member.node]?.state != member.state && member.node != me {
-            let version: Logger.Metadata = ["ring": "\(newer.version)"]
-            switch (former?[member.node]?.state, member.state) {
-            case (_, .active): context.logger.notice("\(member.node) joined the cluster", metadata: version)
-            case (_, .leaving):
-                context.logger.notice(
-                    "\(member.node) is leaving: its replicas move to the other nodes", metadata: version)
-            case (.leaving, .removed): context.logger.notice("\(member.node) left the cluster", metadata: version)
-            case (_, .removed):
-                context.logger.notice("\(member.node) was removed from the cluster", metadata: version)
-            }
+            let news =
+                switch (former?[member.node]?.state, member.state) {
+                case (_, .active): "joined the cluster"
+                case (_, .leaving): "is leaving: its replicas move to the other nodes"
+                case (.leaving, .removed): "left the cluster"
+                case (_, .removed): "was removed from the cluster"
+                }
+            context.logger.notice("\(member.node) \(news)", metadata: ["ring": "\(newer.version)"])
         }
     }
 
