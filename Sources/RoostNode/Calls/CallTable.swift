@@ -19,8 +19,8 @@ enum CallOutcome: Sendable {
     var answer: ReadAnswer { if case .read(let answer) = self { answer } else { .failure(.unavailable) } }
 }
 
-/// Proposals and reads of this node that are not answered yet. Sent again, in their order, when a leader is lost or does
-/// not answer; each ends within the time-out.
+/// Proposals and reads of this node that are not answered yet. Sent again, in their order, when a leader is lost or
+/// does not answer; each ends within the time-out.
 struct CallTable: Sendable {
     struct Call: Sendable {
         enum Body: Sendable {

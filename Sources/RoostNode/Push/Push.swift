@@ -41,7 +41,8 @@ package struct Push: Sendable {
     }
 }
 
-/// Hands pushes to their services, with the cluster's VAPID key. Calls `done` once for each, later, on the core executor.
+/// Hands pushes to their services, with the cluster's VAPID key. Calls `done` once for each, later, on the core
+/// executor.
 package typealias PushSender =
     @Sendable (_ pushes: [Push], _ key: ByteBuffer, _ done: @escaping @Sendable (Push, Push.Outcome) -> Void) -> Void
 
