@@ -12,6 +12,16 @@ import Testing
         #expect(numbers.allSatisfy { SendCommand.Tag(rawValue: $0) == nil })
     }
 
+    /// A new command with names, texts or tokens must say how it is stripped. This list may only get shorter.
+    @Test func noFurtherCommandKeepsPersonalDataInTheLog() {
+        let keeping = Features.commands.filter { $0 is any KeptCommand.Type && !($0 is any ImpersonalCommand.Type) }
+        #expect(
+            keeping.map { "\($0.tag.name)" }.sorted() == [
+                "changeAccount", "changeConversation", "createAccount", "createConversation", "importConversation",
+                "reportMessage", "subscribePush", "unsubscribePush",
+            ])
+    }
+
     @Test func commandsOfTwoKindsDiffer() {
         let seen = Command(SeeDevicesCommand([]))
         #expect(seen == Command(SeeDevicesCommand([])) && seen != Command(ForgetDevicesCommand([])))

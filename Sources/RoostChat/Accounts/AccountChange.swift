@@ -70,7 +70,7 @@ package enum AccountChange: Sendable, Equatable {
     case cleanedUp
 }
 
-package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct ChangeAccountCommand: Sendable, Equatable, KeptCommand, WireRecord {
     package var user: UserID
     package var change: AccountChange
     package init(_ user: UserID, _ change: AccountChange) {

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
+package struct AccountRecord: Sendable, Equatable, KeptCommand, WireRecord, BinaryCodable {
     package var user: UserID
     /// As written at registration.
     package var username: String

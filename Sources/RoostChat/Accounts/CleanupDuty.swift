@@ -37,6 +37,12 @@ package struct CleanupDuty: Duty {
         generator = SeededGenerator(seed: seed)
     }
 
+    package mutating func takeOver(from former: Self) {
+        jobs = former.jobs
+        // Those that were running get no answer.
+        for (user, job) in former.jobs where job.due == nil { jobs[user]?.due = 0 }
+    }
+
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         let now = now.monotonic
         switch event {

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct CreateConversationCommand: Sendable, Equatable, KeptCommand, WireRecord {
     package var id: ConversationID
     package var type: ConversationType
     package var name: String?

@@ -3,7 +3,7 @@ package import RoostModel
 internal import RoostProtocol
 
 /// A nil field is kept. An inner nil removes the value.
-package struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct ChangeConversationCommand: Sendable, Equatable, KeptCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID
     package var name: String??
@@ -65,7 +65,7 @@ package struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, Wi
 }
 
 /// What a member sets for themselves; what is nil stays.
-package struct SetMemberSettingsCommand: Sendable, Equatable, RevisedCommand, WireRecord {
+package struct SetMemberSettingsCommand: Sendable, Equatable, ImpersonalCommand, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
     package var mutedUntil: Int64?
@@ -123,7 +123,7 @@ package struct SetMemberSettingsCommand: Sendable, Equatable, RevisedCommand, Wi
 }
 
 /// Blocks or unblocks the other member of a direct conversation. Messages sent during a block are never shown.
-package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct SetBlockedCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var user: UserID
     package var other: UserID
     package var isBlocked: Bool

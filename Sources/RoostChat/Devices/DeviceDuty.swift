@@ -24,6 +24,8 @@ package struct DeviceDuty: Duty {
 
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { !output.forgotten.isEmpty }
 
+    package mutating func takeOver(from former: Self) { place = former.place }
+
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected: break

@@ -1,8 +1,8 @@
 package import RoostCore
 
-/// Work that a partition's leader does unasked, as a pure machine. The partition makes its duties when it is elected
-/// and drops them, with the answers that they wait for, when it is deposed. So a duty lasts for one term, and whatever
-/// must outlast it belongs in the log.
+/// Work that a partition's leader does unasked, as a pure machine. The partition makes its duties when it is elected,
+/// and tells them nothing more, not even the answers that they wait for, once it is deposed. So a duty lasts for one
+/// term, and whatever must outlast it belongs in the log.
 package protocol Duty: Sendable {
     /// What its effects come back as.
     associatedtype Answer: Sendable = Never
@@ -13,6 +13,9 @@ package protocol Duty: Sendable {
     var pace: DutyPace { get }
     /// Whether it wants `.applied` for these entries. Every message passes here, so it must be cheap.
     func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool
+    /// Called before `.elected` if this replica has led before. A sweep goes on from its place there, or it would never
+    /// reach its end in a partition whose terms are short.
+    mutating func takeOver(from former: Self)
     mutating func receive(
         _ event: DutyEvent<Answer>, _ state: PartitionState, now: DutyTime,
         into effects: inout [DutyEffect<Answer, Errand>])
@@ -24,6 +27,7 @@ extension Duty {
 
     package var pace: DutyPace { .every(ticks: 10) }
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { false }
+    package func takeOver(from former: Self) {}
 }
 
 package enum DutyEvent<Answer: Sendable> {

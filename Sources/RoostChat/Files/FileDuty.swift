@@ -34,6 +34,8 @@ package struct FileDuty: Duty {
         output.committed.indices.contains { output.committed[$0].message.change?.kind == .delete }
     }
 
+    package mutating func takeOver(from former: Self) { (last, restsUntil) = (former.last, former.restsUntil) }
+
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected: break

@@ -45,7 +45,7 @@ package struct APIKey: Sendable, Equatable, WireRecord {
 extension APIKey.Scope: WireTag {}
 
 /// Creates a key, revokes one, or does both at once, which is a rotation.
-package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct ChangeAPIKeysCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var added: APIKey?
     package var ended: UUID128?
     /// For how long the ended key still works.

@@ -48,7 +48,7 @@ extension PartitionState {
 }
 
 /// Proposing a key adds it. A later command activates it.
-extension SigningKey: StoredCommand, WireRecord {
+extension SigningKey: ImpersonalCommand, WireRecord {
     package static let tag = CommandTag(8, "addSigningKey")
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .first }
@@ -76,7 +76,7 @@ extension SigningKey: StoredCommand, WireRecord {
 }
 
 /// Every node alive has the key, so it may sign.
-package struct ActivateSigningKeyCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct ActivateSigningKeyCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var id: String
     package init(id: String) { self.id = id }
 
@@ -96,7 +96,7 @@ package struct ActivateSigningKeyCommand: Sendable, Equatable, StoredCommand, Wi
 }
 
 /// What it has signed is refused from now on.
-package struct RemoveSigningKeyCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct RemoveSigningKeyCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var id: String
     package init(id: String) { self.id = id }
 

@@ -2,7 +2,7 @@ package import RoostCore
 package import RoostModel
 
 /// One kind of command: its fields and their encoding, where it goes, how it is applied and how it is erased. Its
-/// feature lists it.
+/// feature lists it. One that has nothing to erase says so by being an `ImpersonalCommand`.
 package protocol StoredCommand: WireValue, Sendable, Equatable {
     static var tag: CommandTag { get }
     /// The protocol version that introduced it. It is proposed only once every node speaks that version.
@@ -38,6 +38,15 @@ extension StoredCommand {
     package var loads: (conversation: ConversationID, user: UserID)? { nil }
     package var extendedConversation: ConversationID? { nil }
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
+}
+
+/// A command whose entry is never stripped, and stays on every disk after its user's account is deleted.
+package protocol KeptCommand: StoredCommand {}
+
+/// It holds only ids, numbers and what operators write. The `KeptCommand`s that hold more are listed in `FeatureTests`.
+package protocol ImpersonalCommand: KeptCommand {}
+
+extension KeptCommand {
     package var stripped: Self? { nil }
     package func isStripped(at index: UInt64, in tables: some RowLookup) -> Bool { false }
 }

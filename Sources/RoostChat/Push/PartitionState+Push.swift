@@ -17,18 +17,18 @@ extension PartitionState {
     // MARK: Marks
 
     package func pushMark(_ target: PushTarget) -> PushMark {
-        pushMarks(of: target.user, in: target.conversation).first { $0.target == target } ?? PushMark(target)
+        firstMark(of: target.user, in: target.conversation) { $0.target == target } ?? PushMark(target)
     }
 
-    private func pushMarks(of user: UserID, in conversation: ConversationID) -> [PushMark] {
-        position(of: conversation).map { conversations[$0].deviceRows.rows(PushMark.self, of: user) } ?? []
+    private func firstMark(of user: UserID, in id: ConversationID, where matches: (PushMark) -> Bool) -> PushMark? {
+        guard let position = position(of: id) else { return nil }
+        let rows = conversations[position].deviceRows
+        return rows.first(of: user, where: matches)
     }
 
     /// Whether a device of the user still shows a message of the conversation that they have read.
     package func needsClearing(_ user: UserID, in conversation: ConversationID) -> Bool {
-        pushMarks(of: user, in: conversation).contains {
-            $0.needsClearing(read: cursor(user, .reader, conversation) ?? 0)
-        }
+        firstMark(of: user, in: conversation) { $0.needsClearing(read: cursor(user, .reader, conversation) ?? 0) } != nil
     }
 
     // MARK: What may be owed

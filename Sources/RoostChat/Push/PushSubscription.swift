@@ -35,7 +35,7 @@ package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable 
 extension PushSubscription.Provider: WireTag {}
 
 /// Replaces a device's subscription. It also registers the device and the caller's token, so that signing out ends it.
-package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct SubscribePushCommand: Sendable, Equatable, KeptCommand, WireRecord {
     package var registration: RegisterDeviceCommand
     package var subscription: PushSubscription
     package init(_ registration: RegisterDeviceCommand, _ subscription: PushSubscription) {
@@ -67,7 +67,7 @@ package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 }
 
-package struct UnsubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct UnsubscribePushCommand: Sendable, Equatable, KeptCommand, WireRecord {
     package var user: UserID
     package var device: DeviceID
     /// Only if the subscription still has this token: a rejection of an old one must not end its successor.

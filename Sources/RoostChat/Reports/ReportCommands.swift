@@ -2,7 +2,7 @@ package import RoostCore
 package import RoostModel
 
 /// A user's report of a message to the operators.
-package struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
+package struct MessageReport: Sendable, Equatable, KeptCommand, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
     package var reporter: UserID
@@ -73,7 +73,7 @@ extension PartitionState {
 }
 
 /// An operator has looked at all reports of a message.
-package struct CloseReportsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct CloseReportsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
     package init(of seq: UInt64, in conversation: ConversationID) {

@@ -10,7 +10,7 @@ package struct FloorRaise: Sendable, Equatable, WireRecord {
 }
 
 /// The content of messages up to a seq is removed.
-package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct RaiseFloorsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
 
@@ -37,7 +37,7 @@ package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecor
 }
 
 /// The ids of messages up to a seq are forgotten; only of messages whose content is removed.
-package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+package struct RaiseIDFloorsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
 

@@ -58,6 +58,8 @@ package struct RetentionDuty: Duty {
         self.holders = holders
     }
 
+    package mutating func takeOver(from former: Self) { place = former.place }
+
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected, .applied: break

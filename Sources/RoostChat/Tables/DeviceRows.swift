@@ -15,8 +15,9 @@ struct DeviceRows: Sendable {
         }
     }
 
-    func rows<Row: DeviceRow>(_ kind: Row.Type, of user: UserID) -> [Row] {
-        byUser[user]?.compactMap { $0 as? Row } ?? []
+    func first<Row: DeviceRow>(of user: UserID, where matches: (Row) -> Bool) -> Row? {
+        for case let row as Row in byUser[user] ?? [] where matches(row) { return row }
+        return nil
     }
 
     /// Replaces the device's row of that kind.

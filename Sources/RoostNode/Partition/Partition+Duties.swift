@@ -3,11 +3,14 @@ internal import RoostCore
 
 /// Tells the leader's duties what happens, and performs their effects.
 extension Partition {
-    /// Called on every change of role: no duty outlives its term.
+    /// Called on election: no duty serves in two terms.
     func renewDuties() {
         let seed = dutySeed ^ StableHash.mix(raft.term)
-        duties = isLeader ? node.onCore { $0.features.duties(seed: seed) } : []
-        func begin(_ assignment: some AnyAssignment) { tell(assignment, .elected) }
+        let former = exchange(&duties, with: node.onCore { $0.features.duties(seed: seed) })
+        func begin<Told: AnyAssignment>(_ assignment: Told) {
+            for case let predecessor as Told in former { assignment.duty.takeOver(from: predecessor.duty) }
+            tell(assignment, .elected)
+        }
         for assignment in duties { begin(assignment) }
     }
 
@@ -16,7 +19,7 @@ extension Partition {
         func offer(_ assignment: some AnyAssignment) {
             if assignment.duty.pace.isDue(at: tick, place: place, of: count) { tell(assignment, .tick) }
         }
-        for assignment in duties { offer(assignment) }
+        if isLeader { for assignment in duties { offer(assignment) } }
     }
 
     func tellDutiesApplied() {
@@ -26,7 +29,7 @@ extension Partition {
             }
             if isHeeded { tell(assignment, .applied(output)) }
         }
-        for assignment in duties { offer(assignment) }
+        if isLeader { for assignment in duties { offer(assignment) } }
     }
 
     /// A late answer finds its duty out of office.

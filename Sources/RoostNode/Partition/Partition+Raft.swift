@@ -133,8 +133,12 @@ extension Partition {
     private func roleChanged(_ role: RaftGroup.Role, term: UInt64, leader: RaftPeer?) {
         if role == .candidate { context.counters.elections.increment() }
         endStreams()
-        if role == .leader { generations = 0 } else { failWaiting() }
-        renewDuties()
+        if role == .leader {
+            generations = 0
+            renewDuties()
+        } else {
+            failWaiting()
+        }
         let partition = id
         node.onCore { $0.leaderChanged(partition, term: term, leader: leader?.node) }
         guard let leader, leader.node != context.id else { return }

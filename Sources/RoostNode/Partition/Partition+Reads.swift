@@ -119,6 +119,6 @@ extension Partition {
             generation: isLeader ? Generation(term: raft.term, count: generations) : nil,
             isGone: isRetired || isAbandoned, group: inPlace(&raft) { $0.configuration },
             persistedIndex: raft.persistedIndex, searches: context.configuration.searches,
-            duties: duties)
+            duties: isLeader ? duties : [])
     }
 }

@@ -53,6 +53,8 @@ actor Partition: CoreActor {
     var streams = LeaderStreams()
     var stepAlarm = Alarm()
     var openings = OpeningQueue()
+
+    /// Those of the last term in which this led.
     var duties: [any AnyAssignment] = []
     let dutySeed: UInt64
     /// Kept until the next leader is known.

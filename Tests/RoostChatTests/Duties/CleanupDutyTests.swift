@@ -35,6 +35,14 @@ import Testing
         #expect(pass(&driver) == [Command(ChangeAccountCommand(user(1), .cleanedUp))])
     }
 
+    @Test func goesOnFromItsPlaceInTheNextTerm() {
+        var driver = driver()
+        let first = driver.receive(.tick)
+        #expect(driver.answer(first, of: LeftoversRead.self, with: .some(nil)).map(\.partition) == [1])
+        driver.beginTerm(with: CleanupDuty(proposalTimeoutMilliseconds: 5_000, seed: 2))
+        #expect(driver.receive(.tick).map(\.partition) == [1])
+    }
+
     @Test func looksAgainAfterRemovingAndPausesWhenItsBudgetIsSpent() {
         var driver = driver()
         var effects = driver.receive(.tick)

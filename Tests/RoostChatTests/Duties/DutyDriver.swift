@@ -13,6 +13,13 @@ struct DutyDriver<Work: Duty> {
         self.machine = machine
     }
 
+    /// The replica is elected again.
+    mutating func beginTerm(with next: Work) {
+        let former = exchange(&duty, with: next)
+        duty.takeOver(from: former)
+        receive(.elected)
+    }
+
     mutating func advance(seconds: Int64) {
         let time = now.cluster + seconds * 1_000_000
         now = DutyTime(monotonic: UInt64(time) * 1_000, wall: time, cluster: time, removal: time)

@@ -59,4 +59,17 @@ import Testing
         driver.answerProposals(release)
         #expect(ticks() == ["read"])
     }
+
+    @Test func aSweepReachesItsEndHoweverShortTheTerms() {
+        var driver = DutyDriver(FileDuty(unusedSeconds: 100, sweepSeconds: 10))
+        for number in UInt64(1)...20 {
+            let attachment = RoostModel.Attachment(file: FileID(UUID128(high: 1, low: number)), name: "a", size: 9)
+            driver.apply(Command(FileCommand(attachment.file, .announce(attachment, owner: user(1), cost: 0))))
+        }
+        let reviews = (1...5).map { _ in
+            driver.beginTerm(with: FileDuty(unusedSeconds: 100, sweepSeconds: 10))
+            return driver.receive(.tick).count
+        }
+        #expect(reviews == [8, 8, 4, 0, 0])
+    }
 }
