@@ -128,28 +128,3 @@ package protocol NodeStore: ChatStore, KnownMessages {
     /// Calls after it fail.
     func close() throws(StoreError)
 }
-
-extension NodeStore {
-    package func accounts(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [AccountRecord]
-    {
-        try readState(of: partition) { try $0.accounts(after: user, limit: limit) }
-    }
-
-    package func devices(partition: PartitionID, after last: DeviceSighting?, limit: Int) throws(StoreError)
-        -> [DeviceSighting]
-    {
-        try readState(of: partition) { try $0.devices(after: last, limit: limit) }
-    }
-
-    package func conversations(partition: PartitionID, after id: ConversationID?, limit: Int) throws(StoreError)
-        -> (rows: [ConversationRow], next: ConversationID?)
-    {
-        try readState(of: partition) { try $0.conversations(after: id, limit: limit) }
-    }
-
-    package func writers(partition: PartitionID, in conversations: [ConversationID], among users: Set<UserID>)
-        throws(StoreError) -> Set<UserID>
-    {
-        try readState(of: partition) { try $0.writers(in: conversations, among: users) }
-    }
-}

@@ -3,6 +3,7 @@ import GRDB
 package import RoostChat
 package import RoostCore
 
+/// Fault injection, for tests and simulations.
 extension SQLiteStore {
     /// Simulates a failing disk: flips one bit in a log row's body. `number` picks the row and the bit. Returns the
     /// row's index, or nil if no row in the range has a body.
@@ -27,6 +28,41 @@ extension SQLiteStore {
                 body[body.startIndex + bit / 8] ^= 1 << UInt8(bit % 8)
                 try db.execute(sql: "UPDATE log SET body = ? WHERE position = ?", arguments: [body, position])
                 return LogPosition(rowID: position).index
+            }
+        }
+    }
+
+    /// Flips one bit of the row's body, or changes its checksum if it has no body. False if there is no such row.
+    package func flipBit(partition: PartitionID, index: UInt64) throws(StoreError) -> Bool {
+        try mappingErrors(directory: directory, writer) {
+            try writer.inTransaction { db in
+                let position = LogPosition(partition, index).rowID
+                let body = try Data.fetchOne(db, sql: "SELECT body FROM log WHERE position = ?", arguments: [position])
+                if var body, !body.isEmpty {
+                    body[body.startIndex + body.count / 2] ^= 1
+                    try db.execute(sql: "UPDATE log SET body = ? WHERE position = ?", arguments: [body, position])
+                } else {
+                    try db.execute(sql: "UPDATE log SET crc = crc + 1 WHERE position = ?", arguments: [position])
+                }
+                return .commit
+            }
+            return writer.inDatabase { $0.changesCount > 0 }
+        }
+    }
+
+    /// Breaks the checksum of a row in a state table. False if there is no row.
+    package func damageState(partition: PartitionID, table: String) throws(StoreError) -> Bool {
+        try mappingErrors(directory: directory, writer) {
+            try writer.inDatabase { db in
+                let column = CheckedTable.ofConversations.contains(table) ? "conversation" : "partition"
+                let keys = "SELECT key FROM conversation_keys WHERE partition = ?"
+                let wanted = column == "partition" ? "?" : keys
+                try db.execute(
+                    sql: """
+                        UPDATE \(table) SET crc = crc + 1
+                        WHERE \(column) = (SELECT min(\(column)) FROM \(table) WHERE \(column) IN (\(wanted)))
+                        """, arguments: [Int64(partition.value)])
+                return db.changesCount > 0
             }
         }
     }

@@ -28,10 +28,3 @@ extension SQLiteStore {
         }
     }
 }
-
-extension StateRowWriter {
-    /// The row is removed when the message is deleted or retention removes it.
-    func writeExpiry(of row: MessageRow, _ key: Int64, _ partition: PartitionID) throws {
-        try db.insert(.expiring, key, row.seq, partition, row.expiresAt, row.sender)
-    }
-}

@@ -4,49 +4,64 @@ package import RoostCore
 package import RoostModel
 
 /// Lists and sweeps read the tables a page at a time, and leave the cache alone.
-extension StateReader {
-    /// Sorted by user.
-    package func accounts(after user: UserID?, limit: Int) throws -> [AccountRecord] {
-        let sql = CheckedTable.accounts.select("partition = ? AND user > coalesce(?, x'') ORDER BY user LIMIT ?")
-        return try all(.accounts, db.rows(sql, partition, user, limit)) { try $0.decoded(2) }
+extension NodeStore {
+    package func accounts(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [AccountRecord]
+    {
+        try readState(of: partition) { try $0.accounts(after: user, limit: limit) }
     }
 
-    /// Sorted by user and device.
-    package func devices(after last: DeviceSighting?, limit: Int) throws -> [DeviceSighting] {
+    package func devices(partition: PartitionID, after last: DeviceSighting?, limit: Int) throws(StoreError)
+        -> [DeviceSighting]
+    {
         let sql = DeviceRecord.table.select("partition = ? AND (user, device) > (?, ?) ORDER BY user, device LIMIT ?")
         let (user, device) = (last?.user ?? UserID(.zero), last?.device.text ?? "")
-        return try all(DeviceRecord.table, db.rows(sql, partition, user, device, limit)) {
-            DeviceSighting(
-                user: UserID(try $0.uuid(1)), device: DeviceID(validated: try $0.text(2)), seenAt: try $0.integer(5))
-        }
-    }
-
-    /// Sorted by id. `next` is nil on the last page.
-    package func conversations(after id: ConversationID?, limit: Int) throws -> (
-        rows: [ConversationRow], next: ConversationID?
-    ) {
-        let keys = try keys(after: id, limit: limit)
-        return (try keys.compactMap { try row(of: $0.id, key: $0.key) }, keys.count < limit ? nil : keys.last?.id)
-    }
-
-    /// Those of `users` who are members of one of the conversations and have written in it.
-    package func writers(in conversations: [ConversationID], among users: Set<UserID>) throws -> Set<UserID> {
-        let sql = CheckedTable.members.select("conversation = ? AND has_written")
-        var found: Set<UserID> = []
-        for id in conversations where found.count < users.count {
-            guard let key = try ConversationKeys.select(ConversationKey(partition: partition, id: id), db) else {
-                continue
+        return try readState(of: partition) { reader in
+            try reader.all(DeviceRecord.table, reader.db.rows(sql, partition, user, device, limit)) {
+                DeviceSighting(
+                    user: UserID(try $0.uuid(1)), device: DeviceID(validated: try $0.text(2)), seenAt: try $0.integer(5)
+                )
             }
-            found.formUnion(try all(.members, db.rows(sql, key)) { UserID(try $0.uuid(1)) }.filter(users.contains))
         }
-        return found
     }
 
+    package func conversations(partition: PartitionID, after id: ConversationID?, limit: Int) throws(StoreError)
+        -> (rows: [ConversationRow], next: ConversationID?)
+    {
+        try readState(of: partition) { reader in
+            let keys = try reader.keys(after: id, limit: limit)
+            let rows = try keys.compactMap { try reader.row(of: $0.id, key: $0.key) }
+            return (rows, keys.count < limit ? nil : keys.last?.id)
+        }
+    }
+
+    package func writers(partition: PartitionID, in conversations: [ConversationID], among users: Set<UserID>)
+        throws(StoreError) -> Set<UserID>
+    {
+        let sql = CheckedTable.members.select("conversation = ? AND has_written")
+        return try readState(of: partition) { reader in
+            var found: Set<UserID> = []
+            for id in conversations where found.count < users.count {
+                let conversation = ConversationKey(partition: partition, id: id)
+                guard let key = try ConversationKeys.select(conversation, reader.db) else { continue }
+                let writers = try reader.all(.members, reader.db.rows(sql, key)) { UserID(try $0.uuid(1)) }
+                found.formUnion(writers.filter(users.contains))
+            }
+            return found
+        }
+    }
+}
+
+extension StateReader {
     /// For tests and simulations.
-    package func everything() throws -> StateRequest {
+    func everything() throws -> StateRequest {
         StateRequest(
             accounts: try accounts(after: nil, limit: .max).map(\.user),
             conversations: try keys(after: nil, limit: .max).map(\.id))
+    }
+
+    fileprivate func accounts(after user: UserID?, limit: Int) throws -> [AccountRecord] {
+        let sql = CheckedTable.accounts.select("partition = ? AND user > coalesce(?, x'') ORDER BY user LIMIT ?")
+        return try all(.accounts, db.rows(sql, partition, user, limit)) { try $0.decoded(2) }
     }
 
     func keys(after id: ConversationID?, limit: Int) throws -> [(key: Int64, id: ConversationID)] {

@@ -72,7 +72,9 @@ struct StateRowWriter {
         case .idsForgotten(let conversation, let range): try forgetIDs(range, of: conversation, partition)
         case .sendOrderExpired(let session, let conversation):
             try db.run(CheckedTable.sendOrders.delete, partition, conversation, session.value)
-        case .cursor(let cursor): try write(cursor, partition)
+        case .cursor(let cursor):
+            let key = try known(cursor.conversation, partition).key
+            try db.insert(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
         case .member(let conversation, let row): try write(row, of: conversation, partition)
         case .account(let record): try write(record, partition)
         case .cursorsDropped(let devices): try dropCursors(of: devices, partition)
@@ -110,7 +112,7 @@ struct StateRowWriter {
         if row.target != row.seq { newIDs[key, default: []].append(.init(hash: row.id.storedHash, seq: row.seq)) }
         if MessageIDIndex.endsRun(row.seq) { try writeIDs(of: key, partition).merge(through: row.seq) }
         if !row.mentions.isEmpty { try write(mentions: row.mentions, key, seq: row.seq) }
-        if row.expiresAt > 0 { try writeExpiry(of: row, key, partition) }
+        if row.expiresAt > 0 { try db.insert(.expiring, key, row.seq, partition, row.expiresAt, row.sender) }
     }
 
     /// Nothing to do for a row that differs from the one written only in its last seq and time.
@@ -140,11 +142,6 @@ struct StateRowWriter {
         try insertSendOrder.bind(bits: row.index)
         try insertSendOrder.bindChecksum()
         try insertSendOrder.run()
-    }
-
-    private mutating func write(_ cursor: CursorAdvance, _ partition: PartitionID) throws {
-        let key = try known(cursor.conversation, partition).key
-        try db.insert(.cursors, key, cursor.user, cursor.device.text, cursor.seq)
     }
 
     private mutating func write(_ row: MemberRow, of conversation: ConversationID, _ partition: PartitionID) throws {

@@ -18,10 +18,10 @@ import Testing
         for id: UInt64 in [1, 2] { table.noteAppended(origin(id), index: 10 + id, term: 1) }
         let applied = [10, 11].map { table.takeAppended(through: $0)?.origin }
         #expect(applied == [nil, origin(1)])
-        table.noteAnswer(.rejected(.notMember), to: origin(1))
+        table.refusals.note(.rejected(.notMember), to: origin(1))
         let ended = table.removeAll()
         #expect(ended == [origin(2), origin(3)] && !table.contains(origin(2)))
-        #expect(table.refusal(of: origin(1)) == .rejected(.notMember))
+        #expect(table.refusals[origin(1)] == .rejected(.notMember))
     }
 
     @Test func aProvenReadWaitsForItsEntry() {

@@ -177,18 +177,14 @@ import Testing
                         id: conversation(number), type: .group, name: nil, creator: user(1), members: [])))
         }
         try replica.write()
-        let (devices, ids, next, accounts) = try replica.store.readState(of: 0) { reader in
-            let devices = try reader.devices(after: nil, limit: 3)
-            let first = try reader.conversations(after: nil, limit: 2)
-            let second = try reader.conversations(after: first.next, limit: 2)
-            let rest = try reader.devices(after: devices.last, limit: 9)
-            return (
-                devices + rest, (first.rows + second.rows).map(\.id), second.next,
-                try reader.accounts(after: user(1), limit: 1)
-            )
-        }
-        #expect(devices.map(\.device.text).joined() == "ababab")
-        #expect(ids == [1, 2, 3].map { conversation($0) } && next == nil)
+        let store = replica.store
+        let devices = try store.devices(partition: 0, after: nil, limit: 3)
+        let rest = try store.devices(partition: 0, after: devices.last, limit: 9)
+        #expect((devices + rest).map(\.device.text).joined() == "ababab")
+        let first = try store.conversations(partition: 0, after: nil, limit: 2)
+        let second = try store.conversations(partition: 0, after: first.next, limit: 2)
+        #expect((first.rows + second.rows).map(\.id) == [1, 2, 3].map { conversation($0) } && second.next == nil)
+        let accounts = try store.accounts(partition: 0, after: user(1), limit: 1)
         #expect(accounts.map(\.user) == [user(2)])
     }
 

@@ -1,4 +1,5 @@
 import Foundation
+import RoostChat
 import RoostCore
 import RoostModel
 import RoostStorage

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import RoostChat
 import RoostCore
 import RoostModel
 import Testing

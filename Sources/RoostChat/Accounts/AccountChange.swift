@@ -35,22 +35,18 @@ package struct ProfileChange: Sendable, Equatable, WireRecord {
 }
 
 /// Who may write to somebody first, or put them into a group.
-package enum Reachability: UInt8, Sendable, NamedCase, JSONReadable {
+package enum Reachability: UInt8, Sendable, NamedCase, JSONReadable, WireTag {
     case everyone = 0
     /// Those whom they have written to.
     case contacts = 1
     case nobody = 2
 }
 
-extension Reachability: WireTag {}
-
 /// What happens to the messages of a deleted account. It leaves its groups either way.
-package enum AccountCleanup: UInt8, Sendable, CaseIterable {
+package enum AccountCleanup: UInt8, Sendable, CaseIterable, WireTag {
     case keepMessages = 1
     case removeMessages = 2
 }
-
-extension AccountCleanup: WireTag {}
 
 /// What may be changed of an account. Decided when applied, like every command.
 package enum AccountChange: Sendable, Equatable {

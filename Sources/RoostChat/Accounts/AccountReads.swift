@@ -5,13 +5,12 @@ package struct AccountRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package init(_ user: UserID) { self.user = user }
 
-    package typealias Answer = AccountRecord?
     static var tag: UInt8 { 1 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.account(user)) }
+    package func answer(in replica: ReplicaView) -> ReadStep<AccountRecord?> { .answer(replica.state.account(user)) }
 }
 
 /// The partition's accounts above `after`, by user id (operators).
@@ -23,13 +22,11 @@ package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = [AccountRecord]
     static var tag: UInt8 { 2 }
     static var isExport: Bool { true }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.limit) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[AccountRecord]> {
         let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.accounts))
         return .lookUp(for: nil, .messages(in: [])) { store in
             var accounts = try store.accounts(partition: partition, after: after, limit: limit)
@@ -49,13 +46,11 @@ package struct WelcomesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.guest = guest
     }
 
-    package typealias Answer = [Welcome]
     static var tag: UInt8 { 25 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { StateNeeds(rows: StateRequest(accounts: users), user: guest) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.guest) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[Welcome]> {
         .answer(users.compactMap { replica.state.account($0).map { Welcome($0, of: guest) } })
     }
 }
@@ -85,13 +80,11 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(_ users: [UserID]) { self.users = users }
 
-    package typealias Answer = [Person]
     static var tag: UInt8 { 29 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
         .answer(users.compactMap { replica.state.account($0).map(Person.init) })
     }
 }
@@ -107,12 +100,10 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = [Person]
     static var tag: UInt8 { 30 }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ ($0.beginning, $0.viewer, $0.limit) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
         let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.members))
         return .lookUp(for: viewer, .messages(in: [])) {
             try $0.users(partition: partition, named: beginning, limit: limit)
@@ -134,13 +125,11 @@ package struct ContactsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.among = among
     }
 
-    package typealias Answer = [UserID]
     static var tag: UInt8 { 16 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.among) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> {
         let (partition, known) = (replica.partition, replica.state.contacts(of: user, among: among))
         let cold = known.count < among.count ? replica.state.uncachedConversations(of: user) : []
         guard !cold.isEmpty else { return .answer(known) }

@@ -13,13 +13,11 @@ package struct LeftoversRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.after = after
     }
 
-    package typealias Answer = Leftovers?
     static var tag: UInt8 { 80 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.cleanup, $0.after) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<Leftovers?> {
         // The user leaves a group before it is searched, so that the search ends.
         guard let (conversation, mustLeave, seqs) = replica.state.nextToClean(self), let end = seqs.through else {
             return .answer(nil)

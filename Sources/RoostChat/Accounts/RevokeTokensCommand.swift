@@ -41,10 +41,3 @@ package struct RevokeTokensCommand: Sendable, Equatable, ImpersonalCommand, Wire
         state.account(user) == nil ? .rejected(.unknownUser) : nil
     }
 }
-
-extension PartitionState {
-    /// False for a user who is not here.
-    package func permits(_ token: TokenStamp, of user: UserID, on device: DeviceID?) -> Bool {
-        self[user: user].record?.revocations.permits(token, on: device) ?? false
-    }
-}

@@ -24,10 +24,11 @@ package struct TokenRevocations: Sendable, Equatable {
     /// Tokens, and devices, that are remembered one by one; beyond it everything as old as the oldest is refused.
     package static let capacity = 64
 
-    package struct Device: Sendable, Equatable {
+    package struct Device: Sendable, Equatable, WireRecord {
         package var device: DeviceID
         /// Tokens of earlier generations are not valid for this device.
         package var generation: UInt64
+        package static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.generation) }, Self.init) }
     }
 
     /// The generation of newly issued tokens.
@@ -147,10 +148,6 @@ package struct UserRevocations: FrameItem, Sendable, Equatable, WireRecord {
     static var tag: UInt8 { 0x48 }
     static func frame(_ items: [Self]) -> PeerFrame { .tokensRevoked(items) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.revocations) }, Self.init) }
-}
-
-extension TokenRevocations.Device: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.device, $0.generation) }, Self.init) }
 }
 
 extension TokenRevocations: WireValue, BinaryCodable {

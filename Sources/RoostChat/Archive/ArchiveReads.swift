@@ -7,13 +7,11 @@ package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64
     package init(after: UInt64) { self.after = after }
 
-    package typealias Answer = LogPage
     static var tag: UInt8 { 128 }
     static var isExport: Bool { true }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<LogPage> {
         guard after <= replica.state.appliedIndex else { return .refuse(.invalid) }
         let (partition, proven) = (replica.partition, replica.state.appliedIndex)
         return .fromArchive(.everything) { store in
@@ -57,14 +55,12 @@ package struct ReadableConversationsRead: Sendable, Equatable, DeclaredRead, Wir
         self.first = first
     }
 
-    package typealias Answer = [ConversationID]
     static var tag: UInt8 { 129 }
     static var isExport: Bool { true }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.first) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[ConversationID]> {
         .answer(replica.state.changedConversations(of: user, after: 0, from: first, among: [], limit: Self.limit))
     }
 }
@@ -79,14 +75,15 @@ package struct ArchivedConversationRead: Sendable, Equatable, DeclaredRead, Wire
         self.after = after
     }
 
-    package typealias Answer = ArchivedConversation?
     static var tag: UInt8 { 130 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: .everybody) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.archived(self)) }
+    package func answer(in replica: ReplicaView) -> ReadStep<ArchivedConversation?> {
+        .answer(replica.state.archived(self))
+    }
 }
 
 /// The next messages of a conversation as they are now. The answer is empty at the end.
@@ -101,7 +98,6 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
         self.after = after
     }
 
-    package typealias Answer = [ArchivedMessage]
     static var tag: UInt8 { 131 }
     static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
@@ -110,7 +106,7 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
         FieldList({ ($0.conversation, $0.reader, $0.after) }, Self.init)
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[ArchivedMessage]> {
         let state = replica.state
         let all = SeqRange(
             after: max(after, state.retention(of: conversation).floor), through: state.lastSeq(of: conversation))

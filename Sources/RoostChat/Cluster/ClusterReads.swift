@@ -7,28 +7,24 @@ package struct NodeStatusRead: Sendable, Equatable, NodeRead, WireEmpty {
 
     package typealias Answer = ByteBuffer
     static var tag: UInt8 { 33 }
-    var home: HomePartition { .given }
 }
 
 package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
-    package typealias Answer = Ring?
     static var tag: UInt8 { 21 }
     var home: HomePartition { .first }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.ring) }
+    package func answer(in replica: ReplicaView) -> ReadStep<Ring?> { .answer(replica.state.ring) }
 }
 
 /// The nodes that vote in the partition's group.
 package struct VotersRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
-    package typealias Answer = [NodeID]
     static var tag: UInt8 { 22 }
-    var home: HomePartition { .given }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.group.voters.map(\.node)) }
+    package func answer(in replica: ReplicaView) -> ReadStep<[NodeID]> { .answer(replica.group.voters.map(\.node)) }
 }
 
 /// Asks any replica, leader or not, about its own copy of an entry.
@@ -36,12 +32,10 @@ package struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var index: UInt64
     package init(index: UInt64) { self.index = index }
 
-    package typealias Answer = ReplicaStatus
     static var tag: UInt8 { 20 }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.index }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<ReplicaStatus> {
         let partition = replica.partition
         // Everything in the database is synced.
         return .lookUp(for: nil, .asTheyAre) { store -> (term: UInt64, at: Int64?)? in

@@ -11,13 +11,12 @@ package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.viewer = viewer
     }
 
-    package typealias Answer = ConversationSnapshot?
     static var tag: UInt8 { 5 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: viewer) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<ConversationSnapshot?> {
         guard let found = replica.state.conversation(conversation, for: viewer) else { return .answer(nil) }
         guard let viewer else { return .answer(found) }
         guard replica.state.isMember(viewer, of: conversation) else { return .refuse(.notMember) }
@@ -34,14 +33,13 @@ package struct FormerMemberRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.user = user
     }
 
-    package typealias Answer = MemberSettings?
     static var tag: UInt8 { 41 }
     static var since: UInt16 { 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.conversation) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<MemberSettings?> {
         .answer(replica.state.settings(ofFormer: user, in: conversation))
     }
 }
@@ -55,20 +53,18 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
         self.viewer = viewer
     }
 
-    package typealias Answer = [ConversationSnapshot]
     static var tag: UInt8 { 6 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .conversations(Array(conversations.prefix(ReadLimits.conversations)), for: viewer) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversations, $0.viewer) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[ConversationSnapshot]> {
         let own = conversations.prefix(ReadLimits.conversations).filter { replica.state.isMember(viewer, of: $0) }
         return Self.describe(own.compactMap { replica.state.conversation($0, for: viewer) }, for: viewer, in: replica)
     }
 
     /// Adds the member's unread counts and last message. Omits them if the tables cannot be read right now.
     fileprivate static func describe(_ conversations: [ConversationSnapshot], for user: UserID, in replica: ReplicaView)
-        -> ReadStep<Answer>
+        -> ReadStep<[ConversationSnapshot]>
     {
         let (state, partition, time) = (replica.state, replica.partition, replica.time)
         let sources = conversations.map { conversation in
@@ -110,13 +106,11 @@ package struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireReco
         self.limit = limit
     }
 
-    package typealias Answer = [ConversationPlace]
     static var tag: UInt8 { 26 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.after, $0.limit) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[ConversationPlace]> {
         .answer(replica.state.conversations(of: user, after: after, limit: min(Int(limit), ReadLimits.conversations)))
     }
 }
@@ -142,13 +136,11 @@ package struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireRec
     package var user: UserID
     package init(of user: UserID) { self.user = user }
 
-    package typealias Answer = UInt64
     static var tag: UInt8 { 27 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<UInt64> {
         .answer(UInt64(replica.state.currentConversationCount(of: user)))
     }
 }
@@ -166,7 +158,6 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = [MemberSnapshot]?
     static var tag: UInt8 { 28 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: viewer) }
@@ -174,7 +165,7 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
         FieldList({ ($0.conversation, $0.viewer, $0.after, $0.limit) }, Self.init)
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[MemberSnapshot]?> {
         guard replica.state.isMember(viewer, of: conversation) else {
             return replica.state.lastSeq(of: conversation) == nil ? .answer(nil) : .refuse(.notMember)
         }

@@ -10,13 +10,12 @@ package struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.after = after
     }
 
-    package typealias Answer = ConversationCursors?
     static var tag: UInt8 { 10 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: nil) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.after) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<ConversationCursors?> {
         let found = replica.state.conversation(conversation, everyoneAfter: after, limit: ReadLimits.members)
         return .answer(found.map { ConversationCursors(conversation: $0.0, cursors: $0.1) })
     }
@@ -38,13 +37,11 @@ package struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord
         self.devices = devices
     }
 
-    package typealias Answer = [DevicePending]
     static var tag: UInt8 { 12 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.devices) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[DevicePending]> {
         .answer(
             devices.map { DevicePending(device: $0.device, count: replica.state.lacks(user, $0).values.reduce(0, +)) })
     }
@@ -68,15 +65,13 @@ package struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.conversations = conversations
     }
 
-    package typealias Answer = [BacklogSize]
     static var tag: UInt8 { 34 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.devices, $0.conversations) }) { Self(of: $0, $1, in: $2) }
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[BacklogSize]> {
         let lacks = devices.map { replica.state.lacks(user, $0) }
         return .answer(
             conversations.map { id in BacklogSize(conversation: id, count: lacks.lazy.map { $0[id] ?? 0 }.max() ?? 0) })

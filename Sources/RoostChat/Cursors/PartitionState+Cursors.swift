@@ -20,27 +20,12 @@ extension PartitionState {
         viewing(conversation, as: user) { $0.cursors.seq(user: user, device: device) }
     }
 
-    /// Sorted by user, then device.
-    package func cursors(of conversation: ConversationID) -> [CursorAdvance] {
-        guard let position = position(of: conversation) else { return [] }
-        return cursors(at: position)
-    }
-
-    /// Those of some users' devices.
+    /// Those of some users' devices, sorted by user, then device.
     package func cursors(of conversation: ConversationID, _ users: [UserID]) -> [CursorAdvance] {
         guard let position = position(of: conversation) else { return [] }
-        return advances(users.flatMap { conversations[position].cursors.slots(of: $0) }, conversation)
-    }
-
-    func cursors(at position: Int) -> [CursorAdvance] {
-        advances(Array(conversations[position].cursors.slots), conversations[position].id)
-    }
-
-    private func advances(_ slots: [CursorTable.Slot], _ conversation: ConversationID) -> [CursorAdvance] {
-        let cursors = slots.map { slot in
-            CursorAdvance(user: slot.user, device: slot.device, conversation: conversation, seq: slot.seq)
+        return users.sorted().flatMap { conversations[position].cursors.slots(of: $0) }.map {
+            CursorAdvance(user: $0.user, device: $0.device, conversation: conversation, seq: $0.seq)
         }
-        return cursors.sorted { $0.user != $1.user ? $0.user < $1.user : $0.device < $1.device }
     }
 
     /// Conversations with something above the device's cursor that the user may read, or could before it was removed;

@@ -6,12 +6,11 @@ package struct DevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package init(of user: UserID) { self.user = user }
 
-    package typealias Answer = [DeviceRecord]?
     static var tag: UInt8 { 3 }
     var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[DeviceRecord]?> {
         .answer(replica.state.account(user) == nil ? nil : replica.state.devices(of: user))
     }
 }
@@ -21,13 +20,11 @@ package struct KnownDevicesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
 
-    package typealias Answer = [DeviceRecord]
     static var tag: UInt8 { 14 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[DeviceRecord]> {
         .answer(users.flatMap { replica.state.devices(of: $0) })
     }
 }
@@ -37,13 +34,11 @@ package struct LastSeenRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
 
-    package typealias Answer = [UserLastSeen]
     static var tag: UInt8 { 15 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserLastSeen]> {
         .answer(users.compactMap { replica.state.lastSeen(of: $0) })
     }
 }
@@ -69,12 +64,11 @@ package struct SessionRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.token = token
     }
 
-    package typealias Answer = SessionGrant?
     static var tag: UInt8 { 4 }
     var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.token) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<SessionGrant?> {
         guard let generation = replica.generation else { return .notLeader }
         let state = replica.state
         guard let account = state.account(user) else { return .refuse(.unknownUser) }

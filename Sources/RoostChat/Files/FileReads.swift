@@ -11,12 +11,11 @@ package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.reader = reader
     }
 
-    package typealias Answer = Attachment
     static var tag: UInt8 { 112 }
     var home: HomePartition { .of(file) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.reader) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<Attachment> {
         guard let record = replica.state.files[file], record.stage == .stored else { return .refuse(.unknownFile) }
         let partition = replica.partition
         return UseInquiry(record, for: reader, partitions: replica.state.limits.partitions).completed().then {
@@ -51,13 +50,12 @@ package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.among = among
     }
 
-    package typealias Answer = [FileRecord]
     static var tag: UInt8 { 113 }
     static var isExport: Bool { true }
     var home: HomePartition { among.first.map { .of($0) } ?? .given }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.among) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[FileRecord]> {
         let files = replica.state.files
         return .answer(
             among.isEmpty
@@ -67,7 +65,7 @@ package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
 /// What has become of messages that name a file. Their conversations are all in one partition.
 package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package enum Standing: UInt8, Sendable {
+    package enum Standing: UInt8, Sendable, WireTag {
         case readable = 1
         /// Not for this reader.
         case hidden = 2
@@ -86,13 +84,12 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.reader = reader
     }
 
-    package typealias Answer = [Standing]
     static var tag: UInt8 { 114 }
     var home: HomePartition { uses.first.map { .of($0.conversation) } ?? .given }
     var needs: StateNeeds { .conversations(uses.map(\.conversation), for: reader) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.uses, $0.reader) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[Standing]> {
         // A file is removed because of what the log says, never because of a clock.
         let (state, partition, time) = (replica.state, replica.partition, reader == nil ? 0 : replica.time)
         let wanted = uses.prefix(FileRecord.maxUses).map { use in
@@ -127,11 +124,9 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-extension FileUsesRead.Standing: WireTag {}
-
 /// Asks one node whether it has a synced copy of a file. If it has none, it begins to fetch one, first from `source`.
 package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
-    package enum Progress: UInt8, Sendable {
+    package enum Progress: UInt8, Sendable, WireTag {
         case held = 1
         case fetching = 2
         case diskFull = 3
@@ -150,8 +145,6 @@ package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
     var home: HomePartition { .of(record.id) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.record, $0.source) }, Self.init) }
 }
-
-extension FileCopyRead.Progress: WireTag {}
 
 /// Asks one node for a block of its copy of a file. The answer is nil if it has none, or the block is damaged.
 package struct FileBlockRead: Sendable, Equatable, NodeRead, WireRecord {

@@ -3,7 +3,7 @@ package import RoostModel
 
 /// What a partition keeps in memory about a file.
 package struct FileRecord: Sendable, Equatable, WireRecord, BinaryCodable {
-    package enum Stage: UInt8, Sendable {
+    package enum Stage: UInt8, Sendable, WireTag {
         case announced = 1
         case received = 2
         case stored = 3
@@ -34,8 +34,6 @@ package struct FileRecord: Sendable, Equatable, WireRecord, BinaryCodable {
             Self.init)
     }
 }
-
-extension FileRecord.Stage: WireTag {}
 
 extension FileRecord: ResidentRow {
     package typealias Contents = FileTable

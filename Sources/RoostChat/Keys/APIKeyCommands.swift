@@ -6,7 +6,7 @@ internal import RoostProtocol
 /// What the cluster keeps of a key that an application's back end calls with.
 package struct APIKey: Sendable, Equatable, WireRecord {
     /// Each includes those before it.
-    package enum Scope: UInt8, Sendable, Comparable, NamedCase, JSONReadable {
+    package enum Scope: UInt8, Sendable, Comparable, NamedCase, JSONReadable, WireTag {
         case read = 1
         case write, admin
 
@@ -41,8 +41,6 @@ package struct APIKey: Sendable, Equatable, WireRecord {
         FieldList({ ($0.id, $0.name, $0.scope, $0.hash, $0.createdAt, $0.expiresAt) }, Self.init)
     }
 }
-
-extension APIKey.Scope: WireTag {}
 
 /// Creates a key, revokes one, or does both at once, which is a rotation.
 package struct ChangeAPIKeysCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {

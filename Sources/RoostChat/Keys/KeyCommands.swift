@@ -15,9 +15,7 @@ package struct SigningKey: Sendable, Equatable {
         self.createdAt = createdAt
         self.activeAt = activeAt
     }
-}
 
-extension SigningKey {
     /// The key that signs: the one that was the last to become active.
     package static func signing(among keys: [SigningKey]) -> SigningKey? {
         keys.filter { $0.activeAt > 0 }.max { ($0.activeAt, $0.id) < ($1.activeAt, $1.id) }

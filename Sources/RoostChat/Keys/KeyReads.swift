@@ -3,21 +3,19 @@ package import RoostCore
 package struct SigningKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
-    package typealias Answer = [SigningKey]
     static var tag: UInt8 { 9 }
     var home: HomePartition { .first }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.signingKeys) }
+    package func answer(in replica: ReplicaView) -> ReadStep<[SigningKey]> { .answer(replica.state.signingKeys) }
 }
 
 package struct APIKeysRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
-    package typealias Answer = [APIKey]
     static var tag: UInt8 { 88 }
     var home: HomePartition { .first }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.apiKeys) }
+    package func answer(in replica: ReplicaView) -> ReadStep<[APIKey]> { .answer(replica.state.apiKeys) }
 }
 
 /// Asks a node whether it has exactly these signing keys. If not, it fetches them.
@@ -27,6 +25,5 @@ package struct KeysHeldRead: Sendable, Equatable, NodeRead, WireRecord {
 
     package typealias Answer = Bool
     static var tag: UInt8 { 24 }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ WireWord($0.digest) }) { Self(digest: $0.value) } }
 }

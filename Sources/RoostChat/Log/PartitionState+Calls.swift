@@ -18,12 +18,6 @@ extension PartitionState {
         }
     }
 
-    /// Refuses a new call early. Normally only the log may refuse, because a duplicate could be in flight. Device
-    /// registrations are the exception: they can be refused often, and a late success is harmless.
-    func refusal(ofCalled command: Command, at now: Int64?) -> CommandResult? {
-        command.as(RegisterDeviceCommand.self)?.earlyAnswer(in: self, at: now ?? lastStamp)
-    }
-
     mutating func noteAnswer(
         _ result: CommandResult, to identity: CallIdentity, index: UInt64, into output: inout ApplyOutput
     ) {

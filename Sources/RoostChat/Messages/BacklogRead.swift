@@ -17,7 +17,6 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = Backlog
     static var tag: UInt8 { 13 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
@@ -25,7 +24,7 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         FieldList({ ($0.conversation, $0.user, $0.after, $0.since, $0.limit) }, Self.init)
     }
 
-    package func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<Backlog> {
         let state = replica.state
         let ranges = state.readable(user, conversation, after: after)
         let head = state.lastSeq(of: conversation) ?? 0

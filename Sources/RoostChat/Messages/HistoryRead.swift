@@ -21,7 +21,6 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = [Message]
     static var tag: UInt8 { 7 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
@@ -29,7 +28,7 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         FieldList({ ($0.conversation, $0.user, $0.before, $0.after, $0.skip, $0.limit) }, Self.init)
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {
         let state = replica.state
         guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
         guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }

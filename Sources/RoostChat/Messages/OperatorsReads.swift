@@ -11,12 +11,10 @@ package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.among = among
     }
 
-    package typealias Answer = MessageLocation?
     static var tag: UInt8 { 11 }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.among) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<MessageLocation?> {
         let partition = replica.partition
         return .lookUp(for: nil, .everything) { store -> (MessageRow, DeviceID, UInt64)? in
             // Take the oldest, because other senders may have reused the id.
@@ -92,7 +90,6 @@ package struct OutlinesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = [MessageOutline]
     static var tag: UInt8 { 35 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: nil) }
@@ -100,7 +97,7 @@ package struct OutlinesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         FieldList({ ($0.conversation, $0.before, $0.limit) }, Self.init)
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[MessageOutline]> {
         guard replica.state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
         let query = MessageQuery(
             partition: replica.partition, conversation: conversation, wanted: .messages(for: nil), at: replica.time,

@@ -28,7 +28,8 @@ extension PartitionState {
 
     /// Whether a device of the user still shows a message of the conversation that they have read.
     package func needsClearing(_ user: UserID, in conversation: ConversationID) -> Bool {
-        firstMark(of: user, in: conversation) { $0.needsClearing(read: cursor(user, .reader, conversation) ?? 0) } != nil
+        firstMark(of: user, in: conversation) { $0.needsClearing(read: cursor(user, .reader, conversation) ?? 0) }
+            != nil
     }
 
     // MARK: What may be owed

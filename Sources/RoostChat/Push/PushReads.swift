@@ -4,11 +4,9 @@ package import RoostCore
 package struct PushSetupRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
-    package typealias Answer = PushSetup?
     static var tag: UInt8 { 104 }
-    var home: HomePartition { .given }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.pushSetup) }
+    package func answer(in replica: ReplicaView) -> ReadStep<PushSetup?> { .answer(replica.state.pushSetup) }
 }
 
 /// Those among some users of the partition who have subscribed to push.
@@ -16,25 +14,24 @@ package struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord
     package var users: [UserID]
     package init(among users: [UserID]) { self.users = users }
 
-    package typealias Answer = [PushRecipient]
     static var tag: UInt8 { 105 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[PushRecipient]> {
         .answer(users.compactMap { replica.state.pushRecipient($0) })
     }
 }
 
 package struct PushRecipient: Sendable, Equatable, WireRecord {
-    package struct Device: Sendable, Equatable {
+    package struct Device: Sendable, Equatable, WireRecord {
         package var id: DeviceID
         package var subscription: PushSubscription
         package init(_ id: DeviceID, _ subscription: PushSubscription) {
             self.id = id
             self.subscription = subscription
         }
+        package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.subscription) }, Self.init) }
     }
 
     package var user: UserID
@@ -42,10 +39,6 @@ package struct PushRecipient: Sendable, Equatable, WireRecord {
     package var devices: [Device]
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.blocked, $0.devices) }, Self.init) }
-}
-
-extension PushRecipient.Device: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.subscription) }, Self.init) }
 }
 
 /// The devices that these users have used lately at the node that is asked. The node answers, not a partition.
@@ -56,7 +49,6 @@ package struct ActiveDevicesRead: Sendable, Equatable, NodeRead, WireRecord {
     /// In the order of `users`.
     package typealias Answer = [[DeviceID]]
     static var tag: UInt8 { 106 }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 }
 
@@ -65,14 +57,12 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
 
-    /// In the order of `users`.
-    package typealias Answer = [UInt64]
     static var tag: UInt8 { 107 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    /// In the order of `users`.
+    package func answer(in replica: ReplicaView) -> ReadStep<[UInt64]> {
         let (state, partition, now) = (replica.state, replica.partition, replica.time)
         let unread = users.map { user in
             state.unreadRanges(of: user, unmutedAt: now, limit: Self.conversationsOfUser).map { conversation, range in

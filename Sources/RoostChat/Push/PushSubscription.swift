@@ -3,7 +3,7 @@ package import RoostCore
 
 /// Where a device wants its push notifications.
 package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable {
-    package enum Provider: UInt8, Sendable, CaseIterable {
+    package enum Provider: UInt8, Sendable, CaseIterable, WireTag {
         case webpush = 1
         case webhook = 2
     }
@@ -31,8 +31,6 @@ package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable 
         FieldList({ ($0.provider, $0.token, $0.keys, $0.clears, $0.since) }, Self.init(_:token:keys:clears:since:))
     }
 }
-
-extension PushSubscription.Provider: WireTag {}
 
 /// Replaces a device's subscription. It also registers the device and the caller's token, so that signing out ends it.
 package struct SubscribePushCommand: Sendable, Equatable, KeptCommand, WireRecord {

@@ -12,7 +12,6 @@ package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.user = user
     }
 
-    package typealias Answer = [UserReactions]
     static var tag: UInt8 { 32 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
@@ -20,7 +19,7 @@ package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         FieldList({ ($0.conversation, $0.seq, $0.user) }) { Self(to: $1, in: $0, for: $2) }
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserReactions]> {
         guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
         // Former members must not learn who is still active.
         guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }

@@ -6,6 +6,7 @@ package import RoostCore
 package protocol PartitionRead: Sendable, Equatable, WireValue {
     associatedtype Answer: Sendable, WireValue
     var request: ReadRequest { get }
+    func answer(in replica: ReplicaView) -> ReadStep<Answer>
 }
 
 /// An answer on the wire: its bytes, or a refusal.
@@ -40,16 +41,16 @@ protocol DeclaredRead: PartitionRead {
     static var since: UInt16 { get }
     /// Whether `roost backup` and `roost export` may ask it through the admin port.
     static var isExport: Bool { get }
-    /// The partition to ask.
+    /// The partition to ask. By default the caller names it.
     var home: HomePartition { get }
     var needs: StateNeeds { get }
     func audience(_ replica: ReplicaView) -> ReadAudience
-    func answer(in replica: ReplicaView) -> ReadStep<Answer>
 }
 
 extension DeclaredRead {
     static var since: UInt16 { 1 }
     static var isExport: Bool { false }
+    var home: HomePartition { .given }
     var needs: StateNeeds { StateNeeds() }
     func audience(_ replica: ReplicaView) -> ReadAudience { .provenLeader }
     package var request: ReadRequest { ReadRequest(declared: self) }
@@ -63,7 +64,7 @@ extension DeclaredRead {
 protocol NodeRead: DeclaredRead {}
 
 extension NodeRead {
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .refuse(.invalid) }
+    package func answer(in replica: ReplicaView) -> ReadStep<Answer> { .refuse(.invalid) }
 }
 
 /// Who may answer a read.

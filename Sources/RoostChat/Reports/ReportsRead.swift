@@ -4,9 +4,7 @@ internal import RoostCore
 package struct ReportsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
-    package typealias Answer = [MessageReport]
     static var tag: UInt8 { 31 }
-    var home: HomePartition { .given }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> { .answer(replica.state.reports) }
+    package func answer(in replica: ReplicaView) -> ReadStep<[MessageReport]> { .answer(replica.state.reports) }
 }

@@ -18,7 +18,6 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = SearchPage
     static var tag: UInt8 { 40 }
     var home: HomePartition { conversation.map { .of($0) } ?? .given }
     var needs: StateNeeds {
@@ -28,7 +27,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
         FieldList({ ($0.text, $0.user, $0.conversation, $0.before, $0.limit) }, Self.init)
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<SearchPage> {
         guard replica.searches else { return .refuse(.unavailable) }
         let state = replica.state
         // Only the most recently active conversations, unless one is named.

@@ -107,7 +107,12 @@ package struct PartitionState {
     package func rejection(
         of command: Command, call: CallIdentity? = nil, known: some KnownMessages, at now: Int64? = nil
     ) -> CommandResult? {
-        if let call { return answer(toCalled: call, command) ?? refusal(ofCalled: command, at: now) }
+        if let call {
+            if let answer = answer(toCalled: call, command) { return answer }
+            // Only the log may refuse a new call, because a duplicate could be in flight. Device registrations are the
+            // exception: they can be refused often, and a late success is harmless.
+            guard command.as(RegisterDeviceCommand.self) != nil else { return nil }
+        }
         return switch command {
         case .send(let command): answer(to: command, known: known)
         case .other(let command): command.earlyAnswer(in: self, at: now ?? lastStamp)
@@ -119,9 +124,6 @@ package struct PartitionState {
         guard let conversations else { return pending.count > 0 }
         return pending.contains(where: Set(conversations).contains)
     }
-
-    /// Emptied by `stateDurable`; the caller bounds it by not applying too far ahead of writing.
-    package var pendingMessageCount: Int { pending.count }
 
     private mutating func expireSendOrders(into output: inout ApplyOutput) {
         guard appliedIndex > limits.sendOrderLifetime else { return }

@@ -52,5 +52,4 @@ package struct SyncCursor: Sendable, Equatable, WireValue, BinaryCodable {
     }
 
     package var bytes: [UInt8] { Array(encoded.readableBytesView) }
-
 }

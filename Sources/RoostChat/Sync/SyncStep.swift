@@ -4,7 +4,7 @@ package import RoostModel
 /// A step through what a user may read in a partition: conversation after conversation, each from its oldest wanted message
 /// on. Small steps, so that others' work passes between them.
 package struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
-    package struct Place: Sendable, Hashable {
+    package struct Place: Sendable, Hashable, WireRecord {
         package var conversation: ConversationID
         /// The last seq already read.
         package var seq: UInt64
@@ -12,6 +12,7 @@ package struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
             self.conversation = conversation
             self.seq = seq
         }
+        package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
     }
     package var user: UserID
     /// Only messages sent after this, in microseconds since 1970.
@@ -36,18 +37,18 @@ package struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
         self.limit = limit
     }
 
-    package typealias Answer = SyncReply
     static var tag: UInt8 { 8 }
-    var home: HomePartition { .given }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.user, $0.after, $0.through, $0.place, $0.conversations, $0.limit) }, Self.init)
     }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<SyncReply> {
         let state = replica.state
         let through = through ?? state.lastSentAt
-        func end(_ next: Place?) -> ReadStep<Answer> { .answer(SyncReply(messages: [], through: through, next: next)) }
+        func end(_ next: Place?) -> ReadStep<SyncReply> {
+            .answer(SyncReply(messages: [], through: through, next: next))
+        }
         guard after < through else { return end(nil) }
         let changed = state.changedConversations(
             of: user, after: after, from: place?.conversation, among: conversations, limit: Self.conversationsAStep + 1)
@@ -132,8 +133,4 @@ package struct SyncReply: Sendable, Equatable, WireRecord {
     package var next: SyncRequest.Place?
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.through, $0.next) }, Self.init) }
-}
-
-extension SyncRequest.Place: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
 }

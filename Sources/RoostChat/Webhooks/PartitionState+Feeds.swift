@@ -1,4 +1,4 @@
-package import RoostModel
+internal import RoostModel
 
 /// How far a feed, such as a webhook, has read a partition's log.
 package struct FeedCursor: Sendable, Equatable {
@@ -22,11 +22,6 @@ extension FeedCursor: SortedRow {
 
 extension PartitionState {
     package func feed(_ name: String) -> FeedCursor? { resident[FeedCursor.self].rows.first { $0.name == name } }
-
-    /// The stamp of the entry that created the conversation.
-    package func creationTime(of conversation: ConversationID) -> Int64? {
-        position(of: conversation).map { conversations[$0].createdAt }
-    }
 
     package func preview(_ send: SendCommand, known: some KnownMessages) -> SendPreview {
         // Who may edit a message is decided later, with a look at it.

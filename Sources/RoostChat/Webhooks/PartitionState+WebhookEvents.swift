@@ -42,7 +42,7 @@ extension PartitionState {
                 $0.field("through_seq", retention(of: conversation).floor)
             }
         case .createConversation(let command):
-            guard creationTime(of: command.id) == event.time else { return nil }
+            guard position(of: command.id).map({ conversations[$0].createdAt }) == event.time else { return nil }
             return Self.event(.conversationCreated) {
                 $0.field("conversation_id", command.id.description)
                 $0.field("type", command.type.name)

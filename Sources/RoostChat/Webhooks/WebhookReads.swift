@@ -14,12 +14,10 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.isPolling = isPolling
     }
 
-    package typealias Answer = EventsAnswer
     static var tag: UInt8 { 96 }
-    var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.isPolling) }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<EventsAnswer> {
         let (partition, time, applied) = (replica.partition, replica.time, replica.state.appliedIndex)
         let after = after ?? applied
         guard after <= applied else { return .refuse(.invalid) }
@@ -90,11 +88,9 @@ package struct WebhookEvent: Sendable, Equatable, WireRecord {
 package struct FeedsRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
-    package typealias Answer = [FeedStatus]
     static var tag: UInt8 { 97 }
-    var home: HomePartition { .given }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[FeedStatus]> {
         .answer(replica.feedStatuses)
     }
 }
@@ -121,13 +117,12 @@ package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.send.content = ByteBuffer(buffer: send.content)
     }
 
-    package typealias Answer = SendPreview
     static var tag: UInt8 { 98 }
     var home: HomePartition { .of(send.conversation) }
     var needs: StateNeeds { .conversations([send.conversation], for: send.sender) }
     package static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }
 
-    func answer(in replica: ReplicaView) -> ReadStep<Answer> {
+    package func answer(in replica: ReplicaView) -> ReadStep<SendPreview> {
         .answer(replica.state.preview(send, known: replica.known))
     }
 }

@@ -59,8 +59,4 @@ extension Partition {
         user.onCore { $0.charge(.coldRows, cost, now: now) }
         return true
     }
-
-    func load(for command: Command) -> Bool {
-        command.loads.map { load($0.conversation, for: $0.user) } ?? true
-    }
 }

@@ -12,7 +12,7 @@ extension Partition {
         }
         // A duplicate of a proposal in progress, which will be answered.
         guard !inPlace(&proposals, { $0.contains(key) }) else { return }
-        if let known = inPlace(&proposals, { $0.refusal(of: key) }) { return reply(known, to: key) }
+        if let known = inPlace(&proposals, { $0.refusals[key] }) { return reply(known, to: key) }
         var body = proposal.command
         guard let proposed = try? ProposedCommand(decoding: &body) else { return reply(.rejected(.invalid), to: key) }
         let command = proposed.command
@@ -23,7 +23,8 @@ extension Partition {
         // Stripped sends exist only in the log and cannot be proposed.
         guard command.sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
         if command.sending?.importedTime != nil { return append(proposal.command, command, origin: key) }
-        guard load(for: command), !inPlace(&streams, { $0.putsOff(command) }) else {
+        let isLoaded = command.loads.map { load($0.conversation, for: $0.user) } ?? true
+        guard isLoaded, !inPlace(&streams, { $0.putsOff(command) }) else {
             // Only the log may refuse a call, because a copy of it may be there. Its node will send it again.
             if command.sending != nil { reply(.rejected(.rateLimited), to: key) }
             return
@@ -135,7 +136,7 @@ extension Partition {
     func reply(_ result: CommandResult, to origin: ProposalOrigin) {
         proposals.end(origin)
         changeEnded(origin) { reply(result, to: $0) }
-        proposals.noteAnswer(result, to: origin)
+        proposals.refusals.note(result, to: origin)
         node.onCore { $0.links.send(result: ProposalResult(id: origin.id, outcome: .applied(result)), to: origin.node) }
     }
 }

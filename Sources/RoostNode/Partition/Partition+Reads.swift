@@ -53,7 +53,7 @@ extension Partition {
     private func decideRefusal(_ proposal: Proposal, _ origin: ProposalOrigin) {
         // A duplicate may have entered the log, or been refused, in the meantime.
         guard !proposals.contains(origin) else { return }
-        if let known = proposals.refusal(of: origin) { return reply(known, to: origin) }
+        if let known = proposals.refusals[origin] { return reply(known, to: origin) }
         var body = proposal.command
         guard isLeader, let proposed = try? ProposedCommand(decoding: &body) else {
             refuse(origin)
@@ -94,8 +94,7 @@ extension Partition {
                 { $0.resume(next, done) })
         case .ask(let request, let next):
             node.onCore {
-                _ = $0.leaders.call(.read(request)) { [self] outcome in onCore { $0.resume(next(outcome.answer), done) }
-                }
+                _ = $0.leaders.call(.read(request)) { [self] found in onCore { $0.resume(next(found.answer), done) } }
             }
         case .lookUp(let user, let freshness, let job, let failed):
             let job = { @Sendable (store: any NodeStore) throws(StoreError) -> ReadStep<Answer>.Next in

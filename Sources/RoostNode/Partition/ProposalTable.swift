@@ -19,7 +19,7 @@ struct ProposalTable: Sendable {
     private var appended: Deque<(index: UInt64, term: UInt64, origin: ProposalOrigin)> = []
     /// These, and those that wait for a decision before they are gathered.
     private var inProgress: Set<ProposalOrigin> = []
-    private var refusals = RecentRefusals()
+    var refusals = RecentRefusals()
 
     var hasGathered: Bool { !gathered.isEmpty }
     var hasAppended: Bool { !appended.isEmpty }
@@ -29,9 +29,6 @@ struct ProposalTable: Sendable {
     @discardableResult
     mutating func begin(_ origin: ProposalOrigin) -> Bool { inProgress.insert(origin).inserted }
     mutating func end(_ origin: ProposalOrigin) { inProgress.remove(origin) }
-
-    func refusal(of origin: ProposalOrigin) -> CommandResult? { refusals[origin] }
-    mutating func noteAnswer(_ result: CommandResult, to origin: ProposalOrigin) { refusals.note(result, to: origin) }
 
     mutating func gather(_ proposal: Gathered) { gathered.append(proposal) }
     mutating func takeGathered() -> [Gathered] { exchange(&gathered, with: []) }

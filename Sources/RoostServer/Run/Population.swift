@@ -24,7 +24,7 @@ package struct Population {
             let store = try SQLiteStore(directory: node.dataDirectory, options: options)
             _ = try store.loadFacts()
             let present = try (0..<config.partitions).flatMap { partition in
-                try store.readState(of: PartitionID(UInt16(partition))) { try $0.accounts(after: nil, limit: 2) }
+                try store.accounts(partition: PartitionID(UInt16(partition)), after: nil, limit: 2)
             }
             guard present.map(\.username) == ["user-0"] else {
                 return "the node must have exactly one account: start a new one, register user-0, and stop it"

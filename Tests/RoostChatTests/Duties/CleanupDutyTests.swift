@@ -1,7 +1,8 @@
-import RoostChat
 import RoostCore
 import RoostModel
 import Testing
+
+@testable import RoostChat
 
 @Suite struct CleanupDutyTests {
     private let place = SyncRequest.Place(conversation: group(1), seq: 0)

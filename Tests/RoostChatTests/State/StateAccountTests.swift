@@ -1,8 +1,9 @@
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import Testing
+
+@testable import RoostChat
 
 @Suite struct StateAccountTests {
     @Test func aNameIsTakenOnce() {

@@ -1,8 +1,9 @@
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostProtocol
 import Testing
+
+@testable import RoostChat
 
 /// A leader whose group has users 1 to `members`, of whom the first `online` have a session in the slot of their
 /// number.
