@@ -1,3 +1,4 @@
+import RoostChat
 import RoostCore
 import RoostModel
 import RoostStorage
