@@ -6,7 +6,8 @@ import Testing
     private func parse(_ members: String) throws -> S3Config {
         let nodes = (1...3).map { ConfigFileTests.node($0) }.joined(separator: ",")
         let text = ConfigFileTests.file(nodes, #","files":{"s3":{"bucket":"chat"\#(members)}}"#)
-        return try #require(ConfigFile.parse(Array(text.utf8), name: "cluster.json", directory: "/etc/roost").files.s3)
+        return try #require(
+            ConfigFile.parse(Array(text.utf8), name: "cluster.json", directory: "/etc/roost").features.files.s3)
     }
 
     @Test func onlyTheBucketIsRequired() throws {

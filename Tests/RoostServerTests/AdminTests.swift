@@ -1,11 +1,11 @@
 import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import Testing
 
+@testable import RoostChat
 @testable import RoostNode
 @testable import RoostServer
 

@@ -163,7 +163,7 @@ import Testing
         -> FileDownload
     {
         let store = FileStore(
-            node: FakeNode { $0.files.bytesPerSecond = 1 << 32 }, dataDirectory: "/nonexistent",
+            node: FakeNode { $0.features.files.bytesPerSecond = 1 << 32 }, dataDirectory: "/nonexistent",
             core: MultiThreadedEventLoopGroup.singleton.next(), bucket: try s3.bucket(),
             logger: Logger(label: "test") { _ in log })
         return FileDownload(FileTicket(purpose: .download, file: file, user: .everybody), from: store, memory: memory)

@@ -2,12 +2,12 @@ import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
 import NIOPosix
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostNode
 import Testing
 
+@testable import RoostChat
 @testable import RoostServer
 
 @Suite(.timeLimit(.minutes(5))) struct WebhookAPITests {
@@ -23,7 +23,7 @@ import Testing
     /// The vector that the reference libraries of Standard Webhooks test against.
     @Test func signsThePublishedVectorWithEverySecret() async throws {
         let secrets = #"["whsec_AAAAAAAAAAAAAAAAAAAAAAAA",\#(Self.secret)]"#
-        let hook = try parse(#""hooks":[{"url":"https://shop.example","secret":\#(secrets)}]"#).hooks[0]
+        let hook = try parse(#""hooks":[{"url":"https://shop.example","secret":\#(secrets)}]"#).features.hooks[0]
         let outbound = FakeOutbound { _ in OutboundResponse(status: 429, headers: ["Retry-After": "7"]) }
         let sender = SignedWebhookSender(
             outbound: outbound, core: MultiThreadedEventLoopGroup.singleton.next(), maxContent: 0)
@@ -76,8 +76,8 @@ import Testing
     }
 
     @Test func anOperatorSeesAndResumesAHook() async throws {
-        let hooks = try parse(#""hooks":[{\#(Self.endpoint),"name":"shop"}]"#).hooks
-        let node = FakeNode { $0.hooks = hooks }
+        let hooks = try parse(#""hooks":[{\#(Self.endpoint),"name":"shop"}]"#).features.hooks
+        let node = FakeNode { $0.features.hooks = hooks }
         node.state.withLockedValue {
             $0.onReadAll = { partition, _ in
                 FeedsRead().answer([

@@ -11,8 +11,8 @@ import Testing
     /// The hook answers by the text of the message, and in no order.
     private func world(_ seed: UInt64 = 1, acceptsOnFailure: Bool = true) throws -> World {
         let world = try World(seed: seed, partitions: 2) {
-            $0.beforeSend = BeforeSendConfig(endpoint: WebhookEndpoint(url: "http://app"))
-            $0.beforeSend?.acceptsOnFailure = acceptsOnFailure
+            $0.features.beforeSend = BeforeSendConfig(endpoint: WebhookEndpoint(url: "http://app"))
+            $0.features.beforeSend?.acceptsOnFailure = acceptsOnFailure
         }
         let answers = [
             "spam": #"{"action":"reject","detail":"no spam"}"#, "darn": #"{"action":"replace","content":"****"}"#,

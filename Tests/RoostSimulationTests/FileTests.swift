@@ -74,7 +74,9 @@ import Testing
     }
 
     @Test func beforeSendSeesTheFilesAndDecides() throws {
-        let world = try World(seed: 4) { $0.beforeSend = BeforeSendConfig(endpoint: WebhookEndpoint(url: "http://a")) }
+        let world = try World(seed: 4) {
+            $0.features.beforeSend = BeforeSendConfig(endpoint: WebhookEndpoint(url: "http://a"))
+        }
         world.cluster.features.webhooks.answer = { call in
             let isCat = String(buffer: call.events[0].data).contains("whiskers")
             let verdict = isCat ? #"{"action":"reject"}"# : #"{"action":"replace","content":2}"#
@@ -90,7 +92,7 @@ import Testing
     }
 
     @Test(arguments: World.seeds(2)) func theSweepFindsWhatNobodyNeeds(seed: UInt64) throws {
-        let world = try World(seed: seed) { ($0.files.unusedSeconds, $0.files.sweepSeconds) = (5, 1) }
+        let world = try World(seed: seed) { ($0.features.files.unusedSeconds, $0.features.files.sweepSeconds) = (5, 1) }
         let old = try world.conversation(.group, "ada", "bob")
         let group = try world.conversation(.group, "ada", "bob")
         let files = try (0..<4).map { _ in try world.upload(by: "ada") }
@@ -109,7 +111,7 @@ import Testing
 
     @Test(arguments: [false, true]) func aFileWaitsForASlowSend(isPlanted: Bool) throws {
         let world = try World(seed: 3) {
-            ($0.files.unusedSeconds, $0.files.sweepSeconds) = (2, 1)
+            ($0.features.files.unusedSeconds, $0.features.files.sweepSeconds) = (2, 1)
             if isPlanted { $0.planted = .unsentFilesReleased }
         }
         let group = try world.conversation(.group, "ada", "bob")

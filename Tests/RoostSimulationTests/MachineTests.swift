@@ -1,4 +1,5 @@
 import NIOCore
+import RoostChat
 import RoostCore
 import RoostModel
 import RoostSimulation

@@ -1,11 +1,12 @@
 import NIOCore
-import RoostChat
 import RoostModel
 import RoostNode
 import RoostProtocol
 import RoostSimulation
 import RoostTesting
 import Testing
+
+@testable import RoostChat
 
 /// What operators ask, and how long anybody waits for an answer.
 @Suite(.simulated) struct OperatorTests {

@@ -22,7 +22,9 @@ import Testing
 
         init(events: String = "message.*", configure: (inout ClusterConfig) -> Void = { _ in }) throws {
             world = try World(seed: 1, partitions: 2) {
-                $0.hooks = [HookConfig(name: "app", endpoint: WebhookEndpoint(url: "http://app"), events: [events])]
+                $0.features.hooks = [
+                    HookConfig(name: "app", endpoint: WebhookEndpoint(url: "http://app"), events: [events])
+                ]
                 configure(&$0)
             }
             group = try world.conversation(.group, "ada", "bob")
@@ -75,7 +77,7 @@ import Testing
     }
 
     @Test func everyKindOfEventArrivesAndCanBePulled() throws {
-        let scene = try Scene(events: "*") { $0.hooks[0].batch = 1 }
+        let scene = try Scene(events: "*") { $0.features.hooks[0].batch = 1 }
         let (world, group, ada) = (scene.world, scene.group, scene.ada.user)
         func expect(_ types: String..., after step: () throws -> Void) rethrows {
             let before = scene.taken.count

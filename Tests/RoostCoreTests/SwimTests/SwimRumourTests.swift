@@ -1,5 +1,6 @@
-import RoostCore
 import Testing
+
+@testable import RoostCore
 
 /// What members tell each other, how often, and what they do where somebody is wrong.
 @Suite("SWIM: rumours and exchanges")

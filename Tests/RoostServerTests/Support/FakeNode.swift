@@ -1,10 +1,10 @@
 import NIOConcurrencyHelpers
 import NIOCore
-import RoostCore
 import RoostModel
 import RoostProtocol
 
 @testable import RoostChat
+@testable import RoostCore
 @testable import RoostNode
 
 /// A node that answers from a script and a few dictionaries.
