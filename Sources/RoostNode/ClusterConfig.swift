@@ -135,10 +135,7 @@ package struct ClusterConfig: Sendable, Equatable {
     package struct AdminToken: Sendable, Equatable {
         package var name: String
         package var token: String
-        package init(name: String, token: String) {
-            self.name = name
-            self.token = token
-        }
+        package init(name: String, token: String) { (self.name, self.token) = (name, token) }
     }
 
     package struct Security: Sendable, Equatable {

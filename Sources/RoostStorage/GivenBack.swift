@@ -10,9 +10,7 @@ package struct GivenBack: Sendable, Equatable {
     /// Until its rows are gone.
     package var isBeingDeleted: Bool
     package init(partition: PartitionID, number: UInt64, isBeingDeleted: Bool) {
-        self.partition = partition
-        self.number = number
-        self.isBeingDeleted = isBeingDeleted
+        (self.partition, self.number, self.isBeingDeleted) = (partition, number, isBeingDeleted)
     }
 
     private static let size = 5

@@ -21,9 +21,7 @@ package struct PendingWrite: Sendable {
         _ write: PartitionWrite, _ urgency: Urgency,
         completion: @escaping @Sendable (Result<Void, StoreError>) -> Void
     ) {
-        self.write = write
-        self.urgency = urgency
-        self.completion = completion
+        (self.write, self.urgency, self.completion) = (write, urgency, completion)
     }
 }
 

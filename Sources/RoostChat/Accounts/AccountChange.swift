@@ -12,9 +12,7 @@ package struct UserProfile: Sendable, Equatable, WireRecord {
     /// One JSON value for the user's own clients, as it was written.
     package var meta: String?
     package init(name: String? = nil, avatar: String? = nil, meta: String? = nil) {
-        self.name = name
-        self.avatar = avatar
-        self.meta = meta
+        (self.name, self.avatar, self.meta) = (name, avatar, meta)
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
@@ -26,9 +24,7 @@ package struct ProfileChange: Sendable, Equatable, WireRecord {
     package var avatar: String??
     package var meta: String??
     package init(name: String?? = nil, avatar: String?? = nil, meta: String?? = nil) {
-        self.name = name
-        self.avatar = avatar
-        self.meta = meta
+        (self.name, self.avatar, self.meta) = (name, avatar, meta)
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.name, $0.avatar, $0.meta) }, Self.init) }
@@ -69,10 +65,7 @@ package enum AccountChange: Sendable, Equatable {
 package struct ChangeAccountCommand: Sendable, Equatable, KeptCommand, WireRecord {
     package var user: UserID
     package var change: AccountChange
-    package init(_ user: UserID, _ change: AccountChange) {
-        self.user = user
-        self.change = change
-    }
+    package init(_ user: UserID, _ change: AccountChange) { (self.user, self.change) = (user, change) }
 
     package static let tag = CommandTag(3, "changeAccount")
     package static var needsIdentity: Bool { true }

@@ -17,10 +17,7 @@ package struct AccountRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UserID?
     package var limit: UInt32
-    package init(after: UserID?, limit: UInt32) {
-        self.after = after
-        self.limit = limit
-    }
+    package init(after: UserID?, limit: UInt32) { (self.after, self.limit) = (after, limit) }
 
     static var tag: UInt8 { 2 }
     static var isExport: Bool { true }
@@ -41,10 +38,7 @@ package struct AccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct WelcomesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var users: [UserID]
     package var guest: UserID
-    package init(by users: [UserID], of guest: UserID) {
-        self.users = users
-        self.guest = guest
-    }
+    package init(by users: [UserID], of guest: UserID) { (self.users, self.guest) = (users, guest) }
 
     static var tag: UInt8 { 25 }
     var needs: StateNeeds { StateNeeds(rows: StateRequest(accounts: users), user: guest) }
@@ -61,9 +55,7 @@ package struct Welcome: Sendable, Equatable, WireRecord {
     /// They have blocked the guest, who must not find out.
     package var isBlocked: Bool
     package init(user: UserID, reachability: Reachability, isBlocked: Bool = false) {
-        self.user = user
-        self.reachability = reachability
-        self.isBlocked = isBlocked
+        (self.user, self.reachability, self.isBlocked) = (user, reachability, isBlocked)
     }
     package init(_ account: AccountRecord, of guest: UserID) {
         self.init(
@@ -95,9 +87,7 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
     package var limit: UInt32
     package init(named beginning: String, for viewer: UserID, limit: UInt32) {
-        self.beginning = beginning
-        self.viewer = viewer
-        self.limit = limit
+        (self.beginning, self.viewer, self.limit) = (beginning, viewer, limit)
     }
 
     static var tag: UInt8 { 30 }
@@ -120,10 +110,7 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct ContactsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var among: [UserID]
-    package init(of user: UserID, among: [UserID]) {
-        self.user = user
-        self.among = among
-    }
+    package init(of user: UserID, among: [UserID]) { (self.user, self.among) = (user, among) }
 
     static var tag: UInt8 { 16 }
     var needs: StateNeeds { .lists([user]) }

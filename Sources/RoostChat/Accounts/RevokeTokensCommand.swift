@@ -3,10 +3,7 @@ package import RoostCore
 package struct RevokeTokensCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
     package var user: UserID
     package var revocation: TokenRevocation
-    package init(user: UserID, _ revocation: TokenRevocation) {
-        self.user = user
-        self.revocation = revocation
-    }
+    package init(user: UserID, _ revocation: TokenRevocation) { (self.user, self.revocation) = (user, revocation) }
 
     package static let tag = CommandTag(18, "revokeTokens")
     package static var needsIdentity: Bool { true }

@@ -10,9 +10,7 @@ package struct TokenStamp: Sendable, Equatable, WireRecord {
     /// UNIX seconds.
     package var expires: Int64
     package init(id: UUID128, generation: UInt64, expires: Int64) {
-        self.id = id
-        self.generation = generation
-        self.expires = expires
+        (self.id, self.generation, self.expires) = (id, generation, expires)
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.generation, $0.expires) }, Self.init) }

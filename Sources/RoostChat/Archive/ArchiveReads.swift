@@ -37,10 +37,7 @@ package struct LogPage: Sendable, Equatable, WireRecord, BinaryCodable {
     package var entries: [RaftEntry]
     /// The log may be cut after this page: for every entry that was stripped so far, it has the one that stripped it.
     package var isLast: Bool
-    package init(entries: [RaftEntry] = [], isLast: Bool = false) {
-        self.entries = entries
-        self.isLast = isLast
-    }
+    package init(entries: [RaftEntry] = [], isLast: Bool = false) { (self.entries, self.isLast) = (entries, isLast) }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.entries, $0.isLast) }, Self.init) }
 }
@@ -50,10 +47,7 @@ package struct ReadableConversationsRead: Sendable, Equatable, DeclaredRead, Wir
     package var user: UserID
     package var first: ConversationID?
     package static let limit = 1_000
-    package init(of user: UserID, from first: ConversationID?) {
-        self.user = user
-        self.first = first
-    }
+    package init(of user: UserID, from first: ConversationID?) { (self.user, self.first) = (user, first) }
 
     static var tag: UInt8 { 129 }
     static var isExport: Bool { true }
@@ -71,8 +65,7 @@ package struct ArchivedConversationRead: Sendable, Equatable, DeclaredRead, Wire
     package var after: UserID?
     package static let limit = 500
     package init(_ conversation: ConversationID, after: UserID?) {
-        self.conversation = conversation
-        self.after = after
+        (self.conversation, self.after) = (conversation, after)
     }
 
     static var tag: UInt8 { 130 }
@@ -93,9 +86,7 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
     package var reader: UserID?
     package var after: UInt64
     package init(of conversation: ConversationID, for reader: UserID?, after: UInt64) {
-        self.conversation = conversation
-        self.reader = reader
-        self.after = after
+        (self.conversation, self.reader, self.after) = (conversation, reader, after)
     }
 
     static var tag: UInt8 { 131 }
@@ -142,8 +133,7 @@ package struct ArchivedMessage: Sendable, Equatable, WireRecord {
     package var message: Message
     package var reactions: [UserReactions]
     package init(_ message: Message, reactions: [UserReactions]) {
-        self.message = message
-        self.reactions = reactions
+        (self.message, self.reactions) = (message, reactions)
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.reactions) }, Self.init) }

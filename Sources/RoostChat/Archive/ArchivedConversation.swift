@@ -58,10 +58,7 @@ package struct ArchivedMember: Sendable, Equatable, WireRecord {
     package struct Membership: Sendable, Equatable, Codable, WireRecord {
         package var after: UInt64
         package var through: UInt64?
-        package init(after: UInt64, through: UInt64?) {
-            self.after = after
-            self.through = through
-        }
+        package init(after: UInt64, through: UInt64?) { (self.after, self.through) = (after, through) }
 
         package static var fields: some WireFields<Self> {
             FieldList({ ($0.after, $0.through) }, Self.init(after:through:))

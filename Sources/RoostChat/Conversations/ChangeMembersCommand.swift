@@ -9,10 +9,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, ImpersonalCommand, Rev
     /// Only admins inherit a channel, and the actor may be an operator.
     package var isRevised = true
     package init(conversation: ConversationID, actor: UserID, users: [UserID], action: MembershipAction) {
-        self.conversation = conversation
-        self.actor = actor
-        self.users = users
-        self.action = action
+        (self.conversation, self.actor, self.users, self.action) = (conversation, actor, users, action)
     }
 
     /// The actor of what an operator changes. No account has this id.

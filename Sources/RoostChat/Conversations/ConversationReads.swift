@@ -7,8 +7,7 @@ package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID?
     package init(_ conversation: ConversationID, for viewer: UserID?) {
-        self.conversation = conversation
-        self.viewer = viewer
+        (self.conversation, self.viewer) = (conversation, viewer)
     }
 
     static var tag: UInt8 { 5 }
@@ -29,8 +28,7 @@ package struct FormerMemberRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
     package init(_ user: UserID, of conversation: ConversationID) {
-        self.conversation = conversation
-        self.user = user
+        (self.conversation, self.user) = (conversation, user)
     }
 
     static var tag: UInt8 { 41 }
@@ -49,8 +47,7 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package var conversations: [ConversationID]
     package var viewer: UserID
     package init(_ conversations: [ConversationID], for viewer: UserID) {
-        self.conversations = conversations
-        self.viewer = viewer
+        (self.conversations, self.viewer) = (conversations, viewer)
     }
 
     static var tag: UInt8 { 6 }
@@ -101,9 +98,7 @@ package struct ConversationListRead: Sendable, Equatable, DeclaredRead, WireReco
     package var after: ConversationPlace?
     package var limit: UInt32
     package init(of user: UserID, after: ConversationPlace?, limit: UInt32) {
-        self.user = user
-        self.after = after
-        self.limit = limit
+        (self.user, self.after, self.limit) = (user, after, limit)
     }
 
     static var tag: UInt8 { 26 }
@@ -121,8 +116,7 @@ package struct ConversationPlace: Sendable, Hashable, Comparable, WireRecord, Bi
     package var activeAt: Int64
     package var conversation: ConversationID
     package init(activeAt: Int64, conversation: ConversationID) {
-        self.activeAt = activeAt
-        self.conversation = conversation
+        (self.activeAt, self.conversation) = (activeAt, conversation)
     }
     package static func < (a: Self, b: Self) -> Bool {
         (b.activeAt, a.conversation) < (a.activeAt, b.conversation)
@@ -152,10 +146,7 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UserID?
     package var limit: UInt32
     package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32) {
-        self.conversation = conversation
-        self.viewer = viewer
-        self.after = after
-        self.limit = limit
+        (self.conversation, self.viewer, self.after, self.limit) = (conversation, viewer, after, limit)
     }
 
     static var tag: UInt8 { 28 }

@@ -55,10 +55,7 @@ package struct ReadingState: Sendable, Equatable, WireRecord {
     package var mentions: UInt64
     package var lastMessage: Message?
     package init(readSeq: UInt64, unread: UInt64, mentions: UInt64, lastMessage: Message?) {
-        self.readSeq = readSeq
-        self.unread = unread
-        self.mentions = mentions
-        self.lastMessage = lastMessage
+        (self.readSeq, self.unread, self.mentions, self.lastMessage) = (readSeq, unread, mentions, lastMessage)
     }
 
     package static var fields: some WireFields<Self> {

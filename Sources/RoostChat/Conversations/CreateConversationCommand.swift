@@ -9,11 +9,7 @@ package struct CreateConversationCommand: Sendable, Equatable, KeptCommand, Wire
     /// Without the creator; sorted, each once.
     package var members: [UserID]
     package init(id: ConversationID, type: ConversationType, name: String?, creator: UserID, members: [UserID]) {
-        self.id = id
-        self.type = type
-        self.name = name
-        self.creator = creator
-        self.members = members
+        (self.id, self.type, self.name, self.creator, self.members) = (id, type, name, creator, members)
     }
 
     package static let tag = CommandTag(5, "createConversation")

@@ -14,11 +14,7 @@ package struct ChangeConversationCommand: Sendable, Equatable, KeptCommand, Wire
         _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
         ttl: UInt32? = nil
     ) {
-        self.conversation = conversation
-        self.actor = actor
-        self.name = name
-        self.avatar = avatar
-        self.ttl = ttl
+        (self.conversation, self.actor, self.name, self.avatar, self.ttl) = (conversation, actor, name, avatar, ttl)
     }
 
     package static let tag = CommandTag(21, "changeConversation")
@@ -130,10 +126,7 @@ package struct SetBlockedCommand: Sendable, Equatable, ImpersonalCommand, WireRe
     /// Creates the conversation if needed, so that the blocked user's first message is accepted but hidden.
     package var opens: Bool
     package init(_ other: UserID, by user: UserID, _ isBlocked: Bool, opens: Bool = false) {
-        self.user = user
-        self.other = other
-        self.isBlocked = isBlocked
-        self.opens = opens
+        (self.user, self.other, self.isBlocked, self.opens) = (user, other, isBlocked, opens)
     }
     package var conversation: ConversationID { ConversationID(direct: user, other) }
 

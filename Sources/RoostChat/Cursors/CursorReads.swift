@@ -6,8 +6,7 @@ package struct CursorsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var after: UserID?
     package init(in conversation: ConversationID, after: UserID?) {
-        self.conversation = conversation
-        self.after = after
+        (self.conversation, self.after) = (conversation, after)
     }
 
     static var tag: UInt8 { 10 }
@@ -32,10 +31,7 @@ package struct ConversationCursors: Sendable, Equatable, WireRecord {
 package struct UnacknowledgedRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var user: UserID
     package var devices: [DeviceRecord]
-    package init(by user: UserID, devices: [DeviceRecord]) {
-        self.user = user
-        self.devices = devices
-    }
+    package init(by user: UserID, devices: [DeviceRecord]) { (self.user, self.devices) = (user, devices) }
 
     static var tag: UInt8 { 12 }
     var needs: StateNeeds { .lists([user]) }
@@ -60,9 +56,7 @@ package struct BacklogSizesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var devices: [DeviceRecord]
     package var conversations: [ConversationID]
     package init(of user: UserID, _ devices: [DeviceRecord], in conversations: [ConversationID]) {
-        self.user = user
-        self.devices = devices
-        self.conversations = conversations
+        (self.user, self.devices, self.conversations) = (user, devices, conversations)
     }
 
     static var tag: UInt8 { 34 }

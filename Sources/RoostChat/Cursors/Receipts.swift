@@ -8,9 +8,7 @@ package struct HideReceiptsCommand: Sendable, Equatable, ImpersonalCommand, Wire
     package var user: UserID
     package var isHidden: Bool
     package init(_ user: UserID, _ isHidden: Bool, in partition: PartitionID) {
-        self.partition = partition
-        self.user = user
-        self.isHidden = isHidden
+        (self.partition, self.user, self.isHidden) = (partition, user, isHidden)
     }
 
     package static let tag = CommandTag(26, "hideReceipts")

@@ -8,10 +8,7 @@ package struct RegisterDeviceCommand: Sendable, Equatable, ImpersonalCommand, Wi
     package var startAt: Int64
     package var token: TokenStamp?
     package init(user: UserID, device: DeviceID, startAt: Int64, token: TokenStamp? = nil) {
-        self.user = user
-        self.device = device
-        self.startAt = startAt
-        self.token = token
+        (self.user, self.device, self.startAt, self.token) = (user, device, startAt, token)
     }
 
     package static let tag = CommandTag(4, "registerDevice")

@@ -59,9 +59,7 @@ package struct SessionRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var device: DeviceID
     package var token: TokenStamp?
     package init(user: UserID, device: DeviceID, token: TokenStamp? = nil) {
-        self.user = user
-        self.device = device
-        self.token = token
+        (self.user, self.device, self.token) = (user, device, token)
     }
 
     static var tag: UInt8 { 4 }

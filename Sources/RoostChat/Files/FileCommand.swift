@@ -22,10 +22,7 @@ package struct FileCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var file: FileID
     package var step: Step
 
-    package init(_ file: FileID, _ step: Step) {
-        self.file = file
-        self.step = step
-    }
+    package init(_ file: FileID, _ step: Step) { (self.file, self.step) = (file, step) }
 
     /// An announcement without name and preview, which decide nothing. Nil if there is nothing to strip.
     package var stripped: FileCommand? {

@@ -6,10 +6,7 @@ package import RoostModel
 package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var file: FileID
     package var reader: UserID
-    package init(_ file: FileID, for reader: UserID) {
-        self.file = file
-        self.reader = reader
-    }
+    package init(_ file: FileID, for reader: UserID) { (self.file, self.reader) = (file, reader) }
 
     static var tag: UInt8 { 112 }
     var home: HomePartition { .of(file) }
@@ -45,10 +42,7 @@ package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// If not empty, only these files.
     package var among: [FileID]
     package static let limit = 256
-    package init(after: FileID? = nil, among: [FileID] = []) {
-        self.after = after
-        self.among = among
-    }
+    package init(after: FileID? = nil, among: [FileID] = []) { (self.after, self.among) = (after, among) }
 
     static var tag: UInt8 { 113 }
     static var isExport: Bool { true }
@@ -79,9 +73,7 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// Nil asks whether the messages exist for anybody.
     package var reader: UserID?
     package init(_ file: FileID, _ uses: [FileUse], for reader: UserID?) {
-        self.file = file
-        self.uses = uses
-        self.reader = reader
+        (self.file, self.uses, self.reader) = (file, uses, reader)
     }
 
     static var tag: UInt8 { 114 }
@@ -135,10 +127,7 @@ package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
 
     package var record: FileRecord
     package var source: NodeID
-    package init(_ record: FileRecord, from source: NodeID) {
-        self.record = record
-        self.source = source
-    }
+    package init(_ record: FileRecord, from source: NodeID) { (self.record, self.source) = (record, source) }
 
     package typealias Answer = Progress
     static var tag: UInt8 { 115 }
@@ -150,10 +139,7 @@ package struct FileCopyRead: Sendable, Equatable, NodeRead, WireRecord {
 package struct FileBlockRead: Sendable, Equatable, NodeRead, WireRecord {
     package var file: FileID
     package var block: UInt32
-    package init(_ file: FileID, block: UInt32) {
-        self.file = file
-        self.block = block
-    }
+    package init(_ file: FileID, block: UInt32) { (self.file, self.block) = (file, block) }
 
     package typealias Answer = ByteBuffer?
     static var tag: UInt8 { 116 }

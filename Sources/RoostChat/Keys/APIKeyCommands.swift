@@ -50,9 +50,7 @@ package struct ChangeAPIKeysCommand: Sendable, Equatable, ImpersonalCommand, Wir
     package var graceSeconds: UInt32
 
     package init(add added: APIKey? = nil, end ended: UUID128? = nil, graceSeconds: UInt32 = 0) {
-        self.added = added
-        self.ended = ended
-        self.graceSeconds = graceSeconds
+        (self.added, self.ended, self.graceSeconds) = (added, ended, graceSeconds)
     }
 
     package static let tag = CommandTag(30, "changeAPIKeys")

@@ -10,10 +10,7 @@ package struct SigningKey: Sendable, Equatable {
     /// When it became active, in microseconds, or 0 if not yet. The most recently activated key signs.
     package var activeAt: Int64
     package init(id: String, secret: ByteBuffer, createdAt: Int64, activeAt: Int64 = 0) {
-        self.id = id
-        self.secret = secret
-        self.createdAt = createdAt
-        self.activeAt = activeAt
+        (self.id, self.secret, self.createdAt, self.activeAt) = (id, secret, createdAt, activeAt)
     }
 
     /// The key that signs: the one that was the last to become active.

@@ -6,10 +6,7 @@ package struct ProposedCommand: Sendable, Equatable {
     /// Set for commands that need it (`Command.needsIdentity`): one that reaches the log twice is applied once.
     package var call: CallIdentity?
     package var command: Command
-    package init(call: CallIdentity? = nil, _ command: Command) {
-        self.call = call
-        self.command = command
-    }
+    package init(call: CallIdentity? = nil, _ command: Command) { (self.call, self.command) = (call, command) }
 }
 
 /// A command as a log entry has it.
@@ -21,10 +18,7 @@ package struct StampedCommand: Sendable, Equatable {
     package var call: CallIdentity?
     package var command: Command
     package init(stamp: Int64, limits: CommandLimits? = nil, call: CallIdentity? = nil, command: Command) {
-        self.stamp = stamp
-        self.limits = limits
-        self.call = call
-        self.command = command
+        (self.stamp, self.limits, self.call, self.command) = (stamp, limits, call, command)
     }
 }
 

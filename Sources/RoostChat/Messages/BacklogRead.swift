@@ -10,11 +10,7 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var since: Int64
     package var limit: UInt32
     package init(of conversation: ConversationID, for user: UserID, after: UInt64, since: Int64, limit: UInt32) {
-        self.conversation = conversation
-        self.user = user
-        self.after = after
-        self.since = since
-        self.limit = limit
+        (self.conversation, self.user, self.after, self.since, self.limit) = (conversation, user, after, since, limit)
     }
 
     static var tag: UInt8 { 13 }

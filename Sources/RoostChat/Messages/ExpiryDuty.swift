@@ -7,9 +7,7 @@ package struct ExpiringMessages: Sendable {
         package var seq: UInt64
         package var sender: UserID
         package init(conversation: ConversationID, seq: UInt64, sender: UserID) {
-            self.conversation = conversation
-            self.seq = seq
-            self.sender = sender
+            (self.conversation, self.seq, self.sender) = (conversation, seq, sender)
         }
     }
     package var due: [Item] = []

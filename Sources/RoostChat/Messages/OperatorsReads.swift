@@ -6,10 +6,7 @@ package import RoostModel
 package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var message: MessageID
     package var among: [UserID]
-    package init(_ message: MessageID, among: [UserID]) {
-        self.message = message
-        self.among = among
-    }
+    package init(_ message: MessageID, among: [UserID]) { (self.message, self.among) = (message, among) }
 
     static var tag: UInt8 { 11 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.among) }, Self.init) }
@@ -85,9 +82,7 @@ package struct OutlinesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var before: UInt64
     package var limit: UInt32
     package init(of conversation: ConversationID, before: UInt64, limit: UInt32) {
-        self.conversation = conversation
-        self.before = before
-        self.limit = limit
+        (self.conversation, self.before, self.limit) = (conversation, before, limit)
     }
 
     static var tag: UInt8 { 35 }

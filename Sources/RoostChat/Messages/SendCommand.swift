@@ -13,10 +13,7 @@ package struct SendOrder: Sendable, Equatable {
     /// All counters below are answered.
     package var base: UInt64
     package init(session: SessionID, run: UInt32, counter: UInt64, base: UInt64) {
-        self.session = session
-        self.run = run
-        self.counter = counter
-        self.base = base
+        (self.session, self.run, self.counter, self.base) = (session, run, counter, base)
     }
 
     /// For commands that need no order.

@@ -15,9 +15,7 @@ package struct Proposal: Sendable, Equatable {
     /// A `ProposedCommand`, encoded.
     package var command: ByteBuffer
     package init(id: UInt64, partition: PartitionID, command: ByteBuffer) {
-        self.id = id
-        self.partition = partition
-        self.command = command
+        (self.id, self.partition, self.command) = (id, partition, command)
     }
 }
 
@@ -47,10 +45,7 @@ package struct ProposalResult: Sendable, Equatable {
     package var id: UInt64
     package var outcome: Outcome
 
-    package init(id: UInt64, outcome: Outcome) {
-        self.id = id
-        self.outcome = outcome
-    }
+    package init(id: UInt64, outcome: Outcome) { (self.id, self.outcome) = (id, outcome) }
 }
 
 extension ProposalResult: FrameItem {
@@ -83,9 +78,7 @@ package struct ReadCall: FrameItem, Sendable, Equatable, WireRecord {
     package var partition: PartitionID
     package var request: ReadRequest
     package init(id: UInt64, partition: PartitionID, request: ReadRequest) {
-        self.id = id
-        self.partition = partition
-        self.request = request
+        (self.id, self.partition, self.request) = (id, partition, request)
     }
 
     static var tag: UInt8 { 0x32 }
@@ -105,10 +98,7 @@ package struct ReadReply: Sendable, Equatable {
         if case .answered(.success(let answer)) = outcome { answer.readableBytes > 65_536 } else { false }
     }
 
-    package init(id: UInt64, outcome: Outcome) {
-        self.id = id
-        self.outcome = outcome
-    }
+    package init(id: UInt64, outcome: Outcome) { (self.id, self.outcome) = (id, outcome) }
 }
 
 extension ReadReply: FrameItem {

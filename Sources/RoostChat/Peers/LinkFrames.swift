@@ -72,9 +72,7 @@ package struct RelayedFrame: Sendable, Equatable {
     /// Type and body of the frame, without its length.
     package var payload: ByteBuffer
     package init(origin: NodeID, target: NodeID, payload: ByteBuffer) {
-        self.origin = origin
-        self.target = target
-        self.payload = payload
+        (self.origin, self.target, self.payload) = (origin, target, payload)
     }
 }
 

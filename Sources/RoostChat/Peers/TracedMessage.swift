@@ -9,9 +9,7 @@ package struct TracedMessage: FrameBody, Sendable, Equatable, WireRecord {
     package var sender: UserID
     package var id: MessageID
     package init(_ parent: TraceParent, sender: UserID, id: MessageID) {
-        self.parent = parent
-        self.sender = sender
-        self.id = id
+        (self.parent, self.sender, self.id) = (parent, sender, id)
     }
 
     static var tag: UInt8 { 0x88 }

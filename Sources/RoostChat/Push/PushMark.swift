@@ -24,10 +24,7 @@ package struct PushMark: Sendable, Equatable, WireRecord {
     /// The last message whose notification was taken back.
     package var cleared: UInt64
     package init(_ target: PushTarget, settled: UInt64 = 0, shown: UInt64 = 0, cleared: UInt64 = 0) {
-        self.target = target
-        self.settled = settled
-        self.shown = shown
-        self.cleared = cleared
+        (self.target, self.settled, self.shown, self.cleared) = (target, settled, shown, cleared)
     }
 
     /// Whether the device still shows a message that the user has read.

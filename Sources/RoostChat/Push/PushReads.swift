@@ -28,8 +28,7 @@ package struct PushRecipient: Sendable, Equatable, WireRecord {
         package var id: DeviceID
         package var subscription: PushSubscription
         package init(_ id: DeviceID, _ subscription: PushSubscription) {
-            self.id = id
-            self.subscription = subscription
+            (self.id, self.subscription) = (id, subscription)
         }
         package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.subscription) }, Self.init) }
     }

@@ -17,9 +17,7 @@ package struct PushRules: Sendable {
         package var after: UInt64
         package var head: UInt64
         package init(_ messages: [Message], after: UInt64, head: UInt64) {
-            self.messages = messages
-            self.after = after
-            self.head = head
+            (self.messages, self.after, self.head) = (messages, after, head)
         }
     }
 
@@ -56,8 +54,7 @@ package struct PushRules: Sendable {
     package var activeDevices: [DeviceID] = []
 
     package init(_ mark: PushMark, _ subscription: PushSubscription) {
-        self.mark = mark
-        self.subscription = subscription
+        (self.mark, self.subscription) = (mark, subscription)
     }
 
     /// No message up to this seq is pushed.

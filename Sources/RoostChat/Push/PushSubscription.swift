@@ -20,11 +20,7 @@ package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable 
 
     package init(_ provider: Provider, token: String, keys: ByteBuffer = .init(), clears: Bool = true, since: Int64 = 0)
     {
-        self.provider = provider
-        self.token = token
-        self.keys = keys
-        self.clears = clears
-        self.since = since
+        (self.provider, self.token, self.keys, self.clears, self.since) = (provider, token, keys, clears, since)
     }
 
     package static var fields: some WireFields<Self> {
@@ -37,8 +33,7 @@ package struct SubscribePushCommand: Sendable, Equatable, KeptCommand, WireRecor
     package var registration: RegisterDeviceCommand
     package var subscription: PushSubscription
     package init(_ registration: RegisterDeviceCommand, _ subscription: PushSubscription) {
-        self.registration = registration
-        self.subscription = subscription
+        (self.registration, self.subscription) = (registration, subscription)
     }
 
     package static let tag = CommandTag(41, "subscribePush")
@@ -71,9 +66,7 @@ package struct UnsubscribePushCommand: Sendable, Equatable, KeptCommand, WireRec
     /// Only if the subscription still has this token: a rejection of an old one must not end its successor.
     package var token: String?
     package init(user: UserID, device: DeviceID, token: String? = nil) {
-        self.user = user
-        self.device = device
-        self.token = token
+        (self.user, self.device, self.token) = (user, device, token)
     }
 
     package static let tag = CommandTag(42, "unsubscribePush")

@@ -77,8 +77,7 @@ package struct CloseReportsCommand: Sendable, Equatable, ImpersonalCommand, Wire
     package var conversation: ConversationID
     package var seq: UInt64
     package init(of seq: UInt64, in conversation: ConversationID) {
-        self.conversation = conversation
-        self.seq = seq
+        (self.conversation, self.seq) = (conversation, seq)
     }
 
     package static let tag = CommandTag(25, "closeReports")

@@ -11,11 +11,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var before: Int64
     package var limit: UInt32
     package init(for text: String, by user: UserID, in conversation: ConversationID?, before: Int64, limit: UInt32) {
-        self.text = text
-        self.user = user
-        self.conversation = conversation
-        self.before = before
-        self.limit = limit
+        (self.text, self.user, self.conversation, self.before, self.limit) = (text, user, conversation, before, limit)
     }
 
     static var tag: UInt8 { 40 }
@@ -63,8 +59,7 @@ package struct SearchPage: Sendable, Equatable, WireRecord {
     /// The search is complete back to this time. Nil if there are no older results.
     package var reached: Int64?
     package init(messages: [Message] = [], reached: Int64? = nil) {
-        self.messages = messages
-        self.reached = reached
+        (self.messages, self.reached) = (messages, reached)
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.reached) }, Self.init) }

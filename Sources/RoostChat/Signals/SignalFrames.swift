@@ -7,10 +7,7 @@ package import RoostProtocol
 package struct UserSignal: FrameItem, Sendable, Equatable, WireRecord {
     package var signal: ClientSignal
     package var user: UserID
-    package init(_ signal: ClientSignal, from user: UserID) {
-        self.signal = signal
-        self.user = user
-    }
+    package init(_ signal: ClientSignal, from user: UserID) { (self.signal, self.user) = (signal, user) }
 
     static var tag: UInt8 { 0x49 }
     var since: UInt16 { signal.kind.since }
@@ -33,9 +30,7 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireRecord {
     package var conversation: ConversationID
     package var slots: [UInt32]
     package init(_ kind: Kind, in conversation: ConversationID, for slots: [UInt32]) {
-        self.kind = kind
-        self.conversation = conversation
-        self.slots = slots
+        (self.kind, self.conversation, self.slots) = (kind, conversation, slots)
     }
 
     static var tag: UInt8 { 0x4a }

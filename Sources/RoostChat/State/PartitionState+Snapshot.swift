@@ -18,8 +18,7 @@ package struct StateSnapshot: Sendable {
     package var cleanups: [UserID: AccountCleanup] = [:]
 
     package init(appliedIndex: UInt64 = 0, lastStamp: Int64 = 0) {
-        self.appliedIndex = appliedIndex
-        self.lastStamp = lastStamp
+        (self.appliedIndex, self.lastStamp) = (appliedIndex, lastStamp)
     }
 }
 

@@ -50,8 +50,7 @@ package struct AccountState: Sendable, Cacheable {
     var devices: [DeviceRecord]
 
     package init(_ record: AccountRecord? = nil, devices: [DeviceRecord] = []) {
-        self.record = record
-        self.devices = devices
+        (self.record, self.devices) = (record, devices)
     }
 
     var heapBytes: Int {
@@ -71,8 +70,7 @@ package struct Quota: Sendable, Equatable, Cacheable {
     package var members: Int
 
     package init(conversations: Int = 0, members: Int = 0) {
-        self.conversations = conversations
-        self.members = members
+        (self.conversations, self.members) = (conversations, members)
     }
 
     var heapBytes: Int { 0 }
@@ -110,9 +108,7 @@ package struct StateTotals: Sendable, Equatable {
     package var lastSentAt: Int64
 
     package init(accounts: Int = 0, conversations: Int = 0, lastSentAt: Int64 = 0) {
-        self.accounts = accounts
-        self.conversations = conversations
-        self.lastSentAt = lastSentAt
+        (self.accounts, self.conversations, self.lastSentAt) = (accounts, conversations, lastSentAt)
     }
 }
 

@@ -24,9 +24,7 @@ package struct LogDamage: Sendable, Equatable, Hashable, CustomStringConvertible
     package var index: UInt64
     package var kind: Kind
     package init(_ partition: PartitionID, _ index: UInt64, _ kind: Kind) {
-        self.partition = partition
-        self.index = index
-        self.kind = kind
+        (self.partition, self.index, self.kind) = (partition, index, kind)
     }
 
     package var description: String {

@@ -7,9 +7,7 @@ package struct CursorKey: Hashable, Sendable {
     package var conversation: ConversationID
 
     package init(user: UserID, device: DeviceID, conversation: ConversationID) {
-        self.user = user
-        self.device = device
-        self.conversation = conversation
+        (self.user, self.device, self.conversation) = (user, device, conversation)
     }
 
     package func advanced(to seq: UInt64) -> CursorAdvance {

@@ -44,10 +44,7 @@ package struct OpenRequest: FrameBody, Sendable, Equatable, WireRecord {
     /// The list of sessions is complete: all others are unsubscribed, and the stream restarts.
     package var reset: Bool
     package init(id: UInt64, partitions: [PartitionID], sessions: [SubscribedSession], reset: Bool) {
-        self.id = id
-        self.partitions = partitions
-        self.sessions = sessions
-        self.reset = reset
+        (self.id, self.partitions, self.sessions, self.reset) = (id, partitions, sessions, reset)
     }
 
     static var tag: UInt8 { 0x40 }
@@ -93,10 +90,7 @@ package struct OpenReply: FrameItem, Sendable, Equatable, WireRecord {
     package var slots: [UInt32]
     package var outcome: Outcome
     package init(id: UInt64, partition: PartitionID, slots: [UInt32], outcome: Outcome) {
-        self.id = id
-        self.partition = partition
-        self.slots = slots
-        self.outcome = outcome
+        (self.id, self.partition, self.slots, self.outcome) = (id, partition, slots, outcome)
     }
 
     static var tag: UInt8 { 0x41 }
@@ -129,10 +123,7 @@ extension OpenReply.Outcome: WireValue {
 package struct SubscriptionEnd: FrameItem, Sendable, Equatable, WireRecord {
     package var slot: UInt32
     package var session: SessionID
-    package init(slot: UInt32, session: SessionID) {
-        self.slot = slot
-        self.session = session
-    }
+    package init(slot: UInt32, session: SessionID) { (self.slot, self.session) = (slot, session) }
 
     /// See `SubscribedSession.digest`.
     package var digest: UInt64 { StableHash.mix(UInt64(slot) ^ StableHash.mix(session.value)) }
@@ -185,10 +176,7 @@ package struct DeliverBatch: Sendable, Equatable {
     package var position: UInt64
     package var items: [DeliverItem]
     package init(partition: PartitionID, term: UInt64, position: UInt64, items: [DeliverItem]) {
-        self.partition = partition
-        self.term = term
-        self.position = position
-        self.items = items
+        (self.partition, self.term, self.position, self.items) = (partition, term, position, items)
     }
 }
 
@@ -218,10 +206,7 @@ package struct StreamStatus: Sendable, Equatable {
     /// Exclusive or of the digests of the node's subscribed sessions.
     package var digest: UInt64
     package init(partition: PartitionID, term: UInt64, position: UInt64, digest: UInt64) {
-        self.partition = partition
-        self.term = term
-        self.position = position
-        self.digest = digest
+        (self.partition, self.term, self.position, self.digest) = (partition, term, position, digest)
     }
 }
 
@@ -242,8 +227,7 @@ package struct AckBatch: FrameItem, Sendable, Equatable, WireRecord {
     package var partition: PartitionID
     package var cursors: [CursorAdvance]
     package init(partition: PartitionID, cursors: [CursorAdvance]) {
-        self.partition = partition
-        self.cursors = cursors
+        (self.partition, self.cursors) = (partition, cursors)
     }
 
     static var tag: UInt8 { 0x45 }

@@ -8,10 +8,7 @@ package struct SyncRequest: Sendable, Equatable, DeclaredRead, WireRecord {
         package var conversation: ConversationID
         /// The last seq already read.
         package var seq: UInt64
-        package init(conversation: ConversationID, seq: UInt64) {
-            self.conversation = conversation
-            self.seq = seq
-        }
+        package init(conversation: ConversationID, seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
         package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
     }
     package var user: UserID

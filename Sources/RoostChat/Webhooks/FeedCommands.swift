@@ -7,9 +7,7 @@ package struct AdvanceFeedCommand: Sendable, Equatable, ImpersonalCommand, WireR
     package var index: UInt64?
     package var partition: PartitionID
     package init(_ name: String, to index: UInt64?, in partition: PartitionID) {
-        self.name = name
-        self.index = index
-        self.partition = partition
+        (self.name, self.index, self.partition) = (name, index, partition)
     }
 
     package static let tag = CommandTag(35, "advanceFeed")
@@ -32,9 +30,7 @@ package struct PauseFeedCommand: Sendable, Equatable, ImpersonalCommand, WireRec
     package var reason: String?
     package var partition: PartitionID
     package init(_ name: String, because reason: String?, in partition: PartitionID) {
-        self.name = name
-        self.reason = reason
-        self.partition = partition
+        (self.name, self.reason, self.partition) = (name, reason, partition)
     }
 
     package static let tag = CommandTag(36, "pauseFeed")

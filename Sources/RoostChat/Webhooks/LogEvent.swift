@@ -21,11 +21,7 @@ package struct LogEvent: Sendable, Equatable {
     package var time: Int64
     package var kind: Kind
 
-    package init(index: UInt64, time: Int64, kind: Kind) {
-        self.index = index
-        self.time = time
-        self.kind = kind
-    }
+    package init(index: UInt64, time: Int64, kind: Kind) { (self.index, self.time, self.kind) = (index, time, kind) }
 
     package var message: Message? { if case .message(let message) = kind { message } else { nil } }
 }

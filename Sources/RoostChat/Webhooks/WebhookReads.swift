@@ -9,10 +9,7 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64?
     /// The caller will ask again soon, so "nothing new" needs no proof of leadership, which would wake an idle group.
     package var isPolling: Bool
-    package init(after: UInt64?, isPolling: Bool = false) {
-        self.after = after
-        self.isPolling = isPolling
-    }
+    package init(after: UInt64?, isPolling: Bool = false) { (self.after, self.isPolling) = (after, isPolling) }
 
     static var tag: UInt8 { 96 }
     package static var fields: some WireFields<Self> { FieldList({ ($0.after, $0.isPolling) }, Self.init) }
@@ -64,10 +61,7 @@ package struct WebhookEvent: Sendable, Equatable, WireRecord {
     /// One JSON value.
     package var data: ByteBuffer
     package init(id: String, type: String, time: Int64, data: ByteBuffer) {
-        self.id = id
-        self.type = type
-        self.time = time
-        self.data = data
+        (self.id, self.type, self.time, self.data) = (id, type, time, data)
     }
 
     package var json: ByteBuffer {

@@ -13,10 +13,7 @@ package struct FairQueue<Key: Hashable & Sendable, Element: Sendable>: Sendable 
 
     /// - Parameter share: most elements of one key. It never has more than there is room left for the others, so that one
     ///   key alone fills half of the queue at most.
-    package init(capacity: Int, share: Int = .max) {
-        self.capacity = capacity
-        self.share = share
-    }
+    package init(capacity: Int, share: Int = .max) { (self.capacity, self.share) = (capacity, share) }
 
     package var isEmpty: Bool { count == 0 }
     package func count(of key: Key) -> Int { lanes[key]?.count ?? 0 }

@@ -7,10 +7,7 @@ package struct SharedBudget<Holder: Hashable & Sendable>: Sendable {
     private var held: [Holder: Int] = [:]
     package private(set) var used = 0
 
-    package init(_ total: Int, maxShare: Int = .max) {
-        self.total = total
-        self.maxShare = maxShare
-    }
+    package init(_ total: Int, maxShare: Int = .max) { (self.total, self.maxShare) = (total, maxShare) }
 
     /// False if it would be more than the holder's share; nothing is taken then.
     package mutating func take(_ amount: Int, for holder: Holder) -> Bool {

@@ -73,10 +73,7 @@ package struct HandshakeRefusal: Error, Sendable, Equatable {
     package var code: Code
     /// For the log of the other end; at most 255 bytes of UTF-8.
     package var text: String
-    package init(code: Code, text: String) {
-        self.code = code
-        self.text = text
-    }
+    package init(code: Code, text: String) { (self.code, self.text) = (code, text) }
 }
 
 /// Sent instead of a hello by a blank node that wants to join.
@@ -88,9 +85,6 @@ package struct JoinHello: Sendable, Equatable {
     /// Its proposed entry in the ring.
     package var member: RingMember
     package init(minVersion: UInt16, maxVersion: UInt16, cluster: String, member: RingMember) {
-        self.minVersion = minVersion
-        self.maxVersion = maxVersion
-        self.cluster = cluster
-        self.member = member
+        (self.minVersion, self.maxVersion, self.cluster, self.member) = (minVersion, maxVersion, cluster, member)
     }
 }

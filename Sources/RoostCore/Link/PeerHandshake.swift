@@ -24,9 +24,7 @@ package struct PeerHandshake: Sendable {
         package var latestEpoch: (HandshakeHello) -> Epoch?
 
         package init(rules: LinkRules, hasMoved: Bool, latestEpoch: @escaping (HandshakeHello) -> Epoch?) {
-            self.rules = rules
-            self.hasMoved = hasMoved
-            self.latestEpoch = latestEpoch
+            (self.rules, self.hasMoved, self.latestEpoch) = (rules, hasMoved, latestEpoch)
         }
     }
 

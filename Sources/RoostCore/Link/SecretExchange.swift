@@ -21,9 +21,7 @@ package struct SecretExchange: Sendable {
     ///   - challenge: `HandshakeCodec.secretBytes` that nobody could foresee.
     ///   - dials: this end does.
     package init(_ secret: any SecretProver, challenge: [UInt8], dials: Bool) {
-        self.secret = secret
-        self.challenge = challenge
-        self.dials = dials
+        (self.secret, self.challenge, self.dials) = (secret, challenge, dials)
     }
 
     /// Nil before the other end's challenge.

@@ -9,11 +9,7 @@ package struct PresenceEntry: Sendable, Equatable, WireRecord {
     /// Microseconds since 1970 when the session began or, for a tombstone, ended.
     package var since: Int64
     package init(user: UserID, device: DeviceID, session: SessionID, generation: Generation, since: Int64) {
-        self.user = user
-        self.device = device
-        self.session = session
-        self.generation = generation
-        self.since = since
+        (self.user, self.device, self.session, self.generation, self.since) = (user, device, session, generation, since)
     }
 
     package static var fields: some WireFields<Self> {
@@ -27,9 +23,7 @@ package struct PresenceChange: Sendable, Equatable, WireRecord {
     package var online: Bool
     package var entry: PresenceEntry
     package init(version: UInt64, online: Bool, entry: PresenceEntry) {
-        self.version = version
-        self.online = online
-        self.entry = entry
+        (self.version, self.online, self.entry) = (version, online, entry)
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.version, $0.online, $0.entry) }, Self.init) }

@@ -4,10 +4,7 @@ package import NIOCore
 package struct RaftPeer: Hashable, Sendable, Comparable, WireRecord {
     package let node: NodeID
     package let store: StoreID
-    package init(node: NodeID, store: StoreID) {
-        self.node = node
-        self.store = store
-    }
+    package init(node: NodeID, store: StoreID) { (self.node, self.store) = (node, store) }
     package static func < (a: RaftPeer, b: RaftPeer) -> Bool { a.node != b.node ? a.node < b.node : a.store < b.store }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.node, $0.store) }, Self.init) }
@@ -28,10 +25,7 @@ package struct RaftEntry: Sendable, Equatable {
     package var kind: Kind
     package var payload: ByteBuffer
     package init(index: UInt64, term: UInt64, kind: Kind, payload: ByteBuffer) {
-        self.index = index
-        self.term = term
-        self.kind = kind
-        self.payload = payload
+        (self.index, self.term, self.kind, self.payload) = (index, term, kind, payload)
     }
 
     /// Approximate size in memory: the payload's whole capacity, plus the overhead of the entry, the buffer and the
@@ -79,8 +73,5 @@ package struct RaftConfiguration: Sendable, Equatable, WireRecord, BinaryCodable
 package struct RaftHardState: Sendable, Equatable {
     package var term: UInt64
     package var vote: RaftPeer?
-    package init(term: UInt64 = 0, vote: RaftPeer? = nil) {
-        self.term = term
-        self.vote = vote
-    }
+    package init(term: UInt64 = 0, vote: RaftPeer? = nil) { (self.term, self.vote) = (term, vote) }
 }

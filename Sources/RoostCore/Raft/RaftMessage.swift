@@ -104,10 +104,7 @@ package struct RaftEnvelope: Sendable, Equatable {
     package var toStore: StoreID
     package var message: RaftMessage
     package init(partition: PartitionID, fromStore: StoreID, toStore: StoreID, message: RaftMessage) {
-        self.partition = partition
-        self.fromStore = fromStore
-        self.toStore = toStore
-        self.message = message
+        (self.partition, self.fromStore, self.toStore, self.message) = (partition, fromStore, toStore, message)
     }
 }
 

@@ -2,10 +2,7 @@
 package struct RaftTermRun: Sendable, Equatable {
     package var firstIndex: UInt64
     package var term: UInt64
-    package init(firstIndex: UInt64, term: UInt64) {
-        self.firstIndex = firstIndex
-        self.term = term
-    }
+    package init(firstIndex: UInt64, term: UInt64) { (self.firstIndex, self.term) = (firstIndex, term) }
 }
 
 /// A configuration and the index of the entry that holds it; 0 for the founding one, which is in no log.
@@ -13,8 +10,7 @@ package struct RaftConfigurationRecord: Sendable, Equatable {
     package var index: UInt64
     package var configuration: RaftConfiguration
     package init(index: UInt64, configuration: RaftConfiguration) {
-        self.index = index
-        self.configuration = configuration
+        (self.index, self.configuration) = (index, configuration)
     }
 }
 

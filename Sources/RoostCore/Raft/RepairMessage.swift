@@ -53,10 +53,7 @@ extension RepairMessage: WireValue {
 package struct RepairRow: Sendable, Equatable {
     package var entry: RaftEntry
     package var checksum: UInt32
-    package init(entry: RaftEntry, checksum: UInt32) {
-        self.entry = entry
-        self.checksum = checksum
-    }
+    package init(entry: RaftEntry, checksum: UInt32) { (self.entry, self.checksum) = (entry, checksum) }
 }
 
 extension RepairRow: WireValue {

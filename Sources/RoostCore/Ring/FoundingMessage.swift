@@ -6,9 +6,7 @@ package struct FoundingMember: Sendable, Equatable {
     /// `host:peer_port`.
     package var address: String
     package init(node: NodeID, store: StoreID, address: String) {
-        self.node = node
-        self.store = store
-        self.address = address
+        (self.node, self.store, self.address) = (node, store, address)
     }
 }
 

@@ -72,9 +72,7 @@ package struct SwimMessage: Sendable, Equatable, WireRecord {
     package var rumours: [MemberRumour]
     package var digests: [PresenceDigest]
     package init(body: Body, rumours: [MemberRumour] = [], digests: [PresenceDigest] = []) {
-        self.body = body
-        self.rumours = rumours
-        self.digests = digests
+        (self.body, self.rumours, self.digests) = (body, rumours, digests)
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.body, $0.rumours, $0.digests) }, Self.init) }

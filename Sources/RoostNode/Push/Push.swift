@@ -7,10 +7,7 @@ package struct Push: Sendable {
     package struct Conversation: Sendable {
         package var type: ConversationType
         package var name: String?
-        package init(type: ConversationType, name: String?) {
-            self.type = type
-            self.name = name
-        }
+        package init(type: ConversationType, name: String?) { (self.type, self.name) = (type, name) }
     }
 
     package enum Outcome: Sendable, Equatable {
@@ -34,10 +31,7 @@ package struct Push: Sendable {
     package init(
         _ notice: PushRules.Notice, in conversation: Conversation, to subscription: PushSubscription, mark: PushMark
     ) {
-        self.notice = notice
-        self.conversation = conversation
-        self.subscription = subscription
-        self.mark = mark
+        (self.notice, self.conversation, self.subscription, self.mark) = (notice, conversation, subscription, mark)
     }
 }
 

@@ -4,10 +4,7 @@ package import RoostCore
 package struct JoinGrant: Sendable, Equatable {
     package var record: FoundingRecord
     package var ring: Ring
-    package init(record: FoundingRecord, ring: Ring) {
-        self.record = record
-        self.ring = ring
-    }
+    package init(record: FoundingRecord, ring: Ring) { (self.record, self.ring) = (record, ring) }
 }
 
 package struct RingRefusal: Error, Sendable, Equatable {
@@ -15,8 +12,5 @@ package struct RingRefusal: Error, Sendable, Equatable {
     package var reason: String
     /// A later attempt may succeed.
     package var retry: Bool
-    package init(_ reason: String, retry: Bool) {
-        self.reason = reason
-        self.retry = retry
-    }
+    package init(_ reason: String, retry: Bool) { (self.reason, self.retry) = (reason, retry) }
 }

@@ -7,9 +7,7 @@ package struct MetricsView: Sendable {
         package var labels: [(String, String)]
         package var value: Double
         package init(suffix: String = "", labels: [(String, String)] = [], value: Double) {
-            self.suffix = suffix
-            self.labels = labels
-            self.value = value
+            (self.suffix, self.labels, self.value) = (suffix, labels, value)
         }
     }
     package struct Family: Sendable {
@@ -18,10 +16,7 @@ package struct MetricsView: Sendable {
         package var kind: Kind
         package var samples: [Sample]
         package init(name: String, help: String, kind: Kind, samples: [Sample]) {
-            self.name = name
-            self.help = help
-            self.kind = kind
-            self.samples = samples
+            (self.name, self.help, self.kind, self.samples) = (name, help, kind, samples)
         }
     }
     package var families: [Family]

@@ -148,9 +148,7 @@ package enum TokenVerdict: Sendable {
         package var issued: Double
         package var expires: Double
         package init(stamp: TokenStamp, issued: Double, expires: Double) {
-            self.stamp = stamp
-            self.issued = issued
-            self.expires = expires
+            (self.stamp, self.issued, self.expires) = (stamp, issued, expires)
         }
     }
     /// Signed by the cluster, for this user and no other device, not expired.

@@ -48,10 +48,7 @@ extension Transport {
 package struct RefusedPeer: Sendable, Equatable {
     package var node: NodeID
     package var reason: String
-    package init(node: NodeID, reason: String) {
-        self.node = node
-        self.reason = reason
-    }
+    package init(node: NodeID, reason: String) { (self.node, self.reason) = (node, reason) }
 }
 
 package struct LinkInfo: Sendable {

@@ -6,9 +6,7 @@ package struct WebhookEndpoint: Sendable, Equatable {
     package var secrets: [[UInt8]]
     package var allowPrivate: Bool
     package init(url: String, secrets: [[UInt8]] = [], allowPrivate: Bool = false) {
-        self.url = url
-        self.secrets = secrets
-        self.allowPrivate = allowPrivate
+        (self.url, self.secrets, self.allowPrivate) = (url, secrets, allowPrivate)
     }
 }
 

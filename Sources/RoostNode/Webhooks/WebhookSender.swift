@@ -14,10 +14,7 @@ package struct WebhookRequest: Sendable {
     package var body: ByteBuffer
     package var timeoutMilliseconds: Int
     package init(to endpoint: WebhookEndpoint, id: String, body: ByteBuffer, timeoutMilliseconds: Int) {
-        self.endpoint = endpoint
-        self.id = id
-        self.body = body
-        self.timeoutMilliseconds = timeoutMilliseconds
+        (self.endpoint, self.id, self.body, self.timeoutMilliseconds) = (endpoint, id, body, timeoutMilliseconds)
     }
 }
 
@@ -26,9 +23,7 @@ package struct WebhookResponse: Sendable, Equatable {
     package var body: ByteBuffer
     package var retryAfterSeconds: UInt32?
     package init(status: Int, body: ByteBuffer = ByteBuffer(), retryAfterSeconds: UInt32? = nil) {
-        self.status = status
-        self.body = body
-        self.retryAfterSeconds = retryAfterSeconds
+        (self.status, self.body, self.retryAfterSeconds) = (status, body, retryAfterSeconds)
     }
 
     package var isSuccess: Bool { (200..<300).contains(status) }
