@@ -1,7 +1,6 @@
 internal import Dispatch
 internal import Histogram
 internal import NIOCore
-internal import RoostModel
 
 /// WebSocket messages between clients and nodes.
 struct BenchFrames: Equatable, Sendable {

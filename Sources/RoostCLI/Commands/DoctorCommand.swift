@@ -1,5 +1,4 @@
 internal import ArgumentParser
-internal import NIOCore
 internal import RoostClient
 internal import RoostModel
 internal import RoostNode

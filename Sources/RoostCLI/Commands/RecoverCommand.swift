@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostServer
 

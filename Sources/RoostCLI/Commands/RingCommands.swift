@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
 internal import RoostClient
-internal import RoostNode
 
 struct LeaveCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Foundation
 internal import RoostClient
 internal import RoostModel
-internal import RoostNode
 internal import RoostServer
 
 struct UsersCommand: AsyncParsableCommand {

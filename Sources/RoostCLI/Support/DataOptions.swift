@@ -1,6 +1,5 @@
 internal import ArgumentParser
 package import RoostClient
-internal import RoostNode
 package import RoostServer
 
 /// How `backup`, `export` and `import` reach the cluster.

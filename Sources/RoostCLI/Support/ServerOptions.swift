@@ -1,6 +1,5 @@
 internal import ArgumentParser
 internal import RoostClient
-internal import RoostNode
 internal import RoostServer
 
 /// Which nodes a client talks to.

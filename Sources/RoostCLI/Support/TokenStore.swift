@@ -1,6 +1,5 @@
 internal import Foundation
 internal import RoostClient
-internal import RoostModel
 
 /// Tokens of earlier logins: one file that only its owner can read.
 struct TokenStore {

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Foundation
 internal import RoostCLI
 internal import RoostCore
-internal import RoostModel
 internal import RoostSimulation
 
 struct SimulateCommand: AsyncParsableCommand {

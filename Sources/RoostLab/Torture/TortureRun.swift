@@ -1,7 +1,6 @@
 internal import Foundation
 internal import RoostCLI
 internal import RoostClient
-internal import RoostModel
 
 /// Load, faults, and after each round the question whether every device has what was accepted. Every wait is bounded.
 struct TortureRun {

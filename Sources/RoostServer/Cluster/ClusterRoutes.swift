@@ -1,6 +1,5 @@
 internal import FoundationEssentials
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 

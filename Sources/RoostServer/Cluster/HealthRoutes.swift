@@ -2,7 +2,6 @@ internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostCore
-internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 

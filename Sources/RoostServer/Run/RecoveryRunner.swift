@@ -1,7 +1,6 @@
 internal import Foundation
 internal import RoostChat
-internal import RoostCore
-package import RoostModel
+package import RoostCore
 package import RoostNode
 internal import RoostStorage
 

@@ -1,7 +1,6 @@
 internal import RoostCLI
 internal import RoostClient
 internal import RoostCore
-internal import RoostModel
 internal import RoostServer
 
 extension Attack {

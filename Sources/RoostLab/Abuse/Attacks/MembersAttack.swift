@@ -1,4 +1,3 @@
-internal import RoostModel
 internal import RoostServer
 
 extension Attack {

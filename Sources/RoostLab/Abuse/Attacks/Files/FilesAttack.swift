@@ -1,6 +1,5 @@
 internal import RoostCLI
 internal import RoostClient
-internal import RoostModel
 
 extension Attack {
     /// Large files strain disks and links, small ones the syncs. Four daily allowances outlast the default run.
