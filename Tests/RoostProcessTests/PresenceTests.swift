@@ -2,7 +2,6 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
-@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("Who is online")
@@ -55,7 +54,7 @@ extension ProcessSuite {
                 phone.drop()
                 try await eventually("bob is offline") { told(alice, of: bob).count == 2 }
                 let away = Date().timeIntervalSince1970 - left
-                #expect(away > 2.5 && away < 3 + Patience.times(.seconds(2)).seconds, "\(away)")
+                #expect(away > 2.5 && away < 3 + Patience.times(.seconds(2)) / .seconds(1), "\(away)")
                 let last = try told(alice, of: bob)[1].lastSeen.orThrow("no last_seen")
                 #expect(told(alice, of: bob)[1].status == "offline" && abs(last - left) < 2, "\(last) \(left)")
 

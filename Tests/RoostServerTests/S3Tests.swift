@@ -166,7 +166,8 @@ import Testing
             node: FakeNode { $0.features.files.bytesPerSecond = 1 << 32 }, dataDirectory: "/nonexistent",
             core: MultiThreadedEventLoopGroup.singleton.next(), bucket: try s3.bucket(),
             logger: Logger(label: "test") { _ in log })
-        return FileDownload(FileTicket(purpose: .download, file: file, user: .everybody), from: store, memory: memory)
+        let ticket = FileTicket(purpose: .download, file: file, user: .everybody)
+        return FileDownload(ticket: ticket, store: store, memory: memory)
     }
 
     @Test(arguments: [(64 << 20, 3), (0, 19)])

@@ -16,7 +16,7 @@ final class BenchConnection: @unchecked Sendable {
     /// The channel's handler holds it weakly.
     private var delegate: BenchDelegate?
     private var early: [ByteBuffer] = []
-    private var caughtUp = false
+    private(set) var caughtUp = false
     /// Whether any session has been ready.
     private var wasReady = false
     private(set) var sender: BenchSender?
@@ -51,7 +51,6 @@ final class BenchConnection: @unchecked Sendable {
         }
     }
 
-    var isReady: Bool { caughtUp }
     /// Changes of messages too.
     var openSends: Int { (sender?.open.count ?? 0) + (member?.changes.openCount ?? 0) }
 

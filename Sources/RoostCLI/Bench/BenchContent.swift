@@ -9,12 +9,6 @@ package struct BenchKey: Equatable {
     /// 1, 2, 3 … of the sender.
     package var counter: UInt64
 
-    init(run: UInt32, sender: Int, counter: UInt64) {
-        self.run = run
-        self.sender = sender
-        self.counter = counter
-    }
-
     /// A version 7 UUID.
     var id: MessageID {
         MessageID(
@@ -22,7 +16,9 @@ package struct BenchKey: Equatable {
                 high: UInt64(run) << 16 | 0x7000,
                 low: 0x8000_0000_0000_0000 | UInt64(sender & 0x3fff_ffff) << 32 | counter & 0xffff_ffff))
     }
+}
 
+extension BenchKey {
     /// Nil for a message that is not from a benchmark.
     package init?(_ id: MessageID) {
         guard id.uuid.high & 0xffff == 0x7000, let run = UInt32(exactly: id.uuid.high >> 16) else { return nil }
@@ -57,14 +53,9 @@ struct BenchContent: Equatable {
         if padding > 0 { buffer.writeRepeatingByte(UInt8(ascii: "x"), count: padding) }
         buffer.writeInteger(UInt8(ascii: "\""))
     }
+}
 
-    init(run: UInt32, sender: Int, counter: UInt64, dueAt: UInt64) {
-        self.run = run
-        self.sender = sender
-        self.counter = counter
-        self.dueAt = dueAt
-    }
-
+extension BenchContent {
     /// Nil for a message that is not from a benchmark.
     init?(_ content: ByteBuffer) {
         let content: BenchContent? = content.withUnsafeReadableBytes { bytes in

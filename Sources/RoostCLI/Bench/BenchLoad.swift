@@ -26,11 +26,25 @@ package final class BenchLoad: Sendable {
         for loop in loops { try await loop.eventLoop.submit { body(loop) }.get() }
     }
 
-    /// Opens additional connections.
-    package func open(_ endpoints: [BenchPlan.Endpoint]) async throws {
+    /// Opens additional connections, and waits up to `seconds` until all are ready.
+    package func open(
+        _ endpoints: [BenchPlan.Endpoint], within seconds: Double, show: (String) -> Void = { _ in }
+    ) async throws {
         for (index, loop) in loops.enumerated() {
             let some = endpoints.enumerated().filter { $0.offset % Self.loopCount == index }.map(\.element)
             try await loop.eventLoop.submit { loop.open(some) }.get()
+        }
+        let deadline = BenchLoop.now + UInt64(seconds * 1e9)
+        while true {
+            let now = try await progress()
+            if now.ready == now.endpoints { return }
+            guard BenchLoop.now < deadline else {
+                let reason = now.lastError.map { "; last error: \($0)" } ?? ""
+                throw Failure(
+                    "only \(now.ready) of \(now.endpoints) connections were made in time\(reason)", .unavailable)
+            }
+            show("connecting: \(now.ready) of \(now.endpoints)")
+            try await Task.sleep(for: .milliseconds(50))
         }
     }
 
@@ -57,22 +71,6 @@ package final class BenchLoad: Sendable {
         return sum
     }
 
-    /// - Parameter seconds: at most.
-    package func waitForConnections(within seconds: Double, show: (String) -> Void) async throws {
-        let deadline = BenchLoop.now + UInt64(seconds * 1e9)
-        while true {
-            let now = try await progress()
-            if now.ready == now.endpoints { return }
-            guard BenchLoop.now < deadline else {
-                let reason = now.lastError.map { "; last error: \($0)" } ?? ""
-                throw Failure(
-                    "only \(now.ready) of \(now.endpoints) connections were made in time\(reason)", .unavailable)
-            }
-            show("connecting: \(now.ready) of \(now.endpoints)")
-            try await Task.sleep(for: .milliseconds(50))
-        }
-    }
-
     /// Waits up to `seconds` until every send is answered. Returns the seconds it took.
     package func answered(within seconds: Double) async throws -> Double {
         let start = BenchLoop.now
@@ -80,11 +78,11 @@ package final class BenchLoad: Sendable {
         while BenchLoop.now < deadline, try await progress().openSends > 0 {
             try await Task.sleep(for: .milliseconds(20))
         }
-        return Double(BenchLoop.now - start) / 1e9
+        return BenchLoop.seconds(since: start)
     }
 
     /// Waits until all that was sent is answered and all that was accepted has arrived. False when the time is up.
-    package func drain(within seconds: Double, show: (String) -> Void) async throws -> Bool {
+    package func drain(within seconds: Double, show: (String) -> Void = { _ in }) async throws -> Bool {
         let deadline = BenchLoop.now + UInt64(seconds * 1e9)
         while BenchLoop.now < deadline {
             let now = try await progress()

@@ -52,6 +52,8 @@ package final class BenchLoop: @unchecked Sendable {
 
     package static var now: UInt64 { DispatchTime.now().uptimeNanoseconds }
 
+    package static func seconds(since start: UInt64) -> Double { Double(now - start) / 1e9 }
+
     /// Opens additional connections.
     func open(_ endpoints: [BenchPlan.Endpoint]) {
         let more = endpoints.map { BenchConnection(endpoint: $0, loop: self) }
@@ -147,7 +149,7 @@ package final class BenchLoop: @unchecked Sendable {
 
     func snapshot() -> BenchProgress {
         var progress = progress
-        progress.ready = connections.count { $0.isReady }
+        progress.ready = connections.count { $0.caughtUp }
         progress.openSends = connections.reduce(0) { $0 + $1.openSends }
         return progress
     }

@@ -58,27 +58,20 @@ package struct BenchPlan: Equatable {
         idleServers: [Int], refuges: [Int]? = nil
     ) {
         var turn = 0
-        func pick(_ servers: [Int]) -> (Int, [Int]) {
+        func endpoint(_ user: Int, _ device: String, _ role: Role, among servers: [Int]) -> Endpoint {
             turn += 1
             let chosen = servers[turn % servers.count]
-            return (chosen, servers.filter { $0 != chosen } + [chosen])
+            let alternatives = servers.filter { $0 != chosen } + [chosen]
+            return Endpoint(user: user, device: device, server: chosen, alternatives: alternatives, role: role)
         }
         for pair in 0..<pairs {
             let conversation = conversations.count
             conversations.append(Conversation(kind: .direct, users: [users, users + 1], devices: devices))
             turn = pair
-            let (from, fromOthers) = pick(senders)
+            endpoints.append(endpoint(users, Self.sending, .sender(conversation: conversation), among: senders))
             turn = pair
-            endpoints.append(
-                Endpoint(
-                    user: users, device: Self.sending, server: from, alternatives: fromOthers,
-                    role: .sender(conversation: conversation)))
             for device in 0..<devices {
-                let (to, toOthers) = pick(receivers)
-                endpoints.append(
-                    Endpoint(
-                        user: users + 1, device: Self.receiving(device), server: to, alternatives: toOthers,
-                        role: .receiver))
+                endpoints.append(endpoint(users + 1, Self.receiving(device), .receiver, among: receivers))
             }
             users += 2
         }
@@ -90,31 +83,21 @@ package struct BenchPlan: Equatable {
             for group in 0..<groups {
                 let conversation = conversations.count
                 conversations.append(Conversation(kind: .group, users: [users] + receiving, devices: devices))
-                let (server, alternatives) = pick(senders)
-                endpoints.append(
-                    Endpoint(
-                        user: users, device: Self.sending, server: server, alternatives: alternatives,
-                        role: .sender(conversation: conversation)))
+                endpoints.append(endpoint(users, Self.sending, .sender(conversation: conversation), among: senders))
                 users += 1
                 turn = group
             }
             for user in receiving {
                 for device in 0..<devices {
-                    let (server, alternatives) = pick(receivers)
-                    endpoints.append(
-                        Endpoint(
-                            user: user, device: Self.receiving(device), server: server, alternatives: alternatives,
-                            role: .receiver))
+                    endpoints.append(endpoint(user, Self.receiving(device), .receiver, among: receivers))
                 }
             }
         }
         let idleUsers = (idle + Self.idleDevicesPerUser - 1) / Self.idleDevicesPerUser
         for number in 0..<idle {
-            let (server, alternatives) = pick(idleServers)
-            endpoints.append(
-                Endpoint(
-                    user: users + number % idleUsers, device: "bench-i\(number)", server: server,
-                    alternatives: refuges.map { Self.turned($0, by: number) } ?? alternatives, role: .idle))
+            var session = endpoint(users + number % idleUsers, "bench-i\(number)", .idle, among: idleServers)
+            if let refuges { session.alternatives = Self.turned(refuges, by: number) }
+            endpoints.append(session)
         }
         users += idleUsers
     }

@@ -21,6 +21,8 @@ package struct BenchReport: Encodable, Equatable {
             max = any ? Double(histogram.maxRecorded) / 1_000 : 0
         }
 
+        func cells(decimals: Int) -> [String] { [p50, p90, p99, p999, max].map { BenchReport.number($0, decimals) } }
+
         private enum CodingKeys: String, CodingKey { case p50, p90, p99, max, p999 = "p99_9" }
     }
 
@@ -106,8 +108,6 @@ package struct BenchReport: Encodable, Equatable {
 
     var isClean: Bool { lost == 0 && duplicates == 0 && outOfOrder == 0 && unanswered == 0 && drained }
 
-    var json: String { Console.json(self, isPretty: true) }
-
     var lines: [String] {
         var lines = [
             "connections     \(connections)",
@@ -118,10 +118,7 @@ package struct BenchReport: Encodable, Equatable {
         ]
         lines += Console.table(
             ["latency, ms", "p50", "p90", "p99", "p99.9", "max"],
-            [("end to end", delivery), ("accepted", accept)].map { name, latency in
-                [name]
-                    + [latency.p50, latency.p90, latency.p99, latency.p999, latency.max].map { Self.number($0, 2) }
-            })
+            [("end to end", delivery), ("accepted", accept)].map { [$0] + $1.cells(decimals: 2) })
         lines += [
             "", "lost \(lost), duplicated \(duplicates), out of order \(outOfOrder), unanswered \(unanswered)",
             "refused \(refused), sent again \(retries), redelivered after reconnecting \(redelivered), "

@@ -2,17 +2,13 @@ internal import Foundation
 
 /// A run from the first connection to the report. Every wait is bounded.
 struct BenchRun {
-    struct Times: Sendable {
-        var warmup: Double
-        /// The measurement's length in seconds. With a fixed number of messages it is only a limit.
-        var duration: Double
-        var drainTimeout: Double
-        /// The timeout for opening all connections.
-        var connectTimeout: Double
-    }
-
     let load: BenchLoad
-    let times: Times
+    let warmup: Double
+    /// The measurement's length in seconds. With a fixed number of messages it is only a limit.
+    let duration: Double
+    let drainTimeout: Double
+    /// The timeout for opening all connections.
+    let connectTimeout: Double
     /// Of servers on this machine.
     let processes: [ProcessMeters.Server]
 
@@ -23,12 +19,11 @@ struct BenchRun {
     private func phases() async throws -> BenchReport {
         var meters = ProcessMeters(processes)
         meters.observe()
-        try await load.open(settings.plan.endpoints)
-        try await load.waitForConnections(within: times.connectTimeout, show: Console.progress)
+        try await load.open(settings.plan.endpoints, within: connectTimeout, show: Console.progress)
 
         let start = BenchLoop.now
-        let from = start + UInt64(times.warmup * 1e9)
-        let until = from + UInt64(times.duration * 1e9)
+        let from = start + UInt64(warmup * 1e9)
+        let until = from + UInt64(duration * 1e9)
         try await load.measure(from: from, until: until)
         try await load.startSending(now: start)
         await sleep(until: from)
@@ -39,7 +34,7 @@ struct BenchRun {
         let own = (ProcessStats.read(getpid())?.cpuSeconds ?? before) - before
         try await load.stopSending()
         try await load.measure(from: from, until: end)
-        let drained = try await load.drain(within: times.drainTimeout, show: Console.progress)
+        let drained = try await load.drain(within: drainTimeout, show: Console.progress)
         return try await report(seconds: Double(end - from) / 1e9, meters: meters, ownCPU: own, drained: drained)
     }
 

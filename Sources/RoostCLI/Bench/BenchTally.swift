@@ -46,9 +46,7 @@ package struct BenchFlow: Equatable {
         guard next <= accepted.highest else { return gaps }
         return gaps + accepted.count(from: next)
     }
-}
 
-extension BenchFlow {
     /// The lowest numbers of accepted messages that have not been received.
     func firstLost(_ count: Int, accepted: BenchAccepted) -> [UInt64] {
         var lost = missing.filter { accepted.contains($0) }.sorted()

@@ -25,10 +25,7 @@ package struct BenchUsers {
             users = try await usable(known)
         }
         if users.count < count {
-            let first = users.count
-            users += try await concurrently(first..<count, width: Self.concurrency) { number in
-                try await make(number)
-            }
+            users += try await concurrently(users.count..<count, width: Self.concurrency) { try await make($0) }
             if let file { try save(users, to: file) }
         }
         return Array(users.prefix(count))

@@ -45,18 +45,12 @@ package struct ProcessStats: Sendable, Equatable {
         guard !inodes.isEmpty else { return nil }
         let wanted = Set(inodes.map { "socket:[\($0)]" })
         let manager = FileManager.default
-        for entry in (try? manager.contentsOfDirectory(atPath: "/proc")) ?? [] {
-            guard let pid = Int32(entry) else { continue }
-            let files = (try? manager.contentsOfDirectory(atPath: "/proc/\(pid)/fd")) ?? []
-            for file in files {
-                if let target = try? manager.destinationOfSymbolicLink(atPath: "/proc/\(pid)/fd/\(file)"),
-                    wanted.contains(target)
-                {
-                    return pid
-                }
+        let processes = ((try? manager.contentsOfDirectory(atPath: "/proc")) ?? []).compactMap { Int32($0) }
+        return processes.first { pid in
+            ((try? manager.contentsOfDirectory(atPath: "/proc/\(pid)/fd")) ?? []).contains { file in
+                wanted.contains((try? manager.destinationOfSymbolicLink(atPath: "/proc/\(pid)/fd/\(file)")) ?? "")
             }
         }
-        return nil
     }
 
     /// Inodes of listening sockets in the form of /proc/net/tcp.

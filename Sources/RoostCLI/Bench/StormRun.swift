@@ -4,22 +4,18 @@ internal import Histogram
 /// A reconnect storm: idle sessions on one node, chat on the others; the node is killed, and its sessions come back to
 /// the others as the client library lets them. Every wait is bounded.
 struct StormRun {
-    struct Times: Sendable {
-        /// Of chat before it is measured, and before the kill, in seconds.
-        var warmup: Double
-        var before: Double
-        var connectTimeout: Double
-        /// For all sessions to be back.
-        var returnTimeout: Double
-        var drainTimeout: Double
-    }
-
     /// From the kill: others notice it and take its leaderships over, whether or not anybody connects.
     private static let takeoverSeconds = 2.0
     private static let afterSeconds = 5.0
 
     let load: BenchLoad
-    let times: Times
+    /// Of chat before it is measured, and before the kill, in seconds.
+    let warmup: Double
+    let chatBefore: Double
+    let connectTimeout: Double
+    /// For all sessions to be back.
+    private let returnTimeout = 120.0
+    let drainTimeout: Double
     /// The process id of the node to kill.
     let victim: Int32
 
@@ -29,14 +25,13 @@ struct StormRun {
 
     private func phases() async throws -> StormReport {
         let opening = BenchLoop.now
-        try await load.open(settings.plan.endpoints)
-        try await load.waitForConnections(within: times.connectTimeout, show: Console.progress)
-        let opened = seconds(since: opening)
+        try await load.open(settings.plan.endpoints, within: connectTimeout, show: Console.progress)
+        let opened = BenchLoop.seconds(since: opening)
         try await load.startSending(now: BenchLoop.now)
         Console.progress("chat before")
-        try await pause(times.warmup)
+        try await Task.sleep(for: .seconds(warmup))
         try await load.begin(phase: "before", at: BenchLoop.now)
-        try await pause(times.before)
+        try await Task.sleep(for: .seconds(chatBefore))
 
         let before = try await load.progress()
         let killed = BenchLoop.now
@@ -46,19 +41,23 @@ struct StormRun {
         try await load.begin(phase: "storm", at: killed + UInt64(Self.takeoverSeconds * 1e9))
         let back = try await returned(since: killed)
         let storm = try await load.progress()
-        let rest = Self.takeoverSeconds - seconds(since: killed)
-        if rest > 0 { try await pause(rest) }
+        let rest = Self.takeoverSeconds - BenchLoop.seconds(since: killed)
+        if rest > 0 { try await Task.sleep(for: .seconds(rest)) }
         try await load.begin(phase: "after", at: BenchLoop.now)
         Console.progress("chat after")
-        try await pause(Self.afterSeconds)
+        try await Task.sleep(for: .seconds(Self.afterSeconds))
         try await load.stopSending()
-        let drained = try await load.drain(within: times.drainTimeout, show: Console.progress)
+        let drained = try await load.drain(within: drainTimeout, show: Console.progress)
         let outcome = try await load.outcome()
         let end = try await load.progress()
+        let tally = outcome.tally(settings.plan)
+        var whole = BenchPhase(name: "from the kill", from: 0)
+        for part in outcome.phases where ["takeover", "storm"].contains(part.name) { whole.add(part) }
         return StormReport(
             sessions: settings.plan.endpoints.count { $0.role == .idle }, openSeconds: opened, back: back,
             putOff: storm.putOff - before.putOff, failedDials: storm.failedDials - before.failedDials,
-            phases: outcome.phases, tally: outcome.tally(settings.plan), unordered: end.unordered,
+            phases: outcome.phases.map(StormReport.Phase.init), kill: .init(whole), accepted: tally.accepted,
+            lost: tally.lost, duplicates: tally.duplicates, outOfOrder: tally.outOfOrder + end.unordered,
             unanswered: end.openSends, drained: drained, faults: outcome.faults(settings.plan) + end.faults)
     }
 
@@ -70,22 +69,18 @@ struct StormRun {
         var reached: [Double?] = marks.map { _ in nil }
         // Until the kill is noticed, all connections still look open.
         var wasAway = false
-        while seconds(since: killed) < times.returnTimeout, reached.contains(nil) {
+        while BenchLoop.seconds(since: killed) < returnTimeout, reached.contains(nil) {
             try await Task.sleep(for: .milliseconds(20))
             let ready = try await load.progress().ready
-            if ready < all - idle / 2 || seconds(since: killed) > 1 { wasAway = true }
+            if ready < all - idle / 2 || BenchLoop.seconds(since: killed) > 1 { wasAway = true }
             guard wasAway else { continue }
             for (index, mark) in marks.enumerated() where reached[index] == nil && ready >= mark {
-                reached[index] = seconds(since: killed)
+                reached[index] = BenchLoop.seconds(since: killed)
             }
             Console.progress("storm: \(ready) of \(all) connected")
         }
         return reached
     }
-
-    private func seconds(since start: UInt64) -> Double { Double(BenchLoop.now - start) / 1e9 }
-
-    private func pause(_ seconds: Double) async throws { try await Task.sleep(for: .seconds(seconds)) }
 }
 
 /// What became of a storm.
@@ -96,6 +91,11 @@ struct StormReport: Encodable {
         /// Milliseconds.
         var accept: BenchReport.Latency
         var delivery: BenchReport.Latency
+
+        init(_ phase: BenchPhase) {
+            (name, messages) = (phase.name, Int(phase.delivery.totalCount))
+            (accept, delivery) = (.init(phase.accept), .init(phase.delivery))
+        }
 
         private enum CodingKeys: String, CodingKey {
             case name, messages, accept = "accept_ms", delivery = "delivery_ms"
@@ -124,38 +124,9 @@ struct StormReport: Encodable {
         case openSeconds = "open_seconds", putOff = "put_off", failedDials = "failed_dials", outOfOrder = "out_of_order"
     }
 
-    init(
-        sessions: Int, openSeconds: Double, back: [Double?], putOff: Int, failedDials: Int, phases: [BenchPhase],
-        tally: BenchTally, unordered: UInt64, unanswered: Int, drained: Bool, faults: [String]
-    ) {
-        func phase(_ phase: BenchPhase) -> Phase {
-            Phase(
-                name: phase.name, messages: Int(phase.delivery.totalCount), accept: .init(phase.accept),
-                delivery: .init(phase.delivery))
-        }
-        self.sessions = sessions
-        self.openSeconds = openSeconds
-        self.back = back
-        self.putOff = putOff
-        self.failedDials = failedDials
-        self.phases = phases.map(phase)
-        var whole = BenchPhase(name: "from the kill", from: 0)
-        for part in phases where ["takeover", "storm"].contains(part.name) { whole.add(part) }
-        kill = phase(whole)
-        accepted = tally.accepted
-        lost = tally.lost
-        duplicates = tally.duplicates
-        outOfOrder = tally.outOfOrder + unordered
-        self.unanswered = unanswered
-        self.drained = drained
-        self.faults = faults
-    }
-
     var isClean: Bool {
         lost == 0 && duplicates == 0 && outOfOrder == 0 && unanswered == 0 && drained && !back.contains { $0 == nil }
     }
-
-    var json: String { Console.json(self, isPretty: true) }
 
     var lines: [String] {
         func seconds(_ value: Double?) -> String { value.map { BenchReport.number($0, 1) + " s" } ?? "NOT IN TIME" }
@@ -166,17 +137,12 @@ struct StormReport: Encodable {
             "put off         \(putOff) of \(failedDials) failed connection attempts",
             "",
         ]
-        func row(_ name: String, _ count: Int, _ latency: BenchReport.Latency) -> [String] {
-            [name, String(count)]
-                + [latency.p50, latency.p90, latency.p99, latency.p999, latency.max].map { BenchReport.number($0, 1) }
-        }
         lines += Console.table(
             ["chat, ms", "messages", "p50", "p90", "p99", "p99.9", "max"],
             (phases + [kill]).flatMap { phase in
-                [
-                    row("\(phase.name): accepted", phase.messages, phase.accept),
-                    row("\(phase.name): end to end", phase.messages, phase.delivery),
-                ]
+                [("accepted", phase.accept), ("end to end", phase.delivery)].map { name, latency in
+                    ["\(phase.name): \(name)", String(phase.messages)] + latency.cells(decimals: 1)
+                }
             })
         lines += [
             "",

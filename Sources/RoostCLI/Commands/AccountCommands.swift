@@ -54,9 +54,7 @@ struct AccountOptions: ParsableArguments {
         var body = ["username": username, "password": try Self.password(given: password)]
         if let role { body["role"] = role }
         let data = try JSONEncoder().encode(body)
-        return try await ClientCalls.perform(
-            "POST", target, token: nil, body: Array(data), servers.urls(others: false),
-            tls: servers.configOptions.tls())
+        return try await servers.call("POST", target, token: nil, body: Array(data))
     }
 
     func show(_ answer: [UInt8], _ text: String) { Console.out(json ? String(decoding: answer, as: UTF8.self) : text) }
@@ -67,21 +65,5 @@ struct AccountOptions: ParsableArguments {
             throw Failure("--password is missing", .usage)
         }
         return String(cString: entered)
-    }
-}
-
-/// One HTTP call of the API.
-enum ClientCalls {
-    /// The answer's body.
-    /// - Throws: one line for an answer that is not a success.
-    static func perform(
-        _ method: String, _ target: String, token: String?, body: [UInt8]?, _ servers: [String],
-        tls: ClientTLS?
-    ) async throws -> [UInt8] {
-        let answer = try await RoostClient.with(servers, tls: tls) {
-            try await $0.call(method, target, token: token, body: body)
-        }
-        guard answer.isSuccess else { throw Failure(APICoding.error(of: answer)) }
-        return answer.body
     }
 }

@@ -71,7 +71,7 @@ struct BenchCommand: AsyncParsableCommand {
         if let compare { return try await runComparison(compare.split(separator: ",").map(String.init)) }
         if let storm { return try await runStorm(storm) }
         let report = try await measure()
-        if json { Console.out(report.json) } else { report.lines.forEach { Console.out($0) } }
+        if json { Console.out(Console.json(report, isPretty: true)) } else { report.lines.forEach { Console.out($0) } }
         if !report.isClean { throw ExitCode.failure }
     }
 
@@ -100,13 +100,12 @@ struct BenchCommand: AsyncParsableCommand {
             pairs: pairs ?? (groups == 0 && idle == 0 ? 8 : 0), groups: groups, groupSize: groupSize, idle: idle,
             senders: try pick("--sender-nodes", senderNodes, names, all),
             receivers: try pick("--receiver-nodes", receiverNodes, names, all), idleServers: all)
-        let report = try await reporting {
-            let load = try await prepare(plan, addresses)
-            let times = BenchRun.Times(
-                warmup: warmup ?? (messages == nil ? 2 : 0), duration: duration ?? (messages == nil ? 10 : 600),
-                drainTimeout: drainTimeout, connectTimeout: 30 + Double(plan.endpoints.count) / 100)
-            return try await BenchRun(load: load, times: times, processes: try processes(addresses, names)).run()
-        }
+        let load = try await prepare(plan, addresses)
+        let report = try await BenchRun(
+            load: load, warmup: warmup ?? (messages == nil ? 2 : 0), duration: duration ?? (messages == nil ? 10 : 600),
+            drainTimeout: drainTimeout, connectTimeout: 30 + Double(plan.endpoints.count) / 100,
+            processes: processes(addresses, names)
+        ).run()
         Console.progress("")
         return report
     }
@@ -124,33 +123,28 @@ struct BenchCommand: AsyncParsableCommand {
         let plan = BenchPlan(
             pairs: pairs ?? (groups == 0 ? 20 : 0), groups: groups, groupSize: groupSize, idle: sessions,
             senders: others, receivers: others, idleServers: victim, refuges: others)
-        let report = try await reporting {
-            let load = try await prepare(plan, addresses)
-            let times = StormRun.Times(
-                warmup: warmup ?? 3, before: duration ?? 10, connectTimeout: 60 + Double(sessions) / 50,
-                returnTimeout: 120, drainTimeout: drainTimeout)
-            return try await StormRun(load: load, times: times, victim: pid).run()
-        }
+        let load = try await prepare(plan, addresses)
+        let report = try await StormRun(
+            load: load, warmup: warmup ?? 3, chatBefore: duration ?? 10, connectTimeout: 60 + Double(sessions) / 50,
+            drainTimeout: drainTimeout, victim: pid
+        ).run()
         Console.progress("")
-        if json { Console.out(report.json) } else { report.lines.forEach { Console.out($0) } }
+        if json { Console.out(Console.json(report, isPretty: true)) } else { report.lines.forEach { Console.out($0) } }
         if !report.isClean { throw ExitCode.failure }
     }
 
     private func check(_ addresses: [ServerAddress]) throws {
         guard !addresses.isEmpty else { throw Failure("--servers: no server is given", .usage) }
-        func require(_ condition: Bool, _ message: String) throws {
-            if !condition { throw Failure(message, .usage) }
-        }
-        try require((0...100_000).contains(pairs ?? 0), "--pairs must be 0 to 100000")
-        try require((0...10_000).contains(groups), "--groups must be 0 to 10000")
-        try require((2...10_000).contains(groupSize), "--group-size must be 2 to 10000")
-        try require((0...1_000_000).contains(idle), "--idle must be 0 to 1000000")
-        try require(storm.map { (1...1_000_000).contains($0) } ?? true, "--storm must be 1 to 1000000")
+        try require("--pairs", pairs ?? 0, in: 0...100_000)
+        try require("--groups", groups, in: 0...10_000)
+        try require("--group-size", groupSize, in: 2...10_000)
+        try require("--idle", idle, in: 0...1_000_000)
+        try require("--storm", storm ?? 1, in: 1...1_000_000)
         try require(
             storm == nil || idle == 0 && messages == nil && !reacting,
             "--storm cannot be combined with --idle, --messages or --reacting")
-        try require((64...1_000_000).contains(size), "--size must be 64 to 1000000")
-        try require((1...10_000).contains(window), "--window must be 1 to 10000")
+        try require("--size", size, in: 64...1_000_000)
+        try require("--window", window, in: 1...10_000)
         try require(rate.map { $0 > 0 && $0.isFinite } ?? true, "--rate must be above 0")
         try require(duration.map { $0 > 0 && $0 <= 86_400 } ?? true, "--duration must be above 0, at most a day")
         try require(warmup.map { $0 >= 0 && $0 <= 3_600 } ?? true, "--warmup must be 0 to 3600")

@@ -45,21 +45,8 @@ struct CallCommand: AsyncParsableCommand {
         guard target.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) else {
             throw Failure("--endpoint must be percent-encoded", .usage)
         }
-        let entry = try Tokens.require(user, servers: servers.urls(others: true), now: now)
-        let answer = try await ClientCalls.perform(
-            method, target, token: entry.token, body: body.map { Array($0.utf8) }, servers.urls(others: false),
-            tls: servers.configOptions.tls())
+        let entry = try TokenStore.standard().require(user, servers: servers.urls(others: true))
+        let answer = try await servers.call(method, target, token: entry.token, body: body.map { Array($0.utf8) })
         Console.out(String(decoding: answer, as: UTF8.self))
-    }
-
-}
-
-enum Tokens {
-    static func require(_ user: String, servers: [String], now: Double) throws -> TokenStore.Entry {
-        guard let entry = TokenStore.standard().token(username: user, servers: servers, now: now) else {
-            throw Failure(
-                "\(user) is not logged in at \(servers[0]): roost login --username \(user) --password …", .noPermission)
-        }
-        return entry
     }
 }

@@ -11,6 +11,7 @@ struct CertsCommand: AsyncParsableCommand {
             nodes' data, and their certificates.
             """,
         subcommands: [Init.self, Issue.self, Renew.self, Show.self])
+    private static let validDays = 1...36_500
 
     /// Where the CA is.
     struct Options: ParsableArguments {
@@ -39,15 +40,11 @@ struct CertsCommand: AsyncParsableCommand {
 
         func run() async throws {
             try LocalPath.check(options.ca, for: "--ca")
-            try Self.check(days)
+            try require("--days", days, in: validDays)
             let (local, file) = try options.authority(isNew: true)
             try local.make(name: file?.cluster ?? "roost", days: days)
             Console.out("\(local.certificate): copy it to every node")
             Console.out("\(local.key): keep it here; whoever has it can create nodes")
-        }
-
-        static func check(_ days: Int) throws {
-            guard (1...36_500).contains(days) else { throw Failure("--days must be 1 to 36500", .usage) }
         }
     }
 
@@ -71,21 +68,17 @@ struct CertsCommand: AsyncParsableCommand {
 
         func run() async throws {
             try LocalPath.check(out, for: "--out")
-            try Init.check(days)
+            try require("--days", days, in: validDays)
             let (local, file) = try options.authority(isNew: true)
             for id in id where !ConfigFile.isName(id) {
                 throw Failure("--id: \"\(id)\" \(ConfigFile.nameRule)", .usage)
             }
-            let all = id.map { files($0, file) }
+            let all = id.map { files($0, out: out, file) ?? .init(directory: Options.absolute("certs"), name: $0) }
             for files in all where files.isThere {
                 throw Failure(
                     "\(files.certificate) exists already: use \"roost certs renew\" to replace it", .cantCreate)
             }
             for files in all { try CertsCommand.issue(files, local, days: days) }
-        }
-
-        private func files(_ id: String, _ file: ClusterConfig?) -> CertificateFiles {
-            CertsCommand.files(id, out: out, file) ?? CertificateFiles(directory: Options.absolute("certs"), name: id)
         }
     }
 
@@ -106,7 +99,7 @@ struct CertsCommand: AsyncParsableCommand {
         @OptionGroup var options: Options
 
         func run() async throws {
-            try Init.check(days)
+            try require("--days", days, in: validDays)
             let (local, file) = try options.authority()
             let all = try CertsCommand.present(id, out: out, file)
             for files in all { try options.config.requireOwner(of: files.key) }

@@ -5,18 +5,12 @@ internal import RoostModel
 
 /// Messages and their changes as lines for people.
 struct MessagePrinter {
-    let user: UserID?
+    var user: UserID?
     /// The conversation that typed lines go to. Only its messages show the numbers that commands refer to.
-    private let chat: ConversationID?
-    private let names: @Sendable (UserID) -> String?
+    var chat: ConversationID?
+    let names: @Sendable (UserID) -> String?
     /// The most users whose reactions are listed individually.
     private static let maxReacting = 5
-
-    init(user: UserID? = nil, chat: ConversationID? = nil, names: @escaping @Sendable (UserID) -> String?) {
-        self.user = user
-        self.chat = chat
-        self.names = names
-    }
 
     func line(_ message: Message) -> String {
         let text = message.change.map { describe($0, in: message) } ?? describe(message)

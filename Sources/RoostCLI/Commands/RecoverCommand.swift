@@ -37,19 +37,14 @@ struct RecoverCommand: AsyncParsableCommand {
         let here = from.map { NodeID($0) }
         if save != nil && isConfirmed { throw Failure("--save and --unsafe cannot be combined", .usage) }
         try LocalPath.check(save, for: "--save")
-        let runner: RecoveryRunner
-        do throws(NodeRunError) {
-            if let save {
-                for path in try RecoveryRunner.save(config: config, from: here, to: save) { Console.out(path) }
-                return
-            }
-            runner = try RecoveryRunner(config: config, from: here, with: with)
-            for line in Self.lines(runner.plan, losses: runner.losses, done: isConfirmed) { Console.out(line) }
-            if isConfirmed { try runner.apply() }
-        } catch {
-            throw Failure(error.message, ExitCode(error.exitCode))
+        if let save {
+            for path in try RecoveryRunner.save(config: config, from: here, to: save) { Console.out(path) }
+            return
         }
+        let runner = try RecoveryRunner(config: config, from: here, with: with)
+        for line in Self.lines(runner.plan, losses: runner.losses, done: isConfirmed) { Console.out(line) }
         guard isConfirmed else { return }
+        try runner.apply()
         let survivors = runner.plan.survivors
         let elsewhere = survivors.filter { !here.contains($0) }
         if !runner.done.isEmpty { Console.out("\(Self.list(runner.done)): already done, left unchanged") }

@@ -16,9 +16,7 @@ struct LeaveCommand: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        try await options.with { client in
-            _ = try await client.post("/admin/leave", ["node_id": node])
-        }
+        _ = try await options.with { try await $0.post("/admin/leave", ["node_id": node]) }
         Console.out("\(node) is leaving: its replicas move to the other nodes")
         if let line = try? await options.with({ try await RingProgress.copies($0) }) { Console.out(line) }
         if !noWait { try await RingProgress.wait(for: node, options) }
@@ -44,9 +42,7 @@ struct RemoveCommand: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        try await options.with { client in
-            _ = try await client.post("/admin/remove", ["node_id": node, "force": force ? "true" : "false"])
-        }
+        _ = try await options.with { try await $0.post("/admin/remove", ["node_id": node, "force": "\(force)"]) }
         Console.out("\(node) is removed: other nodes get its replicas")
         if !noWait { try await RingProgress.wait(for: node, options) }
     }

@@ -31,7 +31,7 @@ struct SessionTerminal {
     let chat: Chat?
     let stays: Bool
     /// From the end of the input to the end, at most.
-    let lastSeconds: Double
+    private let lastSeconds = 10.0
     /// Input comes from a person, who wants feedback.
     private let isTyped = isatty(STDIN_FILENO) == 1
     /// Output goes to a terminal.
@@ -195,11 +195,15 @@ struct SessionTerminal {
     }
 
     private func submit(_ line: TerminalLine, _ state: TerminalState) async -> SendTicket? {
+        do { return try await perform(line, state) } catch { Console.error((error as? Failure)?.message ?? "\(error)") }
+        await state.couldNotSend()
+        return nil
+    }
+
+    private func perform(_ line: TerminalLine, _ state: TerminalState) async throws -> SendTicket? {
         switch (line, chat) {
-        case (.empty, _): return nil
-        case (.help, _):
-            Console.note(TerminalLine.usage)
-            return nil
+        case (.empty, _): break
+        case (.help, _): Console.note(TerminalLine.usage)
         case (.frame(let text), _):
             let ticket = await session.submitRaw(ByteBuffer(string: text))
             if ticket == nil { await state.sentRaw() }
@@ -211,35 +215,20 @@ struct SessionTerminal {
             return await session.submit(
                 content: content, to: chat.target, details: MessageDetails(replyTo: replyTo, mentions: mentions))
         case (.change(let seq, let change), let chat?): return await session.submit(change, of: seq, in: chat.id)
-        case (.read(let seq), let chat?):
-            await session.markRead(chat.id, upTo: seq)
-            return nil
-        case (.hide(let seq), let chat?):
-            if await succeeds({ try await client.deleteForMe(seq, in: chat.id, token: token) }) { return nil }
-        case (.search(let words), _): if await succeeds({ try await search(words) }) { return nil }
+        case (.read(let seq), let chat?): await session.markRead(chat.id, upTo: seq)
+        case (.hide(let seq), let chat?): try await client.deleteForMe(seq, in: chat.id, token: token)
+        case (.search(let words), _): try await search(words)
         case (.file(let path), let chat?):
             do {
                 let details = MessageDetails(attachments: [try await files.upload(path)])
                 return await session.submit(content: ByteBuffer(string: "\"\""), to: chat.target, details: details)
-            } catch { Console.error(error.detail) }
-        case (.save(let seq), let chat?):
-            if await succeeds({ try await files.save(seq, of: chat.id) }) { return nil }
-        case (.mistake(let reason), _): Console.error(reason)
+            } catch { throw Failure(error.detail) }
+        case (.save(let seq), let chat?): try await files.save(seq, of: chat.id)
+        case (.mistake(let reason), _): throw Failure(reason)
         case (.text, nil), (.change, nil), (.read, nil), (.hide, nil), (.file, nil), (.save, nil):
-            Console.error("no recipient: use --to or --conversation, or type a frame")
+            throw Failure("no recipient: use --to or --conversation, or type a frame")
         }
-        await state.couldNotSend()
         return nil
-    }
-
-    private func succeeds(_ call: () async throws -> Void) async -> Bool {
-        do {
-            try await call()
-            return true
-        } catch {
-            Console.error("\(error)")
-            return false
-        }
     }
 
     private func search(_ words: String) async throws {

@@ -49,10 +49,7 @@ enum StatusTable {
                 ($0["replicas"]?.arrayValue ?? []).compactMap { $0["node_id"]?.stringValue }
             }
         ) { $0 }
-        let listed = Dictionary(
-            (ring?["members"]?.arrayValue ?? []).compactMap { member in
-                member["id"]?.stringValue.map { ($0, member) }
-            }, uniquingKeysWith: { first, _ in first })
+        let listed = StatusChanges.byID(ring?["members"], "id")
         let hasZones = listed.values.contains { $0["zone"] != $0["host"] }
         lines += Console.table(
             ["NODE", "STATUS", "RING", "HOST", "EPOCH", "INCARNATION", "LEADS", "REPLICAS"]
@@ -75,12 +72,8 @@ enum StatusTable {
         if !awaited.isEmpty { lines.append(RingProgress.waiting(for: awaited)) }
         if let storage = cluster["storage"] { lines.append("\(asked)'s database: \(summary(storage: storage))") }
         lines += certificates(cluster["certificates"]?.arrayValue ?? [], asked, now)
-        let peers = linkRows(links)
-        if !peers.isEmpty {
-            lines.append("")
-            lines += Console.table(
-                ["LINK", "CONNECTED", "ROUND TRIP", "QUEUE"], peers.map { ["\(asked) - \($0[0])"] + $0[1...] })
-        }
+        let peers = linkRows(links, of: asked)
+        if !peers.isEmpty { lines += [""] + Console.table(["LINK", "CONNECTED", "ROUND TRIP", "QUEUE"], peers) }
         return lines
     }
 
@@ -136,11 +129,11 @@ enum StatusTable {
     }
 
     /// Peer, connected, round trip, queue.
-    private static func linkRows(_ links: JSONValue) -> [[String]] {
+    private static func linkRows(_ links: JSONValue, of node: String) -> [[String]] {
         (links.arrayValue ?? []).map { link in
             let roundTrip = link["round_trip_us"]?.doubleValue.map { "\(($0 / 10).rounded() / 100) ms" }
             return [
-                text(link["node_id"]), connected(link), roundTrip ?? "-",
+                "\(node) - \(text(link["node_id"]))", connected(link), roundTrip ?? "-",
                 link["queued_bytes"]?.intValue.map { "\($0) B" } ?? "-",
             ]
         }

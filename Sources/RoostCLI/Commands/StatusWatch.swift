@@ -83,7 +83,6 @@ struct StatusWatch {
     }
 
     private static var time: String { MessagePrinter.time(Int64(Date().timeIntervalSince1970 * 1e6)) }
-
 }
 
 /// Describes the differences between two status snapshots.
@@ -124,38 +123,32 @@ enum StatusChanges {
 
     /// How many partitions each leads, and which are led by nobody.
     private static func leaders(_ old: JSONValue, _ new: JSONValue) -> [String] {
-        func counts(_ partitions: JSONValue) -> [String: Int] {
-            Dictionary(
-                (partitions.arrayValue ?? []).map { ($0["leader"]?.stringValue ?? "", 1) }, uniquingKeysWith: +)
+        changedCounts(old, new) { [$0["leader"]?.stringValue ?? ""] }.map { id, then, now in
+            id.isEmpty ? "\(now) partitions have no leader, before \(then)" : "\(id) leads \(now), before \(then)"
         }
-        let before = counts(old)
-        let after = counts(new)
-        return Set(before.keys).union(after.keys).sorted().compactMap { id in
-            let (then, now) = (before[id] ?? 0, after[id] ?? 0)
-            guard then != now else { return nil }
-            return id.isEmpty
-                ? "\(now) partitions have no leader, before \(then)" : "\(id) leads \(now), before \(then)"
+    }
+
+    /// The nodes that are named by another number of partitions than before.
+    private static func changedCounts(
+        _ old: JSONValue, _ new: JSONValue, nodes: (JSONValue) -> [String]
+    ) -> [(id: String, then: Int, now: Int)] {
+        let (before, after) = ((old.arrayValue ?? []).flatMap(nodes), (new.arrayValue ?? []).flatMap(nodes))
+        return Set(before + after).sorted().compactMap { id in
+            let (then, now) = (before.count { $0 == id }, after.count { $0 == id })
+            return then == now ? nil : (id, then, now)
         }
     }
 
     /// Replicas by their role, over all partitions.
     private static func roles(_ old: JSONValue, _ new: JSONValue) -> [String] {
-        func count(_ partitions: JSONValue, _ role: String) -> [String: Int] {
-            Dictionary(
-                (partitions.arrayValue ?? []).flatMap { $0["replicas"]?.arrayValue ?? [] }
-                    .filter { $0["role"]?.stringValue == role }
-                    .map { ($0["node_id"]?.stringValue ?? "?", 1) }, uniquingKeysWith: +)
-        }
-        return ["voter", "learner"].flatMap { role -> [String] in
-            let before = count(old, role)
-            let after = count(new, role)
-            return Set(before.keys).union(after.keys).sorted().compactMap { id in
-                let (then, now) = (before[id] ?? 0, after[id] ?? 0)
-                guard then != now else { return nil }
-                return role == "voter"
-                    ? "\(id) votes in \(now), before \(then)" : "\(id): \(now) replicas being filled"
+        func changes(_ role: String) -> [(id: String, then: Int, now: Int)] {
+            changedCounts(old, new) { partition in
+                (partition["replicas"]?.arrayValue ?? []).filter { $0["role"]?.stringValue == role }
+                    .map { $0["node_id"]?.stringValue ?? "?" }
             }
         }
+        return changes("voter").map { "\($0.id) votes in \($0.now), before \($0.then)" }
+            + changes("learner").map { "\($0.id): \($0.now) replicas being filled" }
     }
 
     private static func links(_ old: JSONValue, _ new: JSONValue, _ node: String) -> [String] {
@@ -169,7 +162,7 @@ enum StatusChanges {
         }
     }
 
-    private static func byID(_ list: JSONValue?, _ key: String) -> [String: JSONValue] {
+    static func byID(_ list: JSONValue?, _ key: String) -> [String: JSONValue] {
         Dictionary(
             (list?.arrayValue ?? []).compactMap { item in item[key]?.stringValue.map { ($0, item) } },
             uniquingKeysWith: { $1 })

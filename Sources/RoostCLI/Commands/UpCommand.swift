@@ -22,11 +22,13 @@ struct UpCommand: AsyncParsableCommand {
         let security = loaded.security
         // With TLS between nodes their certificates prove what the secret would.
         let secret = security.peerTLS ? security.clusterSecretFile : try UpSecret.path(for: loaded)
-        let runner = UpRunner(
-            config: loaded, configPath: path, secretPath: secret,
-            authorityPath: security.peerTLS ? LocalAuthority.directory(of: loaded.nodes) : nil,
-            webDirectory: try web.directory(), logLevel: logLevel)
-        let code = await runner.run()
+        var options = ["--config", path, "--log-level", logLevel, "--exit-with-parent"]
+        if let secret { options += ["--cluster-secret-file", secret] }
+        if security.peerTLS, let authority = LocalAuthority.directory(of: loaded.nodes) {
+            options += ["--certificate-authority", authority]
+        }
+        if let pages = try web.directory() { options += ["--web-dir", pages] }
+        let code = await UpRunner(config: loaded, options: options).run()
         if code != 0 { throw ExitCode(code) }
     }
 }

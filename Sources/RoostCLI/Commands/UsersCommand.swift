@@ -58,18 +58,14 @@ private struct ListUsers: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        try await options.with { client in
-            let users = try await all(client)
-            let answer = JSONValue.array(users)
-            let rows = users.map { user in
-                [
-                    user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
-                    user["disabled"] == .bool(true) ? "disabled" : "active",
-                    user["user_id"]?.stringValue ?? "?",
-                ]
-            }
-            options.show(answer, Console.table(["USERNAME", "ROLE", "STATUS", "USER ID"], rows))
+        let users = try await options.with(all)
+        let rows = users.map { user in
+            [
+                user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
+                user["disabled"] == .bool(true) ? "disabled" : "active", user["user_id"]?.stringValue ?? "?",
+            ]
         }
+        options.show(.array(users), Console.table(["USERNAME", "ROLE", "STATUS", "USER ID"], rows))
     }
 
     /// Page by page, then by name.

@@ -17,9 +17,6 @@ struct WebSocketCommand: AsyncParsableCommand {
             to 10 seconds until every line is answered and every unread message is printed.
             """)
 
-    /// From the end of the input to the end of the command.
-    private static let lastSeconds = 10.0
-
     @Option(help: "The user. Uses the token of their last login.")
     var user: String
 
@@ -56,7 +53,7 @@ struct WebSocketCommand: AsyncParsableCommand {
         let target = try target()
         let start = try startPosition()
         let urls = try servers.urls(others: true)
-        let entry = try Tokens.require(user, servers: urls, now: Date().timeIntervalSince1970)
+        let entry = try TokenStore.standard().require(user, servers: urls)
         guard let id = UserID(entry.userID) else {
             throw Failure("the stored token has no user id; log in again", .noPermission)
         }
@@ -78,8 +75,7 @@ struct WebSocketCommand: AsyncParsableCommand {
             let terminal = SessionTerminal(
                 session: session, client: client, token: entry.token, names: names, printer: printer,
                 showsMessages: !json,
-                watched: watched, chat: chat, stays: stay,
-                lastSeconds: Self.lastSeconds)
+                watched: watched, chat: chat, stays: stay)
             if try await terminal.run() { throw ExitCode.failure }
         }
     }

@@ -33,20 +33,16 @@ package struct AdminClient {
         return try await ensuring(http.shutdown) { try await reporting { try await body(client) } }
     }
 
-    func get(_ target: String) async throws -> JSONValue {
-        try await call("GET", target, body: nil, repeatable: true)
-    }
+    func get(_ target: String) async throws -> JSONValue { try await call("GET", target) }
 
     func post(_ target: String, _ body: [String: String]) async throws -> JSONValue {
-        try await call("POST", target, body: Array(JSONEncoder().encode(body)), repeatable: false)
+        try await call("POST", target, body: Array(JSONEncoder().encode(body)))
     }
 
-    func delete(_ target: String) async throws -> JSONValue {
-        try await call("DELETE", target, body: nil, repeatable: true)
-    }
+    func delete(_ target: String) async throws -> JSONValue { try await call("DELETE", target) }
 
-    private func call(_ method: String, _ target: String, body: [UInt8]?, repeatable: Bool) async throws -> JSONValue {
-        let answer = try await transport.call(method, target, token: token, body: body, repeatable: repeatable)
+    private func call(_ method: String, _ target: String, body: [UInt8]? = nil) async throws -> JSONValue {
+        let answer = try await transport.call(method, target, token: token, body: body, repeatable: method != "POST")
         guard answer.isSuccess else { throw Failure(APICoding.error(of: answer)) }
         return (try? JSONDecoder().decode(JSONValue.self, from: Data(answer.body))) ?? .null
     }

@@ -31,17 +31,9 @@ package enum Console {
             }
         }
         guard text.unicodeScalars.contains(where: isHarmful) else { return text }
-        var shown = String.UnicodeScalarView()
-        for scalar in text.unicodeScalars {
-            guard isHarmful(scalar) else {
-                shown.append(scalar)
-                continue
-            }
-            let hex = String(scalar.value, radix: 16)
-            shown +=
-                (scalar == "\n" ? #"\n"# : #"\u"# + String(repeating: "0", count: 4 - hex.count) + hex).unicodeScalars
-        }
-        return String(shown)
+        return text.unicodeScalars.map { scalar in
+            !isHarmful(scalar) ? String(scalar) : scalar == "\n" ? #"\n"# : String(format: #"\u%04x"#, scalar.value)
+        }.joined()
     }
 
     static func write(_ text: String, to descriptor: Int32) { write(Array(text.utf8), to: descriptor) }

@@ -43,6 +43,15 @@ package struct Failure: Error {
     }
 }
 
+/// Refuses a command line that breaks a rule.
+package func require(_ condition: Bool, _ message: String) throws {
+    if !condition { throw Failure(message, .usage) }
+}
+
+package func require<Number: BinaryInteger>(_ option: String, _ value: Number, in range: ClosedRange<Number>) throws {
+    try require(range.contains(value), "\(option) must be \(range.lowerBound) to \(range.upperBound)")
+}
+
 extension ExitCode {
     /// EX_USAGE
     package static let usage = ExitCode(64)

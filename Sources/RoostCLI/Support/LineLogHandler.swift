@@ -59,13 +59,8 @@ struct LineLogHandler: LogHandler {
     /// combining mark is a different `Character`.
     static func quoted(_ text: String) -> String {
         guard text.unicodeScalars.contains(where: { $0.properties.isWhitespace || $0 == "\"" }) else { return text }
-        var quoted = String.UnicodeScalarView("\"".unicodeScalars)
-        for scalar in text.unicodeScalars {
-            if scalar == "\"" || scalar == "\\" { quoted.append("\\") }
-            quoted.append(scalar)
-        }
-        quoted.append("\"")
-        return String(quoted)
+        let escaped = text.unicodeScalars.map { $0 == "\"" || $0 == "\\" ? "\\\($0)" : String($0) }
+        return "\"\(escaped.joined())\""
     }
 
     /// To the millisecond.

@@ -27,6 +27,16 @@ struct ServerOptions: ParsableArguments {
         guard server.contains(where: { ServerAddress($0).map(known.contains) ?? false }) else { return server }
         return server + nodes.filter { !server.contains($0) }
     }
+
+    /// One HTTP call of the API, and the answer's body.
+    /// - Throws: one line for an answer that is not a success.
+    func call(_ method: String, _ target: String, token: String?, body: [UInt8]?) async throws -> [UInt8] {
+        let answer = try await RoostClient.with(urls(others: false), tls: configOptions.tls()) {
+            try await $0.call(method, target, token: token, body: body)
+        }
+        guard answer.isSuccess else { throw Failure(APICoding.error(of: answer)) }
+        return answer.body
+    }
 }
 
 extension ServerAddress {

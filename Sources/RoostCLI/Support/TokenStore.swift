@@ -40,6 +40,12 @@ struct TokenStore {
         return !Set(some.map(spelled)).isDisjoint(with: others.map(spelled))
     }
 
+    func require(_ user: String, servers: [String]) throws -> Entry {
+        if let entry = token(username: user, servers: servers, now: Date().timeIntervalSince1970) { return entry }
+        throw Failure(
+            "\(user) is not logged in at \(servers[0]): roost login --username \(user) --password …", .noPermission)
+    }
+
     func save(_ entry: Entry) throws {
         do {
             try FileManager.default.createDirectory(

@@ -7,11 +7,8 @@ internal import RoostServer
 /// The shell around `Supervisor`: processes, signals and timers. Everything of it runs on one queue.
 final class UpRunner: @unchecked Sendable {
     private let config: ClusterConfig
-    private let configPath: String
-    private let secretPath: String?
-    private let authorityPath: String?
-    private let webDirectory: String?
-    private let logLevel: String
+    /// What every node is started with, after its id.
+    private let options: [String]
     private let queue = DispatchQueue(label: "roost.up")
     private var supervisor: Supervisor
     private var children: [ChildProcess?]
@@ -25,16 +22,9 @@ final class UpRunner: @unchecked Sendable {
     /// Beyond the nodes' own deadline for draining.
     private static let graceMilliseconds: UInt64 = 5_000
 
-    init(
-        config: ClusterConfig, configPath: String, secretPath: String?, authorityPath: String?, webDirectory: String?,
-        logLevel: String
-    ) {
-        self.authorityPath = authorityPath
-        self.webDirectory = webDirectory
-        self.secretPath = secretPath
+    init(config: ClusterConfig, options: [String]) {
         self.config = config
-        self.configPath = configPath
-        self.logLevel = logLevel
+        self.options = options
         supervisor = Supervisor(
             nodes: config.nodes.count,
             drainMilliseconds: UInt64(config.timing.drainMilliseconds) + Self.graceMilliseconds)
@@ -121,12 +111,7 @@ final class UpRunner: @unchecked Sendable {
 
     private func spawn(_ node: Int) {
         splitters[node] = [LineSplitter(), LineSplitter()]
-        var arguments = [
-            "node", "--id", name(node), "--config", configPath, "--log-level", logLevel, "--exit-with-parent",
-        ]
-        if let secretPath { arguments += ["--cluster-secret-file", secretPath] }
-        if let authorityPath { arguments += ["--certificate-authority", authorityPath] }
-        if let webDirectory { arguments += ["--web-dir", webDirectory] }
+        let arguments = ["node", "--id", name(node)] + options
         do {
             children[node] = try ChildProcess("/proc/self/exe", arguments, on: queue) { [weak self] event in
                 switch event {

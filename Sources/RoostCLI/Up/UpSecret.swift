@@ -1,5 +1,6 @@
 internal import Foundation
 internal import RoostNode
+internal import RoostServer
 
 /// The cluster secret if the file names none. It is created beside the nodes' data, readable only by its owner.
 enum UpSecret {
@@ -12,11 +13,7 @@ enum UpSecret {
         let path = directory.appendingPathComponent("cluster.secret").path
         guard !FileManager.default.fileExists(atPath: path) else { return path }
         try? FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-        var generator = SystemRandomNumberGenerator()
-        let text = (0..<bytes).map { _ in
-            let digits = String(UInt8.random(in: .min ... .max, using: &generator), radix: 16)
-            return digits.count < 2 ? "0" + digits : digits
-        }.joined()
+        let text = hex(randomBytes(bytes))
         let made = FileManager.default.createFile(
             atPath: path, contents: Data((text + "\n").utf8), attributes: [.posixPermissions: 0o600])
         guard made else { throw Failure("\(path) can't be written", .configuration) }

@@ -7,18 +7,6 @@ internal import RoostModel
 /// Runs hostile accounts beside ordinary users. Each attack gets its own cluster, measured alternately with and without
 /// it, so that a busy machine affects both equally.
 struct AbuseRun {
-    struct Options {
-        var attacks: [Attack]
-        var nodes: Int
-        /// Messages a second, of all ordinary senders together.
-        var rate: Double
-        /// Of each turn without the attack, and of each with it.
-        var seconds: Double
-        var rule: AbuseRule
-        var seed: UInt64
-        var directory: String
-    }
-
     private static let turns = 2
     /// Before the first turn, and after each attack: what it left behind counts as its doing.
     private static let settleSeconds = 3.0
@@ -29,32 +17,40 @@ struct AbuseRun {
         (attack.name == Attack.logins.name ? "" : LocalCluster.cheapPasswords) + #","limits":{"limit_loopback":1}"#
     }
 
-    let options: Options
+    let attacks: [Attack]
+    let nodeCount: Int
+    /// Messages a second, of all ordinary senders together.
+    let rate: Double
+    /// Of each turn without the attack, and of each with it.
+    let seconds: Double
+    let rule: AbuseRule
+    let seed: UInt64
+    let directory: String
     let say: @Sendable (String) -> Void
 
     /// Returns true if no promise was broken. Keeps the directories of attacks that broke one.
     func run() async throws -> Bool {
-        let names = options.attacks.map(\.name).joined(separator: ", ")
-        say("\(options.nodes) nodes, \(Int(options.rate)) messages/s from ordinary users; attacks: \(names)")
+        let names = attacks.map(\.name).joined(separator: ", ")
+        say("\(nodeCount) nodes, \(Int(rate)) messages/s from ordinary users; attacks: \(names)")
         var results: [AbuseResult] = []
-        for attack in options.attacks {
+        for attack in attacks {
             say("\(attack.name): \(attack.summary)")
             let result = try await suffer(attack)
-            for line in result.broken(options.rule) { say("  FAILED: \(line)") }
+            for line in result.broken(rule) { say("  FAILED: \(line)") }
             results.append(result)
         }
         say("\ntime until other users' messages were accepted, ms:")
-        AbuseResult.table(results, options.rule).forEach(say)
-        return results.allSatisfy { $0.broken(options.rule).isEmpty }
+        AbuseResult.table(results, rule).forEach(say)
+        return results.allSatisfy { $0.broken(rule).isEmpty }
     }
 
     private func suffer(_ attack: Attack) async throws -> AbuseResult {
         let nodes = try await TortureNodes.start(
-            directory: "\(options.directory)/\(attack.name)", nodes: options.nodes, settings: Self.settings(for: attack)
+            directory: "\(directory)/\(attack.name)", nodes: nodeCount, settings: Self.settings(for: attack)
         )
         do {
             let load = BenchLoad(
-                settings: try await TortureRun.load(nodes.local, seed: options.seed, rate: options.rate))
+                settings: try await TortureRun.load(nodes.local, seed: seed, rate: rate))
             let attacker = Attacker(
                 nodes: nodes.local.nodes, others: load.settings.users.compactMap { UserID($0.userID) })
             let shutDown = {
@@ -62,7 +58,7 @@ struct AbuseRun {
                 await load.shutDown()
             }
             let result = try await ensuring(shutDown) { try await measure(attack, attacker, load, nodes) }
-            if result.broken(options.rule).isEmpty { nodes.remove() } else { nodes.end() }
+            if result.broken(rule).isEmpty { nodes.remove() } else { nodes.end() }
             return result
         } catch {
             nodes.end()
@@ -73,8 +69,7 @@ struct AbuseRun {
     private func measure(
         _ attack: Attack, _ attacker: Attacker, _ load: BenchLoad, _ nodes: TortureNodes
     ) async throws -> AbuseResult {
-        try await load.open(load.settings.plan.endpoints)
-        try await load.waitForConnections(within: 60) { _ in }
+        try await load.open(load.settings.plan.endpoints, within: 60)
         try await load.startSending(now: BenchLoop.now)
         let watch = NodeWatch(nodes.local)
         let bystander = try Bystander(load.settings)
@@ -83,7 +78,7 @@ struct AbuseRun {
             group.addTask { await bystander.run() }
             defer { group.cancelAll() }
             let step = try await attacker.prepare(attack)
-            try await pause(Self.settleSeconds)
+            try await Task.sleep(for: .seconds(Self.settleSeconds))
 
             var result = AbuseResult(attack: attack.name)
             var calls = (alone: Bystander.Figures(), attacked: Bystander.Figures())
@@ -91,15 +86,15 @@ struct AbuseRun {
             _ = (watch.take(), bystander.take())
             for _ in 0..<Self.turns {
                 try await load.begin(phase: "alone", at: BenchLoop.now)
-                try await pause(options.seconds)
+                try await Task.sleep(for: .seconds(seconds))
                 let quiet = watch.take()
                 if before.isEmpty { before = quiet.memoryBytes }
                 result.alone.lateness = max(result.alone.lateness, quiet.lateness * 1_000)
                 calls.alone.add(bystander.take())
 
                 try await load.begin(phase: "attacked", at: BenchLoop.now)
-                await attacker.perform(step, callers: attack.callers, seconds: options.seconds)
-                try await pause(Self.settleSeconds)
+                await attacker.perform(step, callers: attack.callers, seconds: seconds)
+                try await Task.sleep(for: .seconds(Self.settleSeconds))
                 let busy = watch.take()
                 result.note(busy, before: before)
                 calls.attacked.add(bystander.take())
@@ -108,13 +103,11 @@ struct AbuseRun {
             say("  \(attacker.outcome)")
             try await load.stopSending()
             _ = try await load.answered(within: Self.drainSeconds)
-            let drained = try await load.drain(within: Self.drainSeconds) { _ in }
+            let drained = try await load.drain(within: Self.drainSeconds)
             try await result.note(load, drained: drained, calls)
             return result
         }
     }
-
-    private func pause(_ seconds: Double) async throws { try await Task.sleep(for: .seconds(seconds)) }
 }
 
 extension AbuseResult {

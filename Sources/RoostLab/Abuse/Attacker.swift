@@ -199,6 +199,19 @@ final class Attacker: Sendable {
         note("session")
         try await session.whileOpen { try await body(session) }
     }
+
+    /// Sends the frames over and over: with a pause, or as fast as the socket takes them.
+    func flood(
+        _ frames: [ByteBuffer], as user: BenchUser, device: String, query: String = "", at node: Int,
+        pause: Duration? = nil
+    ) async throws {
+        try await session(of: user, device: device, query: query, at: node) { session in
+            while !Task.isCancelled {
+                try await session.say(frames)
+                if let pause { try await Task.sleep(for: pause) }
+            }
+        }
+    }
 }
 
 /// Runs tasks on an event loop's thread.

@@ -68,9 +68,9 @@ final class Bystander: Sendable {
                     failure = "\(errand): \(error)"
                     try? await Task.sleep(for: .milliseconds(200))
                 }
-            } while failure != nil && !Task.isCancelled && seconds(since: start) < Self.patienceSeconds
+            } while failure != nil && !Task.isCancelled && BenchLoop.seconds(since: start) < Self.patienceSeconds
             guard !Task.isCancelled else { return }
-            let took = seconds(since: start)
+            let took = BenchLoop.seconds(since: start)
             if failure == nil, took > Self.patienceSeconds { failure = "\(errand): \(Int(took)) s" }
             figures.withLock { figures in
                 _ = figures.took.record(UInt64(took * 1e6))
@@ -79,8 +79,6 @@ final class Bystander: Sendable {
             try? await Task.sleep(for: Self.pause)
         }
     }
-
-    private func seconds(since start: UInt64) -> Double { Double(BenchLoop.now - start) / 1e9 }
 
     private func perform(_ errand: Errand, at node: Int) async throws {
         let user = settings.users[1]

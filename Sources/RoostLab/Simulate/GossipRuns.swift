@@ -18,11 +18,11 @@ struct GossipRuns {
         var reports: [GossipReport] = []
         for count in nodes {
             for loss in losses {
-                let start = ContinuousClock.now
+                let start = BenchLoop.now
                 let report = scenario.run(GossipOptions(nodes: count, seed: seed, lossPerCent: loss), effort)
                 reports.append(report)
-                if json { Console.out(GossipOutcome(report).line) }
-                let seconds = start.duration(to: .now).seconds
+                if json { Console.out(Console.json(GossipOutcome(report))) }
+                let seconds = BenchLoop.seconds(since: start)
                 Console.note(
                     "\(count) nodes, \(Self.text(loss)) % loss: \(Int(report.virtualSeconds)) virtual seconds in "
                         + "\(Self.text((seconds * 10).rounded() / 10)) s")
@@ -35,16 +35,9 @@ struct GossipRuns {
 
     private func table(_ reports: [GossipReport]) {
         let header = ["figure"] + reports.map { "\($0.nodes) nodes, \(Self.text($0.lossPerCent)) %" }
-        var rows: [[String]] = []
-        var keys: [(key: String, text: String)] = []
-        for figure in reports.flatMap(\.figures) where !keys.contains(where: { $0.key == figure.key }) {
-            keys.append((figure.key, figure.text))
-        }
-        for (key, text) in keys {
-            let cells = reports.map { report in
-                report.figures.first { $0.key == key }.map { Self.text($0) } ?? "-"
-            }
-            rows.append([text] + cells)
+        var keys: Set<String> = []
+        let rows = reports.flatMap(\.figures).filter { keys.insert($0.key).inserted }.map { figure in
+            [figure.text] + reports.map { $0.figures.first { $0.key == figure.key }.map { Self.text($0) } ?? "-" }
         }
         for line in Console.table(header, rows) { Console.out(line) }
     }
@@ -80,6 +73,4 @@ private struct GossipOutcome: Encodable {
         figures = Dictionary(report.figures.map { ($0.key, $0.value) }) { first, _ in first }
         failures = report.failures
     }
-
-    var line: String { Console.json(self) }
 }

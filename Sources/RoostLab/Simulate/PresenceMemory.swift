@@ -8,14 +8,14 @@ enum PresenceMemory {
         var rows: [[String]] = []
         for idBytes in [12, 36] {
             let before = memoryBytes
-            let start = ContinuousClock.now
+            let start = BenchLoop.now
             let fill = PresenceFill(nodes: 9, devices: devices, idBytes: idBytes)
-            let filled = start.duration(to: .now).seconds
+            let filled = BenchLoop.seconds(since: start)
             let bytes = memoryBytes - before
             let reads = 1_000_000
-            let reading = ContinuousClock.now
+            let reading = BenchLoop.now
             let found = fill.read(reads)
-            let read = reading.duration(to: .now).seconds
+            let read = BenchLoop.seconds(since: reading)
             rows.append([
                 "\(idBytes) bytes", String(devices), String(format: "%.1f", bytes / Double(devices)),
                 String(format: "%.2f µs", filled / Double(devices) * 1e6),

@@ -55,9 +55,7 @@ struct SimulateCommand: AsyncParsableCommand {
 
     func run() async throws {
         if scenario == "memory" {
-            guard (1_000...50_000_000).contains(devices) else {
-                throw Failure("--devices must be 1000 to 50000000", .usage)
-            }
+            try require("--devices", devices, in: 1_000...50_000_000)
             return PresenceMemory.run(devices: devices)
         }
         if let figures = GossipScenario(rawValue: scenario) {
@@ -87,9 +85,7 @@ struct SimulateCommand: AsyncParsableCommand {
             throw Failure("--scenario: there is no \"\(scenario)\"", .usage)
         }
         options.scenario = scenario
-        guard (1...86_400).contains(virtualSeconds) else {
-            throw Failure("--virtual-seconds must be 1 to 86400", .usage)
-        }
+        try require("--virtual-seconds", virtualSeconds, in: 1...86_400)
         options.virtualSeconds = virtualSeconds
         if let rule, !planted {
             for name in rule.split(separator: ",") {
@@ -111,11 +107,9 @@ struct SimulateCommand: AsyncParsableCommand {
         guard !losses.isEmpty, losses.allSatisfy({ (0...50).contains($0) }) else {
             throw Failure("--loss must be a list of percentages from 0 to 50", .usage)
         }
-        guard (1...100_000).contains(samples) else { throw Failure("--samples must be 1 to 100000", .usage) }
-        guard (0...100_000).contains(cuts ?? 0) else { throw Failure("--cuts must be 0 to 100000", .usage) }
-        guard (1...6_048_000).contains(virtualSeconds) else {
-            throw Failure("--virtual-seconds must be 1 to 6048000", .usage)
-        }
+        try require("--samples", samples, in: 1...100_000)
+        try require("--cuts", cuts ?? 0, in: 0...100_000)
+        try require("--virtual-seconds", virtualSeconds, in: 1...6_048_000)
         var effort = GossipScenario.Effort()
         effort.samples = samples
         effort.cuts = cuts
@@ -170,7 +164,7 @@ struct SimulateCommand: AsyncParsableCommand {
         let range = try Self.range(seeds, "--seeds")
         guard range.count <= 10_000_000 else { throw Failure("--seeds: at most ten million", .usage) }
         let pool = SimulationPool(jobs: jobCount, arguments: arguments)
-        let start = ContinuousClock.now
+        let start = BenchLoop.now
         var total = SimulationTotal()
         try pool.run(Array(range)) { outcome in
             total.add(outcome)
@@ -180,14 +174,8 @@ struct SimulateCommand: AsyncParsableCommand {
             Console.progress("\(total.runs) of \(range.count) seeds")
         }
         Console.progress("")
-        let seconds = start.duration(to: .now).seconds
+        let seconds = BenchLoop.seconds(since: start)
         if json { Console.out(total.json(seconds: seconds)) } else { Console.out(total.summary(seconds: seconds)) }
         if !total.failed.isEmpty { throw ExitCode.failure }
-    }
-}
-
-extension Duration {
-    var seconds: Double {
-        Double(components.seconds) + Double(components.attoseconds) / 1e18
     }
 }

@@ -51,10 +51,9 @@ final class SimulationPool {
         for _ in 0..<jobs { try startNext(of: seeds.count) }
         while !children.isEmpty {
             switch events.next() {
-            case .output(let child, let data):
-                take(data, of: child, body)
-            case .exit(let child, let exit):
-                try ended(child, exit, of: seeds.count, bound(), body)
+            case (let child, .output(let data)): take(data, of: child, body)
+            case (let child, .exit(let exit)): try ended(child, exit, of: seeds.count, bound(), body)
+            case (_, .errors): break
             }
             if let bound = bound() {
                 waiting = waiting.filter { $0 < bound }[...]
@@ -90,13 +89,7 @@ final class SimulationPool {
         let list = part.map(String.init).joined(separator: ",")
         let process = try ChildProcess(
             try Self.executable(), ["simulate", "--worker", list] + arguments, on: queue
-        ) { [events] event in
-            switch event {
-            case .output(let data): events.add(.output(number, data))
-            case .errors: break
-            case .exit(let exit): events.add(.exit(number, exit))
-            }
-        }
+        ) { [events] in events.add((number, $0)) }
         children[number] = Child(process: process, seeds: part)
     }
 
@@ -126,10 +119,7 @@ final class SimulationPool {
 
 /// What children report, from whatever thread, in order.
 private final class EventQueue: Sendable {
-    enum Event: Sendable {
-        case output(Int, Data)
-        case exit(Int, ChildProcess.Exit)
-    }
+    typealias Event = (child: Int, event: ChildProcess.Event)
     private let events = Mutex<[Event]>([])
     private let ready = DispatchSemaphore(value: 0)
 

@@ -11,10 +11,10 @@ extension SimulationReport {
     }
 
     init(running seed: UInt64, _ options: SimulationRun.Options, trace: ((String) -> Void)? = nil) throws {
-        let start = ContinuousClock.now
+        let start = BenchLoop.now
         var run = try SimulationRun(seed: seed, options: options, trace: trace)
         self = try run.run()
-        seconds = start.duration(to: .now).seconds
+        seconds = BenchLoop.seconds(since: start)
     }
 
     var line: String { Console.json(self) }

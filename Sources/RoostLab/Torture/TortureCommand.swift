@@ -135,9 +135,8 @@ struct TortureCommand: AsyncParsableCommand {
         let path = try newDirectory(seed)
         ProcessSetup.raiseFileLimit()
         let run = AbuseRun(
-            options: .init(
-                attacks: chosen ?? Attack.all, nodes: nodes, rate: rate, seconds: seconds, rule: .init(factor: factor),
-                seed: seed, directory: path)
+            attacks: chosen ?? Attack.all, nodeCount: nodes, rate: rate, seconds: seconds, rule: .init(factor: factor),
+            seed: seed, directory: path
         ) { Console.out($0) }
         guard try await run.run() else {
             Console.out("data and logs of the failed runs are in \(path)")

@@ -56,16 +56,12 @@ final class TortureNodes: Sendable {
             let due = begin + step.at * 1_000_000
             let now = BenchLoop.now
             if due > now { try await Task.sleep(for: .nanoseconds(Int64(due - now))) }
-            if case .drop(let client) = step.act {
-                try await load.drop(client)
-            } else {
-                try await perform(step.act)
-            }
+            try await perform(step.act, load)
             try local.checkAlive()
         }
     }
 
-    private func perform(_ act: TortureRound.Act) async throws {
+    private func perform(_ act: TortureRound.Act, _ load: BenchLoad) async throws {
         switch act {
         case .kill(let victims): kill(victims)
         case .start(let node): if local.child(node)?.status != nil { try local.start(node) }
@@ -79,7 +75,7 @@ final class TortureNodes: Sendable {
             try? FileManager.default.removeItem(atPath: "\(local.directory)/data/\(local.nodes[node].id)")
         case .fill(let node): try disks?.fill(node)
         case .empty(let node): disks?.empty(node)
-        case .drop: break
+        case .drop(let client): try await load.drop(client)
         }
     }
 
@@ -102,5 +98,4 @@ final class TortureNodes: Sendable {
     private func kill(_ victims: [Int]) {
         ChildProcess.killAndWait(victims.compactMap { local.child($0) })
     }
-
 }

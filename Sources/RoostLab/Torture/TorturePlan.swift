@@ -94,6 +94,8 @@ struct TorturePlan {
     private mutating func draw(_ range: ClosedRange<UInt64>) -> UInt64 { UInt64.random(in: range, using: &generator) }
     private mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(draw(0...UInt64(values.count - 1)))] }
 
+    private mutating func anyNode() -> Int { pick(Array(0..<nodes)) }
+
     private mutating func some(_ count: Int) -> [Int] {
         Array((0..<nodes).shuffled(using: &generator).prefix(count)).sorted()
     }
@@ -104,12 +106,23 @@ struct TorturePlan {
     }
 
     private mutating func draw(_ fault: TortureFault, from begin: UInt64) -> TortureRound {
+        func outage(_ name: String, _ time: UInt64, _ act: TortureRound.Act, _ end: TortureRound.Act) -> TortureRound {
+            TortureRound(
+                name: "\(name) \(Self.seconds(time))",
+                steps: [.init(at: begin, act: act), .init(at: begin + time, act: end)])
+        }
         switch fault {
-        case .kill: kills(from: begin)
-        case .stop: standstill(from: begin)
-        case .cut: cuts(from: begin)
-        case .wipe: wiped(from: begin)
-        case .full: filled(from: begin)
+        case .kill: return kills(from: begin)
+        case .cut: return cuts(from: begin)
+        case .stop:
+            let (node, time) = (anyNode(), stops.isEmpty ? draw(stopMilliseconds) : pick(stops))
+            return outage("stop \(Self.names([node])) for", time, .stop(node), .resume(node))
+        case .wipe:
+            let (node, time) = (anyNode(), draw(0...3_000))
+            return outage("wipe \(Self.names([node])), back after", time, .wipe(node), .start(node))
+        case .full:
+            let (node, time) = (anyNode(), draw(2_000...10_000))
+            return outage("fill the disk of \(Self.names([node])) for", time, .fill(node), .empty(node))
         }
     }
 
@@ -143,14 +156,6 @@ struct TorturePlan {
         return TortureRound(name: "kill \(all)\(twice), back after \(Self.seconds(last - begin))", steps: steps)
     }
 
-    private mutating func standstill(from begin: UInt64) -> TortureRound {
-        let victim = Int(draw(0...UInt64(nodes - 1)))
-        let time = stops.isEmpty ? draw(stopMilliseconds) : pick(stops)
-        return TortureRound(
-            name: "stop \(Self.names([victim])) for \(Self.seconds(time))",
-            steps: [.init(at: begin, act: .stop(victim)), .init(at: begin + time, act: .resume(victim))])
-    }
-
     private mutating func cuts(from begin: UInt64) -> TortureRound {
         let mode = pick([PeerProxy.Mode.closed, .stalled])
         let how = mode == .closed ? "cut" : "silence"
@@ -162,7 +167,7 @@ struct TorturePlan {
             pairs = [ProxiedLinks.Pair(two[0], two[1])]
             what = "\(how) the link of \(Self.names(two))"
         } else {
-            let lonely = Int(draw(0...UInt64(nodes - 1)))
+            let lonely = anyNode()
             pairs = (0..<nodes).filter { $0 != lonely }.map { ProxiedLinks.Pair(lonely, $0) }
             what = "\(how) all links of \(Self.names([lonely]))"
         }
@@ -171,21 +176,5 @@ struct TorturePlan {
             steps: pairs.flatMap {
                 [.init(at: begin, act: .cut($0, mode)), TortureRound.Step(at: begin + time, act: .mend($0))]
             })
-    }
-
-    private mutating func wiped(from begin: UInt64) -> TortureRound {
-        let victim = Int(draw(0...UInt64(nodes - 1)))
-        let back = begin + draw(0...3_000)
-        return TortureRound(
-            name: "wipe \(Self.names([victim])), back after \(Self.seconds(back - begin))",
-            steps: [.init(at: begin, act: .wipe(victim)), .init(at: back, act: .start(victim))])
-    }
-
-    private mutating func filled(from begin: UInt64) -> TortureRound {
-        let victim = Int(draw(0...UInt64(nodes - 1)))
-        let time = draw(2_000...10_000)
-        return TortureRound(
-            name: "fill the disk of \(Self.names([victim])) for \(Self.seconds(time))",
-            steps: [.init(at: begin, act: .fill(victim)), .init(at: begin + time, act: .empty(victim))])
     }
 }

@@ -104,8 +104,7 @@ struct TortureRun {
     private mutating func rounds(
         _ nodes: TortureNodes, _ load: BenchLoad, _ audit: inout TortureAudit
     ) async throws {
-        try await load.open(load.settings.plan.endpoints)
-        try await load.waitForConnections(within: 60) { _ in }
+        try await load.open(load.settings.plan.endpoints, within: 60)
         // A short torture has no time for long standstills.
         let longest = max(6_000, min(30_000, UInt64(options.seconds * 1_000 / 6)))
         var plan = TorturePlan(
@@ -143,12 +142,12 @@ struct TortureRun {
     private mutating func settle(_ round: TortureRound, _ nodes: TortureNodes, _ load: BenchLoad) async throws {
         let over = BenchLoop.now
         try await nodes.local.waitUntilReady(within: Self.recoverySeconds)
-        let serving = Double(BenchLoop.now - over) / 1e9
+        let serving = BenchLoop.seconds(since: over)
         try await load.stopSending()
         let answered = serving + (try await load.answered(within: Self.recoverySeconds))
-        let drained = try await load.drain(within: Self.recoverySeconds) { _ in }
+        let drained = try await load.drain(within: Self.recoverySeconds)
         try nodes.local.checkAlive()
-        let took = Double(BenchLoop.now - over) / 1e9
+        let took = BenchLoop.seconds(since: over)
         let tally = try await load.outcome().tally(load.settings.plan)
         var faults = try await load.faults()
         if !drained, faults.isEmpty {
@@ -174,9 +173,8 @@ struct TortureRun {
         let endpoints = zip(servers, receivers.reversed()).map { server, user in
             BenchPlan.Endpoint.receiver(user, device: "late-\(server)", at: server, of: servers)
         }
-        try await load.open(endpoints)
         let seconds = Self.recoverySeconds + Double(totals.accepted) / 200
-        try await load.waitForConnections(within: seconds) { _ in }
+        try await load.open(endpoints, within: seconds)
         // Caught up means that all is written, not that all is read.
         var faults: [String] = []
         for _ in 0..<1_200 {

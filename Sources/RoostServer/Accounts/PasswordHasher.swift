@@ -51,13 +51,7 @@ final class PasswordHasher: Sendable {
     func verify(_ password: String, against text: String?, for asker: Asker) async throws -> Bool {
         let stored = text.flatMap { PasswordHash($0) }
         let decoy = decoy
-        return try await run(for: asker) {
-            guard let stored else {
-                _ = try decoy.matches(password)
-                return false
-            }
-            return try stored.matches(password)
-        }
+        return try await run(for: asker) { try (stored ?? decoy).matches(password) && stored != nil }
     }
 
     func stop() async {

@@ -53,15 +53,9 @@ extension NodeService {
     /// Whether `watcher` shares a conversation with the user in which the user has written.
     /// - Throws: 503 where no partition says so, and not all have answered.
     func isContact(_ user: UserID, of watcher: UserID) async throws -> Bool {
-        var isWhole = true
-        for answer in await readAll(ContactsRead(of: watcher, among: [user])) {
-            guard case .success(let found) = answer else {
-                isWhole = false
-                continue
-            }
-            if !found.isEmpty { return true }
-        }
-        guard isWhole else {
+        let answers = await readAll(ContactsRead(of: watcher, among: [user])).map { try? $0.get() }
+        if answers.contains(where: { $0?.isEmpty == false }) { return true }
+        guard !answers.contains(nil) else {
             throw Problem.unavailable("the users you share conversations with cannot be looked up right now")
         }
         return false

@@ -91,13 +91,10 @@ actor TokenAuthority {
         guard Int64(claims.iat) <= now + Self.maxAhead, claims.iat < claims.exp else {
             throw .unauthorized("the token is not valid yet")
         }
-        guard let user = UserID(claims.sub), let role = AccountRole(name: claims.role), let id = UUID128(claims.jti)
+        let device = claims.device.flatMap { DeviceID($0) }
+        guard let user = UserID(claims.sub), let role = AccountRole(name: claims.role), let id = UUID128(claims.jti),
+            device != nil || claims.device == nil
         else { throw .unauthorized("the token's claims are malformed") }
-        var device: DeviceID?
-        if let name = claims.device {
-            guard let known = DeviceID(name) else { throw .unauthorized("the token's claims are malformed") }
-            device = known
-        }
         return Caller(
             user: user, role: role, device: device,
             token: TokenStamp(id: id, generation: claims.gen, expires: Int64(claims.exp)), issued: Double(claims.iat))

@@ -16,8 +16,6 @@ final class LoopMonitor: Sendable {
     private let lag = NIOLockedValueBox(Lag())
     private let task = NIOLockedValueBox<RepeatedTask?>(nil)
 
-    init() {}
-
     func start(on loop: any EventLoop) {
         let due = NIOLockedValueBox(NIODeadline.now() + Self.interval)
         let repeated = loop.scheduleRepeatedTask(initialDelay: Self.interval, delay: Self.interval) { [lag] _ in

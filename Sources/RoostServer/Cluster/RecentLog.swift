@@ -13,8 +13,6 @@ struct RecentLog: LogHandler {
     var logLevel = Logger.Level.notice
     private let lines = NIOLockedValueBox(CircularBuffer<JSONText>())
 
-    init() {}
-
     /// A logger that writes here as well, whatever level the operator has chosen for `logger`.
     func attached(to logger: Logger) -> Logger {
         Logger(label: logger.label) { _ in MultiplexLogHandler([logger.handler, self]) }

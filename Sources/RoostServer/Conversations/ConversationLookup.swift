@@ -40,12 +40,9 @@ extension NodeService {
     /// The page that the query's `limit` and `cursor` ask for.
     func conversationPage(_ request: Request, of user: UserID) async throws -> ConversationPlaces {
         let limit: UInt32 = try request.query("limit", in: 1...ConversationPlaces.maxLimit) ?? 50
-        var after: ConversationPlace?
-        if let text = request.query("cursor"), !text.isEmpty {
-            guard let place = ConversationPlace(cursor: text) else { throw Problem.invalid("cursor is not valid") }
-            after = place
-        }
-        let place = after
+        let cursor = request.query("cursor") ?? ""
+        let place = cursor.isEmpty ? nil : ConversationPlace(cursor: cursor)
+        guard cursor.isEmpty || place != nil else { throw Problem.invalid("cursor is not valid") }
         let places = try await askAll { _ in ConversationListRead(of: user, after: place, limit: limit) }
         let page = Array(places.joined().sorted().prefix(Int(limit)))
         return ConversationPlaces(places: page, next: page.count == Int(limit) ? page.last?.base64URL : nil)

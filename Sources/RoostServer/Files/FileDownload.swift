@@ -4,21 +4,15 @@ internal import NIOCore
 
 /// The parts of one download after its first. From a bucket it reads ahead while there is memory for that, because each
 /// request may wait 200 ms for its first byte.
-final class FileDownload: Sendable {
+struct FileDownload: Sendable {
     /// The most that one request reads.
     static let maxAhead = 2 << 20
 
-    private let store: FileStore
-    private let ticket: FileTicket
-    private let memory: CallMemory
+    let ticket: FileTicket
+    let store: FileStore
+    /// For what all downloads have read ahead.
+    let memory: CallMemory
     private let ahead = NIOLockedValueBox<(bytes: ByteBuffer, share: CallMemory.Share?)>((ByteBuffer(), nil))
-
-    /// - Parameter memory: for what all downloads have read ahead.
-    init(_ ticket: FileTicket, from store: FileStore, memory: CallMemory) {
-        self.store = store
-        self.ticket = ticket
-        self.memory = memory
-    }
 
     /// The beginning of the range, which must begin where the last part ended.
     func next(_ range: Range<Int>) async throws -> ByteBuffer {

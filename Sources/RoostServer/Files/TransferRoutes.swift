@@ -77,7 +77,7 @@ struct TransferRoutes: FeaturePart {
         }
         // The first part is read now, while a failure can still be told by the status.
         if request.method != .HEAD { response.body = try await store.read(range, of: ticket.file, for: ticket.user) }
-        let rest = FileDownload(ticket, from: store, memory: readAhead)
+        let rest = FileDownload(ticket: ticket, store: store, memory: readAhead)
         response.rest = StreamedBody(range: range.dropFirst(response.body.readableBytes)) { try await rest.next($0) }
         return response
     }

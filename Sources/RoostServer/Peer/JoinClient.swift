@@ -36,7 +36,7 @@ enum JoinClient {
                 channel.close(promise: nil)
             }
         } catch {
-            promise.fail(RingRefusal("\(address): \(ConnectionTrouble.text(error))", retry: true))
+            promise.fail(error)
         }
         do {
             return .success(try await promise.futureResult.get())
@@ -133,7 +133,6 @@ private final class JoinHandler: ChannelInboundHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        promise.fail(RingRefusal(ConnectionTrouble.text(error), retry: true))
-        context.close(promise: nil)
+        end(RingRefusal(ConnectionTrouble.text(error), retry: true), context)
     }
 }

@@ -48,10 +48,10 @@ final class NIOTransport: Transport {
 
     @discardableResult
     func send(_ frames: [PeerFrame], to node: NodeID, lane: PeerLane) -> Bool {
-        links.value.send(frames, to: node, lane: lane)
+        links.value[node]?.send(frames, lane: lane) ?? false
     }
-    func queuedBytes(to node: NodeID) -> Int { links.value.queuedBytes(to: node) }
-    func reset(_ node: NodeID, reason: String) { links.value.reset(node, reason: reason) }
+    func queuedBytes(to node: NodeID) -> Int { links.value[node]?.queuedBytes ?? 0 }
+    func reset(_ node: NodeID, reason: String) { links.value[node]?.reset(reason) }
     func linkInfo() -> [LinkInfo] { links.value.info() }
     func refusedPeers() -> [RefusedPeer] { links.value.refusals.recent(at: .now()) }
     func peersChanged() { links.value.peersChanged() }

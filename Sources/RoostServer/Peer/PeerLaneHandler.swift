@@ -215,10 +215,7 @@ final class PeerLaneHandler: ChannelInboundHandler {
 
     private func take(_ frame: PeerFrame, _ link: PeerLink) {
         switch frame {
-        case .linkPing(let ping):
-            var answer = ByteBuffer()
-            PeerFrameCodec.encode(.linkPong(LinkPong(ping.token)), into: &answer)
-            send(answer)
+        case .linkPing(let ping): send(.linkPong(LinkPong(ping.token)))
         case .linkPong(let pong):
             let sent = NIODeadline.uptimeNanoseconds(pong.token)
             if sent <= .now() { link.measured(roundTrip: .now() - sent) }
@@ -313,9 +310,9 @@ final class PeerLaneHandler: ChannelInboundHandler {
         context?.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
     }
 
-    func ping(_ now: NIODeadline) {
+    func send(_ frame: PeerFrame) {
         var buffer = ByteBuffer()
-        PeerFrameCodec.encode(.linkPing(LinkPing(now.uptimeNanoseconds)), into: &buffer)
+        PeerFrameCodec.encode(frame, into: &buffer)
         send(buffer)
     }
 

@@ -102,7 +102,7 @@ final class PeerLink {
             if judges, now - handler.lastHeard > links.limits.silence {
                 return end("nothing heard for \(links.limits.silence.nanoseconds / 1_000_000_000) s")
             }
-            handler.ping(now)
+            handler.send(.linkPing(LinkPing(now.uptimeNanoseconds)))
         }
     }
 

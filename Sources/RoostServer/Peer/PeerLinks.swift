@@ -80,12 +80,8 @@ final class PeerLinks {
 
     // MARK: Transport
 
-    func send(_ frames: [PeerFrame], to node: NodeID, lane: PeerLane) -> Bool {
-        links[node]?.send(frames, lane: lane) ?? false
-    }
+    subscript(node: NodeID) -> PeerLink? { links[node] }
 
-    func queuedBytes(to node: NodeID) -> Int { links[node]?.queuedBytes ?? 0 }
-    func reset(_ node: NodeID, reason: String) { links[node]?.reset(reason) }
     func info() -> [LinkInfo] { links.keys.sorted().compactMap { links[$0]?.info } }
 
     // MARK: Handshakes

@@ -5,7 +5,6 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
-internal import Synchronization
 
 /// Adds names and badges to the pushes that a node has decided on, and hands them to their providers.
 struct PushDispatcher: FeaturePart {
@@ -20,10 +19,14 @@ struct PushDispatcher: FeaturePart {
     private let task = NIOLockedValueBox<Task<Void, Never>?>(nil)
 
     init(services: Services) {
-        let warnings = Warnings(services.logger)
+        // One line in ten seconds at most, since users can make pushes fail at will.
+        let gate = NIOLockedValueBox(LogGate())
+        let warn: @Sendable (String) -> Void = { line in
+            if gate.withLockedValue({ $0.admits("push", at: .now()) }) { services.logger.warning("push: \(line)") }
+        }
         self.services = services
         providers = PushSubscription.Provider.allCases.reduce(into: [:]) {
-            $0[$1] = $1.sender.init(services, warn: warnings.add)
+            $0[$1] = $1.sender.init(services, warn: warn)
         }
     }
 
@@ -75,22 +78,5 @@ struct PushDispatcher: FeaturePart {
             for counts in partitions { payloads.badges.merge(zip(read.users, counts), uniquingKeysWith: +) }
         }
         return payloads
-    }
-
-}
-
-/// Logs one line in ten seconds at most, since users can make pushes fail at will.
-private final class Warnings: Sendable {
-    private let logger: Logger
-    private let next = Mutex(ContinuousClock.now)
-
-    init(_ logger: Logger) { self.logger = logger }
-
-    func add(_ line: String) {
-        next.withLock { next in
-            guard next <= .now else { return }
-            next = .now + .seconds(10)
-            logger.warning("push: \(line)")
-        }
     }
 }

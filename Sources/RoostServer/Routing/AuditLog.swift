@@ -6,7 +6,7 @@ internal import RoostNode
 
 /// What operators and API keys did: a line for each call that changes something, and for each that was not let in.
 struct AuditLog: Sendable {
-    private let node: any NodeService
+    let node: any NodeService
     /// Whoever guesses tokens must not fill the log.
     private let refusals = NIOLockedValueBox(TokenBucket())
     /// By the name of the admin token.
@@ -14,8 +14,6 @@ struct AuditLog: Sendable {
 
     /// Back ends make many calls, which must not drown the few notices of what operators did.
     static let apiKeyLevel = Logger.Level.info
-
-    init(node: any NodeService) { self.node = node }
 
     /// Runs the check of a call's credentials, and records a refusal.
     func admitting<Who>(_ request: Request, _ check: () async throws -> Who) async throws -> Who {

@@ -15,7 +15,7 @@ extension NodeService {
     func ask<Read: PartitionRead>(
         _ question: Read, of partition: PartitionID? = nil
     ) async throws(Problem) -> Read.Answer {
-        try Problem.unwrap(await read(question, of: partition))
+        try await read(question, of: partition).mapError(Problem.init).get()
     }
 
     /// Asks every partition, and returns the answers in partition order.
@@ -24,7 +24,7 @@ extension NodeService {
     ) async throws(Problem) -> [Read.Answer] {
         var answers: [Read.Answer] = []
         for (number, answer) in await readAll({ question($0).request }).enumerated() {
-            answers.append(try Problem.unwrap(question(PartitionID(UInt16(number))).result(answer)))
+            answers.append(try question(PartitionID(UInt16(number))).result(answer).mapError(Problem.init).get())
         }
         return answers
     }
@@ -53,11 +53,5 @@ extension NodeService {
         _ command: some StoredCommand, explaining: [Rejection: Problem] = [:]
     ) async throws(Problem) -> CommandResult {
         try await apply(Command(command), explaining: explaining)
-    }
-}
-
-extension Problem {
-    fileprivate static func unwrap<Answer>(_ result: Result<Answer, Rejection>) throws(Problem) -> Answer {
-        do { return try result.get() } catch { throw Problem(error) }
     }
 }

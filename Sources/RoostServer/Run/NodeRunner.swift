@@ -1,8 +1,8 @@
 internal import Foundation
 package import Logging
+internal import NIOConcurrencyHelpers
 package import RoostModel
 package import RoostNode
-internal import Synchronization
 
 /// One node as a process: opens its data, listens, serves until SIGTERM or SIGINT, drains.
 package enum NodeRunner {
@@ -19,9 +19,9 @@ package enum NodeRunner {
         }
         ProcessSetup.apply()
         let (events, inbox) = AsyncStream.makeStream(of: RunEvent.self, bufferingPolicy: .bufferingOldest(16))
-        let stopping = StopFlag()
+        let stopping = NIOLockedValueBox(false)
         let signals = SignalWatch {
-            stopping.set()
+            stopping.set(true)
             inbox.yield(.signal)
         }
         let hangups = SignalWatch([SIGHUP]) {
@@ -32,7 +32,7 @@ package enum NodeRunner {
         let started = try await NodeProcess.start(
             config: config, own: own, join: join, web: web, logger: logger, left: { inbox.yield(.left) },
             failed: { inbox.yield(.failed($0)) },
-            isStopping: { stopping.isSet })
+            isStopping: { stopping.value })
         guard let process = started else { return }
         let node = process.node
         // Not a child task: a node that never comes to serve must not keep the process from ending.
@@ -46,7 +46,7 @@ package enum NodeRunner {
             case .failed(let line):
                 let isRemoved = await node.isRemoved
                 var error = process.failure(line, isRemoved: isRemoved)
-                error.startsAgain = !isRemoved && !stopping.isSet && process.isHealedByStarting
+                error.startsAgain = !isRemoved && !stopping.value && process.isHealedByStarting
                 throw error
             case .left:
                 process.announceLeft()
@@ -71,12 +71,6 @@ package enum NodeRunner {
         for await event in events {
             if case .failed(let line) = event { throw process.failure(line, isRemoved: isRemoved && !hasLeft) }
         }
-    }
-
-    private final class StopFlag: Sendable {
-        private let value = Atomic(false)
-        var isSet: Bool { value.load(ordering: .acquiring) }
-        func set() { value.store(true, ordering: .releasing) }
     }
 
     private enum RunEvent: Sendable {

@@ -74,24 +74,19 @@ package struct RecoveryRunner {
         }
         let directory = own.dataDirectory
         guard FileManager.default.fileExists(atPath: directory + "/roost.db") else { throw .nothing(in: directory) }
-        let found: Survivor?
         do throws(StoreError) {
             let store = try SQLiteStore(directory: directory)
-            var generator = SystemRandomNumberGenerator()
             let facts = try store.loadFacts()
-            let survey = try SurvivorSurvey(node: id, facts: facts, nonce: generator.next()) {
+            let survey = try SurvivorSurvey(node: id, facts: facts, nonce: .random(in: 0 ... .max)) {
                 partition throws(StoreError) in try store.loadPartition(partition)
             }
             if let facts, let survey {
-                found = Survivor(store: store, directory: directory, survey: survey, facts: facts)
-            } else {
-                found = nil
+                return Survivor(store: store, directory: directory, survey: survey, facts: facts)
             }
         } catch {
             throw .opening(error, directory: directory)
         }
-        guard let found else { throw .nothing(in: directory) }
-        return found
+        throw .nothing(in: directory)
     }
 
     /// The surveys of the nodes here, for the other machines: `{node}.json` in the directory.

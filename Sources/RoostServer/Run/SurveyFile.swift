@@ -42,17 +42,13 @@ struct SurveyFile: Codable {
         }
     }
 
-    private static var decoder: JSONDecoder {
-        let decoder = JSONDecoder()
-        decoder.keyDecodingStrategy = .convertFromSnakeCase
-        return decoder
-    }
-
     static func read(_ path: String) throws(NodeRunError) -> SurvivorSurvey {
         guard let data = FileManager.default.contents(atPath: path) else {
             throw NodeRunError(.noInput, "--with \(path): it can't be read")
         }
-        guard let survey = try? Self.decoder.decode(SurveyFile.self, from: data).survey else {
+        let decoder = JSONDecoder()
+        decoder.keyDecodingStrategy = .convertFromSnakeCase
+        guard let survey = try? decoder.decode(SurveyFile.self, from: data).survey else {
             throw NodeRunError(.damaged, "--with \(path): it is not a survey of this version")
         }
         return survey

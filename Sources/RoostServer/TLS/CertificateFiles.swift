@@ -35,13 +35,15 @@ enum PrivateFile {
             try FileManager.default.createDirectory(
                 atPath: path, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
         } catch {
-            throw CertificateError("\(path) can't be made: \(reason(errno))")
+            throw CertificateError("\(path) can't be made: \(ConnectionTrouble.words(errno))")
         }
     }
 
     static func read(_ path: String) throws(CertificateError) -> [UInt8] {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw CertificateError("\(path) can't be read: \(reason(errno))") }
+        guard descriptor >= 0 else {
+            throw CertificateError("\(path) can't be read: \(ConnectionTrouble.words(errno))")
+        }
         let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
         guard let data = try? file.read(upToCount: maxBytes + 1) ?? Data() else {
             throw CertificateError("\(path) can't be read")
@@ -55,7 +57,9 @@ enum PrivateFile {
         let temporary = "\(path).\(getpid())"
         unlink(temporary)
         let descriptor = open(temporary, O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw CertificateError("\(temporary) can't be written: \(reason(errno))") }
+        guard descriptor >= 0 else {
+            throw CertificateError("\(temporary) can't be written: \(ConnectionTrouble.words(errno))")
+        }
         let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
         do {
             try file.write(contentsOf: Data(text.utf8))
@@ -65,11 +69,9 @@ enum PrivateFile {
             throw CertificateError("\(temporary) can't be written: \(error.localizedDescription)")
         }
         guard rename(temporary, path) == 0 else {
-            let why = reason(errno)
+            let why = ConnectionTrouble.words(errno)
             unlink(temporary)
             throw CertificateError("\(path) can't be written: \(why)")
         }
     }
-
-    private static func reason(_ code: Int32) -> String { ConnectionTrouble.words(code) }
 }

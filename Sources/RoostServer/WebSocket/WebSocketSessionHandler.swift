@@ -173,7 +173,7 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
         switch (event, state) {
         case (.ping(let payload), .open):
             // A client that floods pings without reading gets no pongs (see section 5.5.3).
-            if context.channel.isWritable { write(.pong, payload) }
+            if context.channel.isWritable { write(CollectionOfOne(payload), as: .pong) }
         case (.pong(let payload), .open(let session)): core.run { session.pong(payload) }
         case (.close(let code, _), .open(let session)):
             state = .closing(session)
@@ -188,19 +188,11 @@ final class WebSocketSessionHandler: ChannelInboundHandler {
 
     // MARK: Writing
 
-    func write(_ frames: [ByteBuffer]) {
+    func write(_ frames: some Collection<ByteBuffer>, as opcode: WebSocketOpcode) {
         guard isOpen, let context else { return }
         let size = frames.reduce(0) { $0 + $1.readableBytes + WebSocketFrames.maxHeader }
         var buffer = context.channel.allocator.buffer(capacity: size)
-        for frame in frames { WebSocketFrames.write(.text, frame, into: &buffer) }
-        send(buffer, context)
-    }
-
-    func write(_ opcode: WebSocketOpcode, _ payload: ByteBuffer) {
-        guard isOpen, let context else { return }
-        var buffer = context.channel.allocator.buffer(
-            capacity: payload.readableBytes + WebSocketFrames.maxHeader)
-        WebSocketFrames.write(opcode, payload, into: &buffer)
+        for frame in frames { WebSocketFrames.write(opcode, frame, into: &buffer) }
         send(buffer, context)
     }
 

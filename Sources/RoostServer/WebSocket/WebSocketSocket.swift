@@ -16,9 +16,9 @@ final class WebSocketSocket: SessionSocket {
 
     func write(_ frames: [ByteBuffer]) {
         guard !frames.isEmpty else { return }
-        run { $0.write(frames) }
+        run { $0.write(frames, as: .text) }
     }
-    func ping(_ payload: ByteBuffer) { run { $0.write(.ping, payload) } }
+    func ping(_ payload: ByteBuffer) { run { $0.write(CollectionOfOne(payload), as: .ping) } }
     func close(code: UInt16, reason: String) { run { $0.close(code: code, reason: reason) } }
     func setReading(_ reading: Bool) { run { $0.setReading(reading) } }
 

@@ -7,10 +7,6 @@ extension Attack {
         let account = try await attacker.account()
         let talk = try await attacker.group(of: account, with: [])
         let batch = Array(repeating: HostileSession.message(to: talk, bytes: 60_000), count: 10)
-        return { caller in
-            try await attacker.session(of: account, device: "contents-\(caller)", at: caller) { session in
-                while !Task.isCancelled { try await session.say(batch) }
-            }
-        }
+        return { caller in try await attacker.flood(batch, as: account, device: "contents-\(caller)", at: caller) }
     }
 }

@@ -19,12 +19,8 @@ extension Attack {
                     try await $0.listen()
                 }
             } else {
-                try await attacker.session(of: accounts[0], device: "fanout", query: query, at: 0) { session in
-                    while !Task.isCancelled {
-                        try await session.say(batch)
-                        try await Task.sleep(for: .milliseconds(50))
-                    }
-                }
+                try await attacker.flood(
+                    batch, as: accounts[0], device: "fanout", query: query, at: 0, pause: .milliseconds(50))
             }
         }
     }

@@ -9,10 +9,6 @@ extension Attack {
     ) { attacker in
         let account = try await attacker.account()
         let batch = [ByteBuffer](repeating: ByteBuffer(string: #"{"op":"send","content":"#), count: 500)
-        return { caller in
-            try await attacker.session(of: account, device: "frames-\(caller)", at: caller) { session in
-                while !Task.isCancelled { try await session.say(batch) }
-            }
-        }
+        return { caller in try await attacker.flood(batch, as: account, device: "frames-\(caller)", at: caller) }
     }
 }

@@ -7,12 +7,8 @@ extension Attack {
         let talk = try await attacker.group(of: account, with: [])
         let batch = Array(repeating: HostileSession.message(to: talk, bytes: 100), count: 50)
         return { caller in
-            try await attacker.session(of: account, device: "sends-\(caller)", at: caller) { session in
-                while !Task.isCancelled {
-                    try await session.say(batch)
-                    try await Task.sleep(for: .milliseconds(50))
-                }
-            }
+            try await attacker.flood(
+                batch, as: account, device: "sends-\(caller)", at: caller, pause: .milliseconds(50))
         }
     }
 }

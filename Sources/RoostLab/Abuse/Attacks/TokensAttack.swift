@@ -1,6 +1,6 @@
-internal import Foundation
 internal import RoostCLI
 internal import RoostClient
+internal import RoostServer
 
 extension Attack {
     /// A key that a node does not know may be new: it has to ask.
@@ -12,14 +12,9 @@ extension Attack {
         let claims = account.token.split(separator: ".").dropFirst().joined(separator: ".")
         return { caller in
             let key = UInt64.random(in: 0...UInt64.max)
-            let forged = base64URL(#"{"alg":"HS256","typ":"at+jwt","kid":"\#(key)"}"#) + "." + claims
+            let forged = Base64URL.encode(Array(#"{"alg":"HS256","typ":"at+jwt","kid":"\#(key)"}"#.utf8)) + "." + claims
             let nobody = BenchUser(username: "", userID: account.userID, token: forged)
             try await attacker.call("GET", "/conversations", as: nobody, at: caller)
         }
     }
-}
-
-private func base64URL(_ text: String) -> String {
-    Data(text.utf8).base64EncodedString()
-        .replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
 }

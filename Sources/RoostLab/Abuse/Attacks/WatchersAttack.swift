@@ -11,10 +11,6 @@ extension Attack {
         _ = try await attacker.group(of: account, with: crowd)
         let list = crowd.map { "\"\($0)\"" }.joined(separator: ",")
         let batch = [ByteBuffer](repeating: ByteBuffer(string: #"{"op":"subscribe","presence":[\#(list)]}"#), count: 10)
-        return { caller in
-            try await attacker.session(of: account, device: "watchers-\(caller)", at: caller) { session in
-                while !Task.isCancelled { try await session.say(batch) }
-            }
-        }
+        return { caller in try await attacker.flood(batch, as: account, device: "watchers-\(caller)", at: caller) }
     }
 }

@@ -2,7 +2,7 @@ internal import NIOConcurrencyHelpers
 internal import RoostModel
 
 /// Keeps the keys of a source, and renews them before they expire. Times are microseconds since 1970.
-final class AWSKeyCache: Sendable {
+struct AWSKeyCache: Sendable {
     private struct Entry {
         var keys: Result<AWSKeys, S3Failure>
         var renewsAt: Int64
@@ -20,17 +20,11 @@ final class AWSKeyCache: Sendable {
         }
     }
 
-    private let source: AWSKeySource
-    private let outbound: any OutboundHTTP
-    private let now: @Sendable () -> Int64
+    let source: AWSKeySource
+    let outbound: any OutboundHTTP
+    let now: @Sendable () -> Int64
     private let entry = NIOLockedValueBox<Entry?>(nil)
     private let renewals = CallGate(atOnce: 1, share: 4_096)
-
-    init(_ source: AWSKeySource, outbound: any OutboundHTTP, now: @escaping @Sendable () -> Int64) {
-        self.source = source
-        self.outbound = outbound
-        self.now = now
-    }
 
     /// - Parameter refused: keys that S3 no longer takes. They are returned again if the source has no others.
     func keys(replacing refused: AWSKeys? = nil) async throws -> AWSKeys {

@@ -38,7 +38,7 @@ struct S3Client: Sendable {
     ) throws(S3Failure) {
         let address = try S3Address(settings, environment)
         keys = AWSKeyCache(
-            try AWSKeySource(settings, environment, region: address.region), outbound: outbound, now: now)
+            source: try AWSKeySource(settings, environment, region: address.region), outbound: outbound, now: now)
         self.address = address
         self.outbound = outbound
         self.now = now
