@@ -53,7 +53,7 @@ extension Node {
             keeper.askForRemovals()
         }
         startup.advance(hasKeys: !signing.keys.isEmpty)
-        if ticks % RecentActivity.ticksASample == 0 { recent.sample(context) }
+        if ticks % RecentActivity.ticksASample == 0 { recent.sample(recent.totals(context)) }
         if ticks % 600 == 50 {
             // Repeats itself, because these problems last until somebody reads about them.
             for line in problems { context.logger.error("\(line)") }

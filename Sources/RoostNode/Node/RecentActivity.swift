@@ -3,7 +3,7 @@ import RoostStorage
 
 /// What a node's counters have done lately, so that one look at it shows whether it is struggling.
 struct RecentActivity {
-    private struct Totals {
+    struct Totals {
         var elections: UInt64 = 0
         var unavailableSends: UInt64 = 0
         var lateTicks: UInt64 = 0
@@ -19,7 +19,7 @@ struct RecentActivity {
     /// Ticks that were at least 100 ms late.
     var lateTicks: UInt64 = 0
 
-    private func totals(_ context: NodeContext) -> Totals {
+    func totals(_ context: NodeContext) -> Totals {
         let commits = context.storage.metrics().commitSeconds
         let quick = zip(commits.bounds, commits.counts).reduce(UInt64(0)) { $0 + ($1.0 <= 0.1 ? $1.1 : 0) }
         return Totals(
@@ -27,13 +27,13 @@ struct RecentActivity {
             lateTicks: lateTicks, commits: commits.count, slowCommits: commits.count - quick)
     }
 
-    mutating func sample(_ context: NodeContext) {
-        samples.append(totals(context))
+    mutating func sample(_ totals: Totals) {
+        samples.append(totals)
         if samples.count > Self.maxSamples { samples.removeFirst() }
     }
 
-    func view(_ context: NodeContext) -> NodeView.Recent {
-        let (now, oldest, lately) = (totals(context), samples[0], samples[max(0, samples.count - 2)])
+    func view(_ now: Totals) -> NodeView.Recent {
+        let (oldest, lately) = (samples[0], samples[max(0, samples.count - 2)])
         let (commits, slow) = (now.commits - lately.commits, now.slowCommits - lately.slowCommits)
         // One bad moment is no trouble.
         return NodeView.Recent(
