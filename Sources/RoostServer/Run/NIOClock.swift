@@ -1,8 +1,8 @@
-internal import CoreFoundation
 internal import Foundation
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostNode
+internal import RoostStorage
 
 /// The machine's clocks and an event loop's timers.
 final class NIOClock: NodeClock {
@@ -28,12 +28,6 @@ final class NIOClock: NodeClock {
         let bounded = Int64(min(after, UInt64(Int64.max / 2)))
         return LoopTimer(task: loop.scheduleTask(in: .nanoseconds(bounded), body))
     }
-}
-
-private func nanoseconds(_ clock: clockid_t) -> Int64 {
-    var time = timespec()
-    clock_gettime(clock, &time)
-    return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
 }
 
 private struct LoopTimer: ScheduledTimer {
