@@ -20,7 +20,8 @@ extension CursorAdvance: WireValue {
         buffer.writeVarint(seq)
     }
 
-    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         self.init(
             user: try buffer.readID(), device: try buffer.readDevice(), conversation: try buffer.readID(),
             seq: try buffer.readVarint())

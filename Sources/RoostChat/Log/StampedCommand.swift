@@ -28,7 +28,8 @@ extension ProposedCommand: WireValue, BinaryCodable {
         command.encode(into: &buffer)
     }
 
-    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         self.init(call: try buffer.readOptional("call"), try Command(reading: &buffer))
     }
 }
@@ -50,7 +51,8 @@ extension StampedCommand: WireValue, BinaryCodable {
         buffer.writeImmutableBuffer(proposed)
     }
 
-    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         let stamp: Int64 = try buffer.readFixed()
         let limits = try buffer.readOptional("limits", of: CommandLimits.self)
         let proposed = try ProposedCommand(reading: &buffer)

@@ -16,7 +16,8 @@ extension Message: WireValue {
         buffer.writeBlob(content)
     }
 
-    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         let id: MessageID = try buffer.readID()
         let conversation: ConversationID = try buffer.readID()
         let seq = try buffer.readVarint()

@@ -58,7 +58,8 @@ extension PresenceMessage: WireValue {
         }
     }
 
-    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         let tag = try buffer.readTag("presence message", as: Tag.self)
         let node = try buffer.readNode()
         let epoch = try buffer.readVarint()

@@ -117,7 +117,8 @@ extension RaftEnvelope: WireValue {
         message.encode(into: &buffer)
     }
 
-    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
         self.init(
             partition: try buffer.read(), fromStore: try buffer.read(),
             toStore: try buffer.read(), message: try RaftMessage(reading: &buffer))

@@ -62,7 +62,7 @@ extension ByteBuffer {
     @inlinable
     public mutating func writeNode(_ node: NodeID) { writeText(node.name) }
 
-    @inlinable
+    @inlinable @specialized(where Value == UserID)
     public mutating func writeArray<Value: WireValue>(_ values: [Value]) {
         writeVarint(UInt(values.count))
         for value in values { value.encode(into: &self) }

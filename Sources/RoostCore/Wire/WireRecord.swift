@@ -52,8 +52,8 @@ extension WireEmpty {
 public protocol WireTag: WireValue, RawRepresentable where RawValue == UInt8 {}
 
 extension WireTag {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeByte(rawValue) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeByte(rawValue) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         self = try buffer.readTag("\(Self.self)", as: Self.self)
     }
 }

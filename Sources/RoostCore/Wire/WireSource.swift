@@ -1,6 +1,9 @@
 public import NIOCore
 
 /// A value with one binary form. Every form is canonical: bytes that can be decoded encode to the same bytes again.
+///
+/// A generic initialiser is not specialised for callers in other modules, and then costs a tenth of a node's time. So
+/// the small values here are inlinable, and the outermost value of whatever is decoded often is `@specialized`.
 public protocol WireValue {
     func encode(into buffer: inout ByteBuffer)
     init(reading buffer: inout some WireSource) throws(PeerCodecError)
@@ -68,7 +71,7 @@ extension WireSource {
     }
 
     // Lists of users are the long ones, and are read from generic code, where each id would cost several lookups.
-    @inlinable
+    @inlinable @specialized(where Self == ByteBuffer, Value == UserID)
     public mutating func readArray<Value: WireValue>(of type: Value.Type = Value.self) throws(PeerCodecError) -> [Value]
     {
         let count = try readCount()

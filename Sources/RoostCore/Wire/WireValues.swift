@@ -1,38 +1,50 @@
 public import NIOCore
 
 extension Identifier: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeID(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init(try buffer.readUUID()) }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeID(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(try buffer.readUUID())
+    }
 }
 
 extension UUID128: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeUUID(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readUUID() }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeUUID(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readUUID()
+    }
 }
 
 extension DeviceID: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeDevice(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readDevice() }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeDevice(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readDevice()
+    }
 }
 
 extension NodeID: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeNode(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readNode() }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeNode(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readNode()
+    }
 }
 
 extension StoreID: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init(try buffer.readFixed()) }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(try buffer.readFixed())
+    }
 }
 
 extension SessionID: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init(try buffer.readFixed()) }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(try buffer.readFixed())
+    }
 }
 
 extension PartitionID: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(value) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(value) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         self.init(try buffer.readVarint(as: UInt16.self, "partition"))
     }
 }
@@ -42,55 +54,71 @@ extension Generation: WireRecord {
 }
 
 extension Bool: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeFlag(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readFlag("flag") }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeFlag(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readFlag("flag")
+    }
 }
 
 /// Counts, places and limits.
 extension UInt32: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         self = try buffer.readVarint(as: UInt32.self, "number")
     }
 }
 
 /// Sequence numbers, indexes, terms and versions.
 extension UInt64: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readVarint() }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readVarint()
+    }
 }
 
 /// A random number, always encoded in eight bytes.
 public struct WireWord: WireValue {
     public var value: UInt64
-    public init(_ value: UInt64) { self.value = value }
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { value = try buffer.readFixed() }
+    @inlinable public init(_ value: UInt64) { self.value = value }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(value) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        value = try buffer.readFixed()
+    }
 }
 
 /// Times.
 extension Int64: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readFixed() }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readFixed()
+    }
 }
 
 /// Limited to `WireBounds.text`.
 extension String: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeText(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readText("text") }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeText(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readText("text")
+    }
 }
 
 extension ByteBuffer: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeBlob(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readBlob() }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeBlob(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readBlob()
+    }
 }
 
 extension Optional: WireValue where Wrapped: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeOptional(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readOptional("flag") }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeOptional(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readOptional("flag")
+    }
 }
 
 extension Array: WireValue where Element: WireValue {
-    public func encode(into buffer: inout ByteBuffer) { buffer.writeArray(self) }
-    public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self = try buffer.readArray() }
+    @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeArray(self) }
+    @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self = try buffer.readArray()
+    }
 }
