@@ -22,6 +22,12 @@ import Testing
             ])
     }
 
+    /// `since` is 1 unless a type says otherwise, and a node of 1.0 stops at an entry that it cannot read.
+    @Test func nothingNewClaimsTheFirstVersion() {
+        #expect(Features.commands.count { $0.since == 1 } == 32)
+        #expect(Features.all.flatMap { $0.reads }.count { $0.since == 1 } == 50)
+    }
+
     @Test func commandsOfTwoKindsDiffer() {
         let seen = Command(SeeDevicesCommand([]))
         #expect(seen == Command(SeeDevicesCommand([])) && seen != Command(ForgetDevicesCommand([])))
