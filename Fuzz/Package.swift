@@ -26,28 +26,23 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     ],
     targets: [
-        .target(name: "RoostModel", dependencies: [nio("NIOCore"), crypto], swiftSettings: settings),
+        .target(name: "RoostBase", dependencies: [nio("NIOCore"), crypto], swiftSettings: settings),
+        .target(name: "RoostModel", dependencies: ["RoostBase", nio("NIOCore")], swiftSettings: settings),
         .target(name: "RoostProtocol", dependencies: ["RoostModel", nio("NIOCore")], swiftSettings: settings),
         .target(
-            name: "RoostCluster",
-            dependencies: [
-                "RoostModel", "RoostProtocol", nio("NIOCore"), collections("DequeModule"),
-                collections("OrderedCollections"),
-            ], swiftSettings: settings),
+            name: "RoostCore", dependencies: ["RoostBase", nio("NIOCore"), collections("DequeModule")],
+            swiftSettings: settings),
         .target(
-            name: "RoostNode", dependencies: ["RoostModel", "RoostProtocol", nio("NIOCore")], swiftSettings: settings),
+            name: "RoostChat", dependencies: ["RoostProtocol", "RoostCore", collections("OrderedCollections")],
+            swiftSettings: settings),
+        .target(name: "RoostNode", dependencies: ["RoostChat"], swiftSettings: settings),
         .target(
             name: "RoostServer",
-            dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostNode", nio("NIOCore"), nio("NIOPosix"),
-                nio("NIOTLS"), crypto, logging,
-            ], swiftSettings: settings),
+            dependencies: ["RoostNode", nio("NIOPosix"), nio("NIOTLS"), nio("NIOConcurrencyHelpers"), crypto, logging],
+            swiftSettings: settings),
         .executableTarget(
             name: "Fuzz",
-            dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCluster", "RoostNode", "RoostServer", nio("NIOCore"),
-                nio("NIOEmbedded"),
-                nio("NIOConcurrencyHelpers"), logging,
-            ], swiftSettings: settings, linkerSettings: [.unsafeFlags(["-sanitize=fuzzer", "-use-ld=lld"])]),
+            dependencies: ["RoostServer", nio("NIOEmbedded"), nio("NIOConcurrencyHelpers"), logging],
+            swiftSettings: settings, linkerSettings: [.unsafeFlags(["-sanitize=fuzzer", "-use-ld=lld"])]),
     ]
 )

@@ -1,0 +1,1 @@
+../../../Sources/RoostServer/Run/Bytes.swift
