@@ -34,12 +34,14 @@ import Testing
     }
 
     @Test func theProcessBecomesTheLabBesideTheRealProgram() async throws {
-        let script = directory + "/roost-lab"
+        let script = directory + "/script"
         try Data("#!/bin/sh\necho \"$$ $ROOST_PROGRAM $# $*\"\nkill -PIPE $$\n".utf8).write(
             to: URL(fileURLWithPath: script))
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: script)
+        // A child that another test starts meanwhile inherits the file, and one that is open for writing can't be run.
+        let copy = try ChildProcess("install", [script, directory + "/roost-lab"], log: directory + "/install")
+        try #require(try await copy.exited() == .code(0))
         let child = try await run(["torture", "--directory", "two words"])
-        #expect(child.output == "\(child.pid) \(roost) 3 torture --directory two words\n")
+        #expect(child.output == "\(child.pid) \(roost) 3 torture --directory two words\n", "\(child.errors)")
         #expect(child.status == .signal(SIGPIPE))
     }
 
