@@ -74,9 +74,14 @@ public struct SessionID: Hashable, Sendable, Comparable, CustomStringConvertible
     public let value: UInt64
     public init(_ value: UInt64) { self.value = value }
     public static func < (a: SessionID, b: SessionID) -> Bool { a.value < b.value }
-    public var description: String {
-        let hex = String(value, radix: 16)
-        return String(repeating: "0", count: 16 - hex.count) + hex
+    public var description: String { value.paddedHex }
+}
+
+extension UInt64 {
+    /// Always 16 digits, in lower case.
+    package var paddedHex: String {
+        let digits = String(self, radix: 16)
+        return String(repeating: "0", count: 16 - digits.count) + digits
     }
 }
 

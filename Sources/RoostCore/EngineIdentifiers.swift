@@ -5,10 +5,7 @@ public struct StoreID: Hashable, Sendable, Comparable, CustomStringConvertible {
     public let value: UInt64
     public init(_ value: UInt64) { self.value = value }
     public static func < (a: StoreID, b: StoreID) -> Bool { a.value < b.value }
-    public var description: String {
-        let hex = String(value, radix: 16)
-        return String(repeating: "0", count: 16 - hex.count) + hex
-    }
+    public var description: String { value.paddedHex }
 }
 
 /// Identifies one run of a node: max(stored + 1, UNIX seconds), synced at startup before anything is sent.

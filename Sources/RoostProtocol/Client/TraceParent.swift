@@ -21,18 +21,13 @@ public struct TraceParent: Sendable, Equatable, LosslessStringConvertible {
         self.span = span
     }
 
-    public var traceID: String { Self.hex(trace.high) + Self.hex(trace.low) }
-    public var spanID: String { Self.hex(span) }
+    public var traceID: String { trace.high.paddedHex + trace.low.paddedHex }
+    public var spanID: String { span.paddedHex }
     public var description: String { "00-\(traceID)-\(spanID)-01" }
 
     private static func number(_ digits: some Collection<UInt8>) -> UInt64? {
         guard digits.allSatisfy({ "0123456789abcdef".utf8.contains($0) }) else { return nil }
         return UInt64(String(decoding: digits, as: UTF8.self), radix: 16)
-    }
-
-    private static func hex(_ number: UInt64) -> String {
-        let digits = String(number, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
     }
 }
 
