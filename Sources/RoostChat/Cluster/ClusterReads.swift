@@ -49,7 +49,7 @@ package struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 
-    func audience(_ replica: ReplicaView) -> ReadAudience { .anyReplica }
+    func audience(in state: PartitionState) -> ReadAudience { .anyReplica }
 }
 
 /// What one replica has of an entry.

@@ -44,7 +44,7 @@ protocol DeclaredRead: PartitionRead {
     /// The partition to ask. By default the caller names it.
     var home: HomePartition { get }
     var needs: StateNeeds { get }
-    func audience(_ replica: ReplicaView) -> ReadAudience
+    func audience(in state: PartitionState) -> ReadAudience
 }
 
 extension DeclaredRead {
@@ -52,7 +52,7 @@ extension DeclaredRead {
     static var isExport: Bool { false }
     var home: HomePartition { .given }
     var needs: StateNeeds { StateNeeds() }
-    func audience(_ replica: ReplicaView) -> ReadAudience { .provenLeader }
+    func audience(in state: PartitionState) -> ReadAudience { .provenLeader }
     package var request: ReadRequest { ReadRequest(declared: self) }
 
     fileprivate func encodedAnswer(in replica: ReplicaView) -> ReadStep<ByteBuffer> {
@@ -87,7 +87,7 @@ package struct ReadRequest: Sendable, Equatable, CustomStringConvertible {
 
     /// Nil if it does not follow from the read.
     package func partition(count: Int) -> PartitionID? { declared.home.among(count) }
-    package func audience(_ replica: ReplicaView) -> ReadAudience { declared.audience(replica) }
+    package func audience(in state: PartitionState) -> ReadAudience { declared.audience(in: state) }
     package func answer(in replica: ReplicaView) -> ReadStep<ByteBuffer> { declared.encodedAnswer(in: replica) }
 
     package static func == (a: Self, b: Self) -> Bool { a.declared.equals(b.declared) }

@@ -32,8 +32,8 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 
-    func audience(_ replica: ReplicaView) -> ReadAudience {
-        guard isPolling, let after, after >= replica.state.lastEventIndex, after <= replica.state.appliedIndex else {
+    func audience(in state: PartitionState) -> ReadAudience {
+        guard isPolling, let after, after >= state.lastEventIndex, after <= state.appliedIndex else {
             return .provenLeader
         }
         return .leader

@@ -134,7 +134,7 @@ extension Partition {
         if role == .candidate { context.counters.elections.increment() }
         endStreams()
         if role == .leader {
-            generations = 0
+            readSteps = 0
             renewDuties()
         } else {
             failWaiting()

@@ -10,7 +10,7 @@ struct ReadOrigin: Hashable, Sendable {
 
 extension Partition {
     func read(_ call: ReadCall, from origin: NodeID) {
-        switch call.request.audience(replicaView) {
+        switch call.request.audience(in: state) {
         case .anyReplica: serve(call, from: origin)
         case _ where !isLeader: refuse(call, from: origin)
         case .leader: serve(call, from: origin)
@@ -108,14 +108,14 @@ extension Partition {
         _ next: ReadStep<Answer>.Next,
         _ done: @escaping @Sendable (isolated Partition, Result<Answer, Rejection>?) -> Void
     ) {
-        generations += 1
+        readSteps += 1
         perform(next(replicaView), done)
     }
 
     var replicaView: ReplicaView {
         ReplicaView(
             state: state, known: filter, node: context.id, time: clusterTime,
-            generation: isLeader ? Generation(term: raft.term, count: generations) : nil,
+            generation: isLeader ? Generation(term: raft.term, count: readSteps) : nil,
             isGone: isRetired || isAbandoned, group: inPlace(&raft) { $0.configuration },
             persistedIndex: raft.persistedIndex, searches: context.configuration.searches,
             duties: isLeader ? duties : [])

@@ -31,7 +31,8 @@ actor Partition: CoreActor {
     var reads = ProofQueue()
     /// Reads that are being served.
     var underway: Set<ReadOrigin> = []
-    var generations: UInt64 = 0
+    /// Counts the steps of all reads. A session's generation is the count at which it was granted.
+    var readSteps: UInt64 = 0
 
     /// Conversations, and users' lists of them, that a reader thread is loading; with the reads that wait for each.
     var loading: [UUID128: [@Sendable (isolated Partition) -> Void]] = [:]
