@@ -55,6 +55,41 @@ import Testing
         #expect(ada.sessions.flatMap(\.messages).isEmpty)
     }
 
+    @Test(arguments: World.seeds(1)) func theLastMessageOutlastsABlockOrAnAbsence(seed: UInt64) throws {
+        let world = try World(seed: seed)
+        let (ada, bob) = (try world.user("ada"), try world.user("bob"))
+        let (direct, group) = (ConversationID(direct: ada, bob), try world.conversation(.group, "ada", "bob"))
+        func block(_ isBlocked: Bool) {
+            #expect(world.propose(Command(SetBlockedCommand(ada, by: bob, isBlocked, opens: true))) == .done)
+        }
+        func expect(last seq: UInt64?, unread: Int, in conversation: ConversationID) throws {
+            let reading = try #require(try world.read(ConversationRead(conversation, for: bob)).get()?.reading)
+            #expect(reading.lastMessage?.seq == seq && Int(reading.unread) == unread, "\(reading)")
+        }
+        func writeWhileBlocked() throws {
+            block(true)
+            try world.write(in: direct, by: "ada")
+            block(false)
+        }
+        try writeWhileBlocked()
+        try expect(last: nil, unread: 0, in: direct)
+        try world.write(in: direct, by: "bob")
+        try writeWhileBlocked()
+        try expect(last: 2, unread: 0, in: direct)
+        try world.write(in: direct, by: "ada")
+        try expect(last: 4, unread: 1, in: direct)
+        _ = world.propose(.send(SendCommand(.hide, of: 4, in: direct, by: bob, id: MessageID(UUID128(high: 1, low: 1)))))
+        try expect(last: 2, unread: 0, in: direct)
+        #expect(world.propose(Command(SetMemberSettingsCommand(direct, of: bob, clearedTo: 2))) == .done)
+        try expect(last: nil, unread: 0, in: direct)
+
+        try world.write(in: group, by: "ada")
+        try world.change(group, by: "ada", .remove, "bob")
+        try world.write(in: group, by: "ada")
+        try world.change(group, by: "ada", .add, "bob")
+        try expect(last: 1, unread: 0, in: group)
+    }
+
     @Test(arguments: World.seeds(1), AccountCleanup.allCases)
     func aDeletedAccountIsCleanedUpThoughItsLeaderDies(seed: UInt64, cleanup: AccountCleanup) throws {
         let world = try World(seed: seed)

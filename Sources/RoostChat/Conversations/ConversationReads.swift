@@ -67,25 +67,28 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
         let sources = conversations.map { conversation in
             // What they missed before they came back is not unread.
             let joined = state.readableRanges(user, conversation.id).last?.after ?? 0
-            let seen =
-                state.readable(user, conversation.id, after: joined).last ?? SeqRange(after: joined, through: joined)
+            let ranges = state.readable(user, conversation.id, after: 0)
+            let seen = ranges.last { $0.after >= joined } ?? SeqRange(after: joined, through: joined)
             let read = max(seen.after, state.marks(of: conversation.id, [user], for: user).first?.read ?? 0)
-            return (conversation, seen: seen, read: read, end: state.changesEnd(for: user, in: conversation.id))
+            let fresh = SeqRange(after: read, through: seen.through)
+            return (conversation, ranges: ranges, fresh: fresh, end: state.changesEnd(for: user, in: conversation.id))
         }
         return .lookUp(for: user, .messages(in: conversations.map(\.id)), otherwise: .answer(conversations)) { store in
-            try sources.map { conversation, seen, read, end in
+            try sources.map { conversation, ranges, fresh, end in
                 var conversation = conversation
                 let unread = try store.unread(
-                    partition: partition, conversation: conversation.id, by: user,
-                    in: SeqRange(after: read, through: seen.through), hidden: conversation.settings.hidden, at: time)
-                let last = try store.page(
-                    MessageQuery(
+                    partition: partition, conversation: conversation.id, by: user, in: fresh,
+                    hidden: conversation.settings.hidden, at: time)
+                var last: Message?
+                for range in ranges.reversed() where last == nil {
+                    let query = MessageQuery(
                         partition: partition, conversation: conversation.id, wanted: .messages(for: user), at: time,
-                        after: seen.after, before: (seen.through ?? .max - 1) + 1, descending: true, limit: 1,
-                        maxBytes: .max, changesEnd: end, hidden: conversation.settings.hidden))
+                        after: range.after, before: (range.through ?? range.after) + 1, descending: true, limit: 1,
+                        maxBytes: .max, changesEnd: end, hidden: conversation.settings.hidden)
+                    last = try store.page(query).messages.first?.message
+                }
                 conversation.reading = ReadingState(
-                    readSeq: read, unread: unread.messages, mentions: unread.mentions,
-                    lastMessage: last.messages.first?.message)
+                    readSeq: fresh.after, unread: unread.messages, mentions: unread.mentions, lastMessage: last)
                 return conversation
             }
         }
