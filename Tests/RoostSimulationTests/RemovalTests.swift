@@ -55,6 +55,30 @@ import Testing
         #expect(ada.sessions.flatMap(\.messages).isEmpty)
     }
 
+    @Test(arguments: World.seeds(1)) func aFormerMemberHidesWhatTheyCanRead(seed: UInt64) throws {
+        let world = try World(seed: seed)
+        let group = try world.conversation(.group, "ada", "bob")
+        let (ada, bob, eve) = (try world.user("ada"), try world.user("bob"), try world.user("eve"))
+        try world.write(in: group, by: "ada", "bob")
+        try world.change(group, by: "ada", .remove, "bob")
+        try world.write(in: group, by: "ada")
+        func change(_ kind: MessageChange.Kind, of seq: UInt64, by user: UserID) -> CommandResult? {
+            let id = MessageID(.version4(using: &world.generator))
+            return world.propose(.send(SendCommand(kind, of: seq, in: group, by: user, id: id)))
+        }
+        func history(_ user: UserID) throws -> [UInt64] {
+            try world.read(HistoryRead(of: group, for: user, before: nil, after: 0, limit: 9)).get().map(\.seq)
+        }
+        _ = change(.hide, of: 1, by: bob)
+        #expect(change(.hide, of: 1, by: bob) == .done)
+        // What was sent since they left looks like what was never sent.
+        for seq: UInt64 in [4, 99] { #expect(change(.hide, of: seq, by: bob) == .rejected(.unknownMessage)) }
+        #expect(change(.delete, of: 2, by: bob) == .rejected(.notMember))
+        #expect(change(.hide, of: 1, by: eve) == .rejected(.notMember))
+        #expect(try history(bob) == [2])
+        #expect(try history(ada) == [1, 2, 4])
+    }
+
     @Test(arguments: World.seeds(1)) func theLastMessageOutlastsABlockOrAnAbsence(seed: UInt64) throws {
         let world = try World(seed: seed)
         let (ada, bob) = (try world.user("ada"), try world.user("bob"))

@@ -59,7 +59,11 @@ extension PartitionState {
         let conversation = conversations[position]
         // Its sender need not be a member any more.
         if command.isExpiry { return message == nil || message?.state?.isDeleted == true ? .unknownMessage : nil }
-        guard let role = conversation.members.role(of: command.sender) else { return .notMember }
+        // Former members may still delete for themselves what they can read.
+        let mayHide = change.kind == .hide && conversation.members.isCurrentOrFormer(command.sender)
+        guard let role = conversation.members.role(of: command.sender) ?? (mayHide ? .member : nil) else {
+            return .notMember
+        }
         guard let message, message.change == nil, message.state?.isDeleted != true || change.kind == .hide,
             conversation.members.canRead(command.sender, change.target)
         else { return .unknownMessage }
