@@ -1,5 +1,5 @@
-import NIOCore
 internal import RoostChat
+internal import RoostCore
 import RoostModel
 import RoostStorage
 
@@ -95,11 +95,9 @@ extension Partition {
         default: break
         }
         command.change = change
-        var encoded = ByteBuffer()
-        ProposedCommand(.send(command)).encode(into: &encoded)
         desk.began(target, last.origin, with: accepted.dropLast().map(\.origin))
         proposals.end(last.origin)
-        append(encoded, .send(command), origin: last.origin)
+        append(ProposedCommand(.send(command)).encoded, .send(command), origin: last.origin)
     }
 
     /// Answers the proposals merged into this one, then starts the message's next change.
