@@ -102,7 +102,8 @@ import Testing
         try expect(last: 2, unread: 0, in: direct)
         try world.write(in: direct, by: "ada")
         try expect(last: 4, unread: 1, in: direct)
-        _ = world.propose(.send(SendCommand(.hide, of: 4, in: direct, by: bob, id: MessageID(UUID128(high: 1, low: 1)))))
+        _ = world.propose(
+            .send(SendCommand(.hide, of: 4, in: direct, by: bob, id: MessageID(UUID128(high: 1, low: 1)))))
         try expect(last: 2, unread: 0, in: direct)
         #expect(world.propose(Command(SetMemberSettingsCommand(direct, of: bob, clearedTo: 2))) == .done)
         try expect(last: nil, unread: 0, in: direct)
