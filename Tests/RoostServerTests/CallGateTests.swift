@@ -60,7 +60,7 @@ import Testing
 
     /// What a client asked for is not gone on with once it has left.
     @Test(arguments: [false, true]) func aCallEndsWithItsClient(isReset: Bool) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group = TestProcess.eventLoops(1)
         let service = Endless()
         let listener = try await HTTPListener(
             HTTPPort(host: "127.0.0.1", number: 0, limits: .patient(), connections: ConnectionLimits(total: 9)),
@@ -71,6 +71,5 @@ import Testing
         if isReset { try await connection.reset() } else { await connection.close() }
         #expect(try await service.events.next() == "ended")
         await listener.stop()
-        try await group.shutdownGracefully()
     }
 }

@@ -21,7 +21,7 @@ import Testing
         _ secrets: (a: String?, b: String?), removed: [NodeID] = [], handshake: TimeAmount = .milliseconds(200),
         _ body: (_ a: TestLink, _ b: TestLink, _ group: MultiThreadedEventLoopGroup) async throws -> Void
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
+        let group = TestProcess.eventLoops(2)
         var limits = PeerLimits.test
         limits.handshake = handshake
         let b = try await TestLink.start(
@@ -32,7 +32,6 @@ import Testing
         do { try await body(a, b, group) } catch { Issue.record(error) }
         await a.transport.stop()
         await b.transport.stop()
-        try await group.shutdownGracefully()
     }
 
     @Test func whoKnowsItLinks() async throws {
@@ -78,7 +77,7 @@ import Testing
     /// The higher id waits to be dialled; where it has moved, it says so to the lower.
     @Test(arguments: [(secret, secret), (nil, nil), ("fedcba9876543210", secret)] as [(String?, String?)])
     func whoHasMovedIsFound(_ secrets: (String?, String?)) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
+        let group = TestProcess.eventLoops(2)
         var limits = PeerLimits.test
         limits.heartbeat = .milliseconds(20)
         limits.lookAfter = .milliseconds(100)
@@ -105,7 +104,6 @@ import Testing
         }
         await a.transport.stop()
         await b.transport.stop()
-        try await group.shutdownGracefully()
     }
 
     private func ask(_ link: TestLink, _ secret: String, _ group: any EventLoopGroup, cluster: String = "") async throws

@@ -330,14 +330,13 @@ import Testing
     private func serving(
         _ limits: HTTPLimits, _ body: (Large, HTTPListener) async throws -> Void
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group = TestProcess.eventLoops(1)
         let service = Large()
         let listener = try await HTTPListener(
             HTTPPort(host: "127.0.0.1", number: 0, limits: limits, connections: ConnectionLimits(total: 9)),
             on: group, service: service)
         do { try await body(service, listener) } catch { Issue.record(error) }
         await listener.stop()
-        try await group.shutdownGracefully()
     }
 
     /// Who takes no answers is given no more: they would lie in memory.

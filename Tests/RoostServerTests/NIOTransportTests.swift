@@ -15,14 +15,13 @@ import Testing
         _ body: (_ a: TestLink, _ b: TestLink, _ group: MultiThreadedEventLoopGroup)
             async throws -> Void
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
+        let group = TestProcess.eventLoops(2)
         let b = try await TestLink.start(
             "b", on: group, peers: ["a": "127.0.0.1:1"], store: 2, epoch: 20, limits: limits)
         let a = try await TestLink.start("a", on: group, peers: ["b": b.address], store: 1, epoch: 10, limits: limits)
         do { try await body(a, b, group) } catch { Issue.record(error) }
         await a.transport.stop()
         await b.transport.stop()
-        try await group.shutdownGracefully()
     }
 
     private func up(_ node: NodeID, store: UInt64, epoch: Epoch) -> FakePeer.Event {
@@ -81,7 +80,7 @@ import Testing
         ("test", UUID128.zero, "0", "not a node"),
     ])
     func strangersAreRefused(_ cluster: String, _ clusterID: UUID128, _ node: NodeID, _ reason: String) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
+        let group = TestProcess.eventLoops(2)
         let b = try await TestLink.start(
             "b", on: group, peers: ["a": "127.0.0.1:1"], clusterID: UUID128(high: 1, low: 1))
         let a = try await TestLink.start(
@@ -91,7 +90,6 @@ import Testing
         #expect(try await !a.send([.linkPing(LinkPing(1))], to: "b", lane: .bulk))
         await a.transport.stop()
         await b.transport.stop()
-        try await group.shutdownGracefully()
     }
 
     @Test func otherVersionsAreRefused() async throws {
@@ -166,7 +164,7 @@ import Testing
         var limits = PeerLimits.test
         limits.heartbeat = .milliseconds(10)
         limits.silence = .milliseconds(60)
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group = TestProcess.eventLoops(1)
         let b = try await TestLink.start("b", on: group, peers: ["a": "127.0.0.1:1"], limits: limits)
         // A node that shakes hands and then hangs.
         var lanes: [TestConnection] = []
@@ -185,7 +183,6 @@ import Testing
         #expect(try await b.peer.events.next() == .down("a"))
         for lane in lanes { _ = await lane.readToEnd() }
         await b.transport.stop()
-        try await group.shutdownGracefully()
     }
 
     @Test func pingsMeasureTheRoundTrip() async throws {

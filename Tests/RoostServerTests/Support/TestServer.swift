@@ -11,12 +11,12 @@ import RoostNode
 /// A client port and an admin port on loopback, in front of a fake node.
 struct TestServer {
     let node: FakeNode
-    let group: MultiThreadedEventLoopGroup
     /// Where sessions live.
     let core: any EventLoop
     let services: Services
     let client: HTTPListener
     let admin: HTTPListener
+    private let connections = NIOLockedValueBox<[TestConnection]>([])
 
     var tokens: TokenAuthority { services.tokens }
     var passwords: PasswordHasher { services.accounts.passwords }
@@ -31,7 +31,7 @@ struct TestServer {
         _ body: (TestServer) async throws -> Void
     ) async throws {
         TestProcess.prepare()
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: separateCore ? 2 : 1)
+        let group = TestProcess.eventLoops(separateCore ? 2 : 1)
         let loop = group.next()
         let core = separateCore ? group.next() : loop
         var connections = ConnectionLimits(node.configuration.limits)
@@ -55,7 +55,7 @@ struct TestServer {
             HTTPPort(host: "127.0.0.1", number: 0, limits: limits, connections: adminConnections), on: loop,
             service: AdminAPI(routes, services, web: web))
         let server = TestServer(
-            node: node, group: group, core: core, services: services, client: client, admin: admin)
+            node: node, core: core, services: services, client: client, admin: admin)
         do {
             try await body(server)
         } catch {
@@ -68,12 +68,18 @@ struct TestServer {
     private func stop() async {
         await client.stop()
         await admin.stop()
+        for connection in connections.value { await connection.close() }
         await passwords.stop()
-        try? await group.shutdownGracefully()
     }
 
-    func connect() async throws -> TestConnection { try await TestConnection.connect(port: client.port) }
-    func connectAdmin() async throws -> TestConnection { try await TestConnection.connect(port: admin.port) }
+    func connect() async throws -> TestConnection { try await connect(to: client) }
+    func connectAdmin() async throws -> TestConnection { try await connect(to: admin) }
+
+    private func connect(to listener: HTTPListener) async throws -> TestConnection {
+        let connection = try await TestConnection.connect(port: listener.port)
+        connections.withLockedValue { $0.append(connection) }
+        return connection
+    }
 
     /// An account that is there without a registration, and a token for it.
     func user(_ name: String, role: AccountRole = .user) async throws -> (id: UserID, token: String) {
@@ -111,6 +117,10 @@ extension HTTPLimits {
 enum TestProcess {
     private static let prepared: Void = ProcessSetup.apply()
     static func prepare() { prepared }
+
+    /// Like a node's, they run until the process ends. Cancelled calls and lookups of host names come back to their
+    /// loop after a test is over, and NIO forbids that once the loop is shut down.
+    static func eventLoops(_ count: Int) -> MultiThreadedEventLoopGroup { .init(numberOfThreads: count) }
 }
 
 extension FakeNode {

@@ -18,7 +18,7 @@ import Testing
         _ tls: (a: PeerTLS?, b: PeerTLS?), secret: String? = nil, limits: PeerLimits = .test,
         _ body: (_ a: TestLink, _ b: TestLink, _ group: MultiThreadedEventLoopGroup) async throws -> Void
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
+        let group = TestProcess.eventLoops(2)
         let b = try await TestLink.start(
             "b", on: group, peers: ["a": "127.0.0.1:1", "a2": "127.0.0.1:1"], store: 2, epoch: 20, limits: limits,
             secret: secret, tls: tls.b
@@ -28,7 +28,6 @@ import Testing
         do { try await body(a, b, group) } catch { Issue.record(error) }
         await a.transport.stop()
         await b.transport.stop()
-        try await group.shutdownGracefully()
     }
 
     private func areLinked(_ a: TestLink, _ b: TestLink) async throws {
