@@ -17,7 +17,7 @@ enum UnitCost: String, CaseIterable {
         case .nodeMegabytes: 90
         case .sessionKilobytes: 15
         case .tlsKilobytes: 44
-        case .storedBytes: 315
+        case .storedBytes: 322
         case .accountKilobytes: 2.2
         }
     }
