@@ -62,9 +62,13 @@ import Testing
         try world.write(in: group, by: "ada", "bob")
         try world.change(group, by: "ada", .remove, "bob")
         try world.write(in: group, by: "ada")
+        let phone = try #require(DeviceID("phone"))
         func change(_ kind: MessageChange.Kind, of seq: UInt64, by user: UserID) -> CommandResult? {
             let id = MessageID(.version4(using: &world.generator))
-            return world.propose(.send(SendCommand(kind, of: seq, in: group, by: user, id: id)))
+            var command = SendCommand(kind, of: seq, in: group, by: user, id: id)
+            // A deletion without a device is the server's own.
+            command.device = phone
+            return world.propose(.send(command))
         }
         func history(_ user: UserID) throws -> [UInt64] {
             try world.read(HistoryRead(of: group, for: user, before: nil, after: 0, limit: 9)).get().map(\.seq)
