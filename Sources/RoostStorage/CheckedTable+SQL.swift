@@ -27,6 +27,9 @@ extension CheckedTable {
     /// The names of those that hold it under a column `conversation`.
     static let ofConversations = all.filter(\.isByConversation).map(\.name)
 
+    /// What a snapshot copies. The others are local to a database, or follow from these.
+    static let inSnapshots = (Features.tables + [totals]).filter { $0 != names }.sorted { $0.number < $1.number }
+
     /// Its columns and the checksum, for a SELECT.
     func selected(as alias: String) -> String { (columns + ["crc"]).map { "\(alias).\($0)" }.joined(separator: ", ") }
 

@@ -10,20 +10,23 @@ package struct PartitionWrite: Sendable {
     package var clearsState: Bool
     /// Entries whose rows are damaged, from another replica.
     package var repairs: [RaftEntry]
-    /// Entries from this index on are removed first.
+    /// Entries from this index on are removed first. From 1 on, the base goes with them.
     package var truncateFrom: UInt64?
     package var entries: [RaftEntry]
+    package var install: InstallStep?
     package var changes: [StateChange]
     /// The last entry that the state tables reflect after this write.
     package var appliedIndex: UInt64?
     /// The newest HLC stamp up to `appliedIndex`.
     package var lastStamp: Int64?
+    /// The log's base. Each write that has one also takes a step of the sweep below it: see `needsSweep`.
+    package var base: RaftBase?
     /// Files the next accounts anew in `names`: see `partitionWithStaleNames`.
     package var renewsNames = false
     package init(
         partition: PartitionID, hardState: RaftHardState? = nil, clearsState: Bool = false, repairs: [RaftEntry] = [],
-        truncateFrom: UInt64? = nil, entries: [RaftEntry] = [], changes: [StateChange] = [],
-        appliedIndex: UInt64? = nil, lastStamp: Int64? = nil
+        truncateFrom: UInt64? = nil, entries: [RaftEntry] = [], install: InstallStep? = nil,
+        changes: [StateChange] = [], appliedIndex: UInt64? = nil, lastStamp: Int64? = nil, base: RaftBase? = nil
     ) {
         self.partition = partition
         self.hardState = hardState
@@ -31,9 +34,11 @@ package struct PartitionWrite: Sendable {
         self.repairs = repairs
         self.truncateFrom = truncateFrom
         self.entries = entries
+        self.install = install
         self.changes = changes
         self.appliedIndex = appliedIndex
         self.lastStamp = lastStamp
+        self.base = base
     }
 }
 
@@ -73,10 +78,12 @@ package struct NodeFacts: Sendable, Equatable {
 /// What is in the database of one partition when the node starts.
 package struct RestoredPartition: Sendable {
     package var hardState: RaftHardState
+    package var base = RaftBase()
+    /// At least that of the base.
     package var lastIndex: UInt64
-    /// Runs of equal terms: (first index, term), ascending.
+    /// Runs of equal terms above the base: (first index, term), ascending.
     package var termRuns: [(firstIndex: UInt64, term: UInt64)]
-    /// Configuration entries in the log, ascending.
+    /// Configuration entries above the base, ascending.
     package var configurations: [RaftEntry]
     /// Without accounts and conversations, which are loaded when they are needed.
     package var state: StateSnapshot
@@ -87,6 +94,11 @@ package struct RestoredPartition: Sendable {
     package var missing: [LogDamage] = []
     /// Other damaged rows found on the way.
     package var holes: [LogDamage] = []
+    /// A snapshot whose installation has begun and not finished.
+    package var installation: Installation?
+
+    /// Whether only a snapshot can bring the tables up to the log.
+    package var lacksState: Bool { state.appliedIndex < base.index || installation != nil }
 }
 
 /// Synchronous access to a node's database. One thread writes; any thread may read.
@@ -101,6 +113,8 @@ package protocol NodeStore: ChatStore, KnownMessages {
     // Readers.
     func loadFacts() throws(StoreError) -> NodeFacts?
     func loadPartition(_ partition: PartitionID) throws(StoreError) -> RestoredPartition
+    /// Whether rows at or below the base wait to be dropped. Writing the base again takes the next step.
+    func needsSweep(_ partition: PartitionID) throws(StoreError) -> Bool
     /// Runs `body` on one snapshot of the partition's state tables.
     func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T
     /// For the core executor: like `knownMessage`, it never waits for another read.

@@ -26,6 +26,10 @@ package final class SQLiteStore: NodeStore {
         package var maxPages: Int?
         /// Whether a page with a wrong checksum makes the database `.corrupt`. Checksums are written either way.
         package var verifiesPages = true
+        /// A snapshot's piece ends once it has this many bytes. The average is less than half of that.
+        package var pieceBytes = 512 << 10
+        /// Log rows that one step of the sweep looks at.
+        package var sweptRows = 2_000
         /// Microseconds since 1970.
         package var wall: @Sendable () -> Int64 = { Int64(Date().timeIntervalSince1970 * 1e6) }
         package init() {}

@@ -1,4 +1,5 @@
 import Foundation
+import NIOCore
 import RoostChat
 import RoostCore
 import RoostModel
@@ -37,6 +38,12 @@ private final class GatedStore: NodeStore {
     func entries(
         partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
     ) throws(StoreError) -> [RaftEntry] { [] }
+    func entry(partition: PartitionID, index: UInt64) throws(StoreError) -> RaftEntry? { nil }
+    func base(of partition: PartitionID) throws(StoreError) -> RaftBase { RaftBase() }
+    func needsSweep(_ partition: PartitionID) throws(StoreError) -> Bool { false }
+    func openSnapshot(of partition: PartitionID) throws(StoreError) -> SnapshotHeader? { nil }
+    func snapshotPiece(_ number: UInt32, of snapshot: SnapshotHeader) throws(StoreError) -> ByteBuffer? { nil }
+    func closeSnapshot(_ snapshot: SnapshotHeader) {}
     func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64? { nil }
     func page(_ query: MessageQuery) throws(StoreError) -> MessagePage { MessagePage() }
     func reactions(

@@ -2,11 +2,15 @@ package import RoostCore
 package import RoostModel
 
 /// What reads and duties can look up in a node's database. The calls block, so they run on a reader thread.
-package protocol ChatStore: FeatureStores, Sendable {
+package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
     /// Entries `from ... through` in order. Stops before a damaged one, or before exceeding `maxBytes` once it has one.
+    /// There are none if `from` is at or below the base.
     func entries(
         partition: PartitionID, from: UInt64, through: UInt64, maxBytes: Int
     ) throws(StoreError) -> [RaftEntry]
+    /// Nil if there is none. At or below the base it may be a remnant, which must never be applied or replicated.
+    func entry(partition: PartitionID, index: UInt64) throws(StoreError) -> RaftEntry?
+    func base(of partition: PartitionID) throws(StoreError) -> RaftBase
     /// When the entry was written here, in microseconds since 1970 by this machine's clock. Nil if there is none.
     func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64?
     /// The last entry that the partition's tables reflect.
