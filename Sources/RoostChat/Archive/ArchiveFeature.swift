@@ -2,5 +2,6 @@ enum ArchiveFeature: Feature {
     static let commands: [any StoredCommand.Type] = [ArchivedConversation.self]
     static let reads: [any DeclaredRead.Type] = [
         LogRead.self, ReadableConversationsRead.self, ArchivedConversationRead.self, ArchivedMessagesRead.self,
+        AppliedIndexRead.self, OpenSnapshotRead.self, SnapshotPieceRead.self, CloseSnapshotRead.self,
     ]
 }

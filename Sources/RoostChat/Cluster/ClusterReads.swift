@@ -13,6 +13,7 @@ package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 
     static var tag: UInt8 { 21 }
+    static var isExport: Bool { true }
     var home: HomePartition { .first }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Ring?> { .answer(replica.state.ring) }

@@ -23,15 +23,38 @@ package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
             guard found.contains(where: { $0.standing == .readable }) || reader == record.owner && isUnsent else {
                 return .refuse(found.count < record.uses.count ? .unavailable : .unknownFile)
             }
-            return .lookUp(for: reader, .messages(in: [])) {
-                try $0.entries(partition: partition, from: record.index, through: record.index, maxBytes: .max)
-            } then: { entries, _ in
-                guard let command = entries.first?.stamped?.command.as(FileCommand.self),
-                    case .announce(let attachment, _, _) = command.step
-                else { return .refuse(.unavailable) }
-                // Without a name it was removed just now.
-                return attachment.name.isEmpty ? .refuse(.unknownFile) : .answer(attachment)
-            }
+            return record.announcement(in: partition, for: reader)
+        }
+    }
+}
+
+/// A stored file as it was announced, for a backup. Otherwise `unknownFile`.
+package struct AnnouncementRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var file: FileID
+    package init(of file: FileID) { self.file = file }
+
+    static var tag: UInt8 { 117 }
+    static var since: UInt16 { 2 }
+    static var isExport: Bool { true }
+    var home: HomePartition { .of(file) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.file }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<Attachment> {
+        guard let record = replica.state.files[file], record.stage == .stored else { return .refuse(.unknownFile) }
+        return record.announcement(in: replica.partition, for: .everybody)
+    }
+}
+
+extension FileRecord {
+    fileprivate func announcement(in partition: PartitionID, for reader: UserID) -> ReadStep<Attachment> {
+        .lookUp(for: reader, .messages(in: [])) {
+            try $0.entry(partition: partition, index: index)
+        } then: { entry, replica in
+            guard replica.state.files[id]?.stage == .stored else { return .refuse(.unknownFile) }
+            guard let command = entry?.stamped?.command.as(FileCommand.self),
+                case .announce(let attachment, _, _) = command.step
+            else { return .refuse(.unavailable) }
+            return .answer(attachment)
         }
     }
 }
