@@ -1,8 +1,8 @@
 /// Deliberate bugs, which prove that the simulator notices them. Only a simulation can enable them, never a
 /// configuration file or a peer. Other modules and features add theirs in extensions, each with a bit of its own.
 @usableFromInline package struct PlantedFaults: OptionSet, Sendable, Hashable {
-    @usableFromInline package let rawValue: UInt64
-    @inlinable package init(rawValue: UInt64) { self.rawValue = rawValue }
+    @usableFromInline package let rawValue: UInt128
+    @inlinable package init(rawValue: UInt128) { self.rawValue = rawValue }
     @inlinable package init(bit: UInt64) { self.init(rawValue: 1 << bit) }
 
     /// Inlinable, so that no module of the `roost` that ships keeps the code behind a check.

@@ -3,12 +3,12 @@ import Testing
 /// Planted faults are declared in several modules, and nothing but these tests sees them all.
 @Suite struct PlantedFaultTests {
     private let faults = SourceTree.sources.flatMap(\.code).compactMap { line in
-        line.firstMatch(of: /static let (\w+) = Self\(bit: (\d+)\)/).map { (name: String($0.1), bit: Int($0.2) ?? 64) }
+        line.firstMatch(of: /static let (\w+) = Self\(bit: (\d+)\)/).map { (name: String($0.1), bit: Int($0.2) ?? 128) }
     }
 
     @Test func eachHasABitOfItsOwn() {
         #expect(faults.count > 50)
-        #expect(Set(faults.map(\.bit).filter { $0 < 64 }).count == faults.count)
+        #expect(Set(faults.map(\.bit).filter { $0 < 128 }).count == faults.count)
     }
 
     /// `./test --planted` runs the rules and these tests.
