@@ -1,8 +1,8 @@
 import GRDB
 import GRDBSQLite
 
-/// Sits between a connection and `roost.db`: adds a `PageChecksum` to each page that is written, and verifies it when
-/// the page is read ([0024](../../docs/decisions/0024-page-checksums.md)).
+/// Sits between a connection and its database: adds a `PageChecksum` to each page that is written, and verifies it when
+/// the page is read ([0024](../../docs/decisions/0024-page-checksums.md)). It also clears each `PageGap`.
 ///
 /// In memory and in the write-ahead log the checksum is zero, which stands for "none". So commits pay nothing, and a
 /// checkpoint by another program, such as the `sqlite3` shell, leaves no wrong checksums behind.
@@ -10,7 +10,7 @@ enum CheckedFile {
     private typealias File = UnsafeMutablePointer<sqlite3_file>
 
     /// What SQLite leaves unused at the end of each page. Not 8, which one flipped bit in the header would turn into 0.
-    private static let reservedBytes: CInt = 12
+    static let reservedBytes: CInt = 12
     private static let checksumOffset = PageChecksum.pageBytes - 8
 
     /// Call it before the connection reads its first page.
@@ -37,7 +37,11 @@ enum CheckedFile {
         } else {
             methods.pointee.xRead = { CheckedFile.read($0, $1, $2, at: $3, verifies: false) }
         }
-        methods.pointee.xWrite = { CheckedFile.write($0, $1, $2, at: $3) }
+        if reserved == reservedBytes {
+            methods.pointee.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: true) }
+        } else {
+            methods.pointee.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: false) }
+        }
         methods.pointee.xClose = { file in
             guard let methods = file?.pointee.pMethods else { return SQLITE_MISUSE }
             defer { methods.deallocate() }
@@ -45,6 +49,9 @@ enum CheckedFile {
         }
         file.pointee.pMethods = UnsafePointer(methods)
     }
+
+    /// Call it after a complete checkpoint. Cached pages still have their gaps, and would be logged with them again.
+    static func forgetPages(_ db: Database) { sqlite3_db_release_memory(db.sqliteConnection) }
 
     private static func read(
         _ file: File?, _ bytes: UnsafeMutableRawPointer?, _ count: CInt, at offset: Int64, verifies: Bool
@@ -58,12 +65,20 @@ enum CheckedFile {
         return stored == PageChecksum(of: bytes, at: offset).value ? SQLITE_OK : SQLITE_CORRUPT
     }
 
-    private static func write(_ file: File?, _ bytes: UnsafeRawPointer?, _ count: CInt, at offset: Int64) -> CInt {
+    private static func write(
+        _ file: File?, _ bytes: UnsafeRawPointer?, _ count: CInt, at offset: Int64, clearsGap: Bool
+    ) -> CInt {
         guard let methods = file?.pointee.pMethods, let bytes else { return SQLITE_MISUSE }
         guard count == PageChecksum.pageBytes else { return methods[1].xWrite(file, bytes, count, offset) }
         let page = UnsafeMutableRawPointer.allocate(byteCount: PageChecksum.pageBytes, alignment: 8)
         defer { page.deallocate() }
         page.copyMemory(from: bytes, byteCount: PageChecksum.pageBytes)
+        if clearsGap {
+            PageGap.clear(in: page, at: offset) {
+                var size: sqlite3_int64 = 0
+                return methods[1].xFileSize(file, &size) == SQLITE_OK ? size : nil
+            }
+        }
         store(0, in: page)
         store(PageChecksum(of: page, at: offset).value, in: page)
         return methods[1].xWrite(file, page, count, offset)

@@ -109,6 +109,9 @@ package protocol NodeStore: ChatStore, KnownMessages {
     func saveFacts(_ facts: NodeFacts) throws(StoreError)
     /// Gives some unused space back to the file system. Returns whether there is more to do.
     func tidy() throws(StoreError) -> Bool
+    /// Takes a step towards files that hold nothing of what was deleted or replaced before the first step. Returns
+    /// whether there is more to do.
+    func wipe() throws(StoreError) -> Bool
 
     // Readers.
     func loadFacts() throws(StoreError) -> NodeFacts?
@@ -123,8 +126,10 @@ package protocol NodeStore: ChatStore, KnownMessages {
     func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter
     /// A partition with accounts whose names are filed by the rules of an older version.
     func partitionWithStaleNames() throws(StoreError) -> PartitionID?
-    /// Frees what deleted messages take in the index, writing about `maxBytes`. Returns whether there is more to do.
-    func tidyIndex(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Bool
+    /// Updates the search index for about `maxBytes` of text. Returns the bytes, or 0 if it was up to date.
+    func indexMessages(maxBytes: Int) throws(StoreError) -> Int
+    /// Takes removed words out of the index's files, and gives some space back. Returns whether there is more to do.
+    func tidyIndex() throws(StoreError) -> Bool
 
     /// Checks the rows that follow `place`, about `limit` of them and `maxBytes` of bodies.
     func scrub(_ place: ScrubPlace, limit: Int, maxBytes: Int) throws(StoreError) -> ScrubStep

@@ -24,6 +24,14 @@ private struct Gathered {
 }
 
 extension PartitionWrite {
+    /// Whether conversations come or go without rows in `changes`.
+    fileprivate var replacesTables: Bool {
+        switch install {
+        case .begin, .finish: true
+        case .piece, nil: clearsState
+        }
+    }
+
     /// Whether it writes anything but the log.
     fileprivate var hasState: Bool {
         hardState != nil || clearsState || !changes.isEmpty || appliedIndex != nil || lastStamp != nil
@@ -43,6 +51,7 @@ extension SQLiteStore {
         // A reader may have cached a key with a stale fingerprint in the meantime.
         defer { if !cleared.isEmpty { keys.removeAll() } }
         var (rewritten, vacuumed) = (0, 0)
+        var changed: [Int64] = []
         try writeTransaction { db, log in
             if let facts { try Self.write(facts, db) }
             var order: [PartitionID] = []
@@ -70,9 +79,14 @@ extension SQLiteStore {
             }
             rewritten = Int(log.lastSlot - appended)
             if rows.hasRemoved { vacuumed = try db.giveBack(pages: StateRowWriter.pagesACommit) }
+            changed = rows.changed
             return rows.fresh
         }
         count(rewritten: rewritten, givenBack: vacuumed)
+        searchIndex.backlog.withLock { backlog in
+            backlog.add(changed)
+            if writes.contains(where: \.replacesTables) { backlog.addAll() }
+        }
         for partition in cleared { distrusted.trust(partition) }
     }
 

@@ -1,9 +1,9 @@
 import GRDB
 package import RoostChat
-package import RoostCore
+internal import RoostCore
 import Synchronization
 
-/// Returns the space of removed rows to the file system.
+/// Takes removed rows out of the files, and returns their space to the file system.
 extension SQLiteStore {
     /// Fewer rewritten rows or free pages than this are not worth a sync.
     static let worthTidying = 64
@@ -23,22 +23,29 @@ extension SQLiteStore {
         }
         guard untidy.load(ordering: .relaxed) >= Self.worthTidying else { return false }
         // `roost.db` shrinks only at a checkpoint, and an idle node has no other reason for one.
+        let isDone = try checkpointing { try writeAheadLog.shrink($0) }
+        if isDone { untidy.store(0, ordering: .relaxed) }
+        return !isDone
+    }
+
+    package func wipe() throws(StoreError) -> Bool {
+        guard let writeAheadLog else { return false }
+        if writeAheadLog.needsRestart {
+            let isMoved = try checkpointing { try writeAheadLog.prepareRestart($0) }
+            guard isMoved else { return true }
+            // SQLite restarts the log with the next commit, and an idle node has none.
+            try writeTransaction { _, _ in [] }
+        }
+        return try checkpointing { try writeAheadLog.wipe($0) }
+    }
+
+    private func checkpointing(_ body: (Database) throws -> Bool) throws(StoreError) -> Bool {
         if let error = poison.withLock({ $0 }) { throw error }
         do throws(StoreError) {
-            let isDone = try mappingErrors(directory: directory, writer) {
-                try writer.inDatabase { try writeAheadLog.shrink($0) }
-            }
-            if isDone { untidy.store(0, ordering: .relaxed) }
-            return !isDone
+            return try mappingErrors(directory: directory, writer) { try writer.inDatabase(body) }
         } catch {
             if !error.isFull { poison.withLock { $0 = $0 ?? error } }
             throw error
-        }
-    }
-
-    package func tidyIndex(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Bool {
-        try searchIndex.updating.withLock { _ throws(StoreError) in
-            try searchIndex.tidy(partition, pages: max(1, maxBytes / PageChecksum.pageBytes))
         }
     }
 

@@ -69,27 +69,32 @@ enum SearchWords {
         }
     }
 
-    /// The tokens, each after a space and `prefix`. A token may occur more than once.
-    static func joined(_ text: String, prefix: String) -> String {
+    /// The tokens, each after a space. A token may occur more than once.
+    static func joined(_ text: String) -> String {
         var text = text
-        let ascii = text.withUTF8 { $0.reduce(0, |) < 0x80 ? joined(ascii: $0, Array(" \(prefix)".utf8)) : nil }
-        return ascii ?? tokens(of: of(text)).map { " " + prefix + $0 }.joined()
+        let ascii = text.withUTF8 { $0.reduce(0, |) < 0x80 ? joined(ascii: $0) : nil }
+        return ascii ?? tokens(of: of(text)).map { " " + $0 }.joined()
     }
 
     /// The same as for any other text, without a value for each word.
-    private static func joined(ascii text: UnsafeBufferPointer<UInt8>, _ prefix: [UInt8]) -> String {
-        var words: [UInt8] = []
-        words.reserveCapacity(2 * text.count)
-        var length = 0
-        for byte in text {
-            guard let letter = folded(ascii: byte) else {
-                length = 0
-                continue
+    private static func joined(ascii text: UnsafeBufferPointer<UInt8>) -> String {
+        // Each space but the first stands for a gap.
+        String(unsafeUninitializedCapacity: text.count + 1) { words in
+            var (count, length) = (0, 0)
+            func append(_ byte: UInt8) {
+                words[count] = byte
+                count += 1
             }
-            if length == 0 { words += prefix }
-            if length < maxToken { words.append(letter) }
-            length += 1
+            for byte in text {
+                guard let letter = folded(ascii: byte) else {
+                    length = 0
+                    continue
+                }
+                if length == 0 { append(UInt8(ascii: " ")) }
+                if length < maxToken { append(letter) }
+                length += 1
+            }
+            return count
         }
-        return String(decoding: words, as: UTF8.self)
     }
 }

@@ -10,6 +10,9 @@ struct StateRowWriter {
     /// Keys created or read in this transaction. They enter the shared cache only after the commit.
     private(set) var fresh: [(ConversationKey, ConversationKeys.Known)] = []
 
+    /// The keys of the conversations that have new events or a new floor.
+    private(set) var changed: [Int64] = []
+
     /// Something was removed: there may be pages to give back.
     var hasRemoved = false
 
@@ -118,6 +121,7 @@ struct StateRowWriter {
     /// Nothing to do for a row that differs from the one written only in its last seq and time.
     private mutating func write(_ row: ConversationRow, _ partition: PartitionID) throws {
         var known = try known(row.id, partition)
+        changed.append(known.key)
         let fingerprint = Self.fingerprint(row)
         added.lastSentAt = max(added.lastSentAt, row.lastSentAt)
         guard known.fingerprint != fingerprint else { return }

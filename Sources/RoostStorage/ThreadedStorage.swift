@@ -26,10 +26,12 @@ package final class ThreadedStorage: Storage {
         package var idleMicroseconds = 50_000
         /// The wait if every write is `.whenever`.
         package var waitMilliseconds = 5_000
-        /// While the disk is full a batch is tried again this often. Also the pause between steps of tidying.
+        /// While the disk is full a batch is tried again this often. Also the pause between steps of tidying and wiping.
         package var retryMilliseconds = 250
         /// After so long without a write, the store is tidied.
         package var quietMilliseconds = 5_000
+        /// So long after a write, the store is wiped, however busy it is.
+        package var wipeMilliseconds = 8_000
         package init() {}
     }
 
@@ -165,13 +167,23 @@ extension ThreadedStorage {
     private func runWriter() {
         func after(_ milliseconds: Int) -> UInt64 { Monotonic.now() + UInt64(milliseconds) * 1_000_000 }
         var tidyAt: UInt64? = after(options.quietMilliseconds)
-        while let batch = nextBatch(until: tidyAt) {
-            if batch.isEmpty {
-                // If it has failed for good, the next commit says so.
-                tidyAt = (try? store.tidy()) == true ? after(options.retryMilliseconds) : nil
-            } else {
+        // When the next wipe begins, and when the one that is under way takes its next step.
+        var (wipeAt, stepAt): (UInt64?, UInt64?) = (nil, nil)
+        while let batch = nextBatch(until: (stepAt ?? wipeAt).map { min($0, tidyAt ?? .max) } ?? tidyAt) {
+            if !batch.isEmpty {
                 write(batch)
                 tidyAt = after(options.quietMilliseconds)
+                wipeAt = wipeAt ?? after(options.wipeMilliseconds)
+            } else if tidyAt ?? .max <= Monotonic.now() {
+                // If it has failed for good, the next commit says so.
+                tidyAt = (try? store.tidy()) == true ? after(options.retryMilliseconds) : nil
+            }
+            guard stepAt ?? wipeAt ?? .max <= Monotonic.now() else { continue }
+            if stepAt == nil { wipeAt = nil }
+            do throws(StoreError) {
+                stepAt = try store.wipe() ? after(options.retryMilliseconds) : nil
+            } catch {
+                (stepAt, wipeAt) = (nil, after(options.wipeMilliseconds))
             }
         }
         threadEnded()

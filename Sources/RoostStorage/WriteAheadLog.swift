@@ -14,16 +14,22 @@ final class WriteAheadLog: Sendable {
     private static let room: sqlite3_int64 = 1 << 20
     /// The padding after the file is extended.
     private static let step: sqlite3_int64 = 4 << 20
-    private static let headerBytes = 32
-    private static let frameBytes = 24 + 4_096
+    static let headerBytes = 32
+    static let frameBytes = 24 + 4_096
 
     /// How many frames may be written before the file's size is checked again.
     private static let checkedFrames = 256
+
+    /// How long a wipe waits for readers, while commits wait for it.
+    private static let restartMilliseconds: CInt = 10
 
     private let checkpointPages: Int
     /// Lengths of the log, in frames, that are known to leave enough padding. Asking for the size after each commit is
     /// costly: Linux then gives the next write a new timestamp, and the sync may have to write the inode too.
     private let padded = Mutex(0..<0)
+
+    /// Nil unless a wipe is under way.
+    private let wiping = Mutex<StaleFrames?>(nil)
 
     init(checkpointPages: Int) { self.checkpointPages = checkpointPages }
 
@@ -51,12 +57,7 @@ final class WriteAheadLog: Sendable {
         let code = Self.checkpoint(connection, &frames, &moved)
         guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
         guard frames >= 0, moved == frames else { return false }
-        var file: UnsafeMutablePointer<sqlite3_file>?
-        var size: sqlite3_int64 = 0
-        sqlite3_file_control(connection, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file)
-        guard file?.pointee.pMethods?.pointee.xFileSize(file, &size) == SQLITE_OK, size > Self.step + Self.room else {
-            return true
-        }
+        guard let size = try? LogFile(connection).size(), size > Self.step + Self.room else { return true }
 
         let patience = CInt(clamping: try db.pragma("busy_timeout"))
         sqlite3_busy_timeout(connection, 0)
@@ -65,6 +66,38 @@ final class WriteAheadLog: Sendable {
         padded.withLock { $0 = 0..<0 }
         guard makeRoom(connection, after: 0) else { throw DatabaseError(resultCode: .SQLITE_IOERR_FSYNC) }
         return isCut
+    }
+
+    /// Whether the next step of a wipe is `prepareRestart`.
+    var needsRestart: Bool { wiping.withLock { $0 == nil } }
+
+    /// Begins a wipe: moves the whole log into the database, so that the next commit writes it from the start.
+    /// - Returns: false if a reader still needs the log.
+    func prepareRestart(_ db: Database) throws -> Bool {
+        let connection = db.sqliteConnection
+        let patience = CInt(clamping: try db.pragma("busy_timeout"))
+        sqlite3_busy_timeout(connection, Self.restartMilliseconds)
+        defer { sqlite3_busy_timeout(connection, patience) }
+        var (frames, moved): (CInt, CInt) = (-1, -1)
+        let code = Self.checkpoint(connection, mode: SQLITE_CHECKPOINT_RESTART, &frames, &moved)
+        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
+        guard frames >= 0, moved == frames else { return false }
+        CheckedFile.forgetPages(db)
+        let stale = try StaleFrames(before: LogFile(connection))
+        wiping.withLock { $0 = stale }
+        return true
+    }
+
+    /// Overwrites some of the frames that were written before the restart. Returns whether there is more to do.
+    func wipe(_ db: Database) throws -> Bool {
+        try wiping.withLock { wiping in
+            // If the log has not restarted, the wipe begins again.
+            guard var stale = wiping.take(), try stale.areLeftBehind(in: LogFile(db.sqliteConnection)) else {
+                return true
+            }
+            if try stale.overwriteSome(in: LogFile(db.sqliteConnection)) { wiping = stale }
+            return wiping != nil
+        }
     }
 
     /// Reported as a failed sync, so that a commit that already happened is not retried.
@@ -106,16 +139,17 @@ final class WriteAheadLog: Sendable {
     /// Moves pages from the log to the database. Without space the log grows, until it has none either and commits throw
     /// `.full`.
     private static func checkpoint(
-        _ connection: OpaquePointer?, _ frames: UnsafeMutablePointer<CInt>? = nil,
+        _ connection: OpaquePointer?, mode: CInt = SQLITE_CHECKPOINT_PASSIVE,
+        _ frames: UnsafeMutablePointer<CInt>? = nil,
         _ moved: UnsafeMutablePointer<CInt>? = nil
     ) -> CInt {
         let code = ResultCode(
-            rawValue: sqlite3_wal_checkpoint_v2(connection, "main", SQLITE_CHECKPOINT_PASSIVE, frames, moved))
+            rawValue: sqlite3_wal_checkpoint_v2(connection, "main", mode, frames, moved))
         switch code.primaryResultCode {
         // The next commit may write over what was moved.
-        case .SQLITE_OK: return isProven(connection) ? SQLITE_OK : unknown
-        // BUSY and LOCKED: another connection is checkpointing, or still reads these pages.
-        case .SQLITE_BUSY, .SQLITE_LOCKED, .SQLITE_FULL, .SQLITE_READONLY: return SQLITE_OK
+        // BUSY: another connection is checkpointing, or still reads these pages. Some may have been moved.
+        case .SQLITE_OK, .SQLITE_BUSY: return isProven(connection) ? SQLITE_OK : unknown
+        case .SQLITE_LOCKED, .SQLITE_FULL, .SQLITE_READONLY: return SQLITE_OK
         case .SQLITE_IOERR where StoreError.isOfRead(code): return code.rawValue
         case .SQLITE_IOERR
         where !StoreError.isOfSync(code) && StoreError.isSpace(sqlite3_system_errno(connection)):

@@ -17,6 +17,20 @@ final class TemporaryDirectory {
     deinit { try? FileManager.default.removeItem(atPath: path) }
 
     func path(_ name: String) -> String { path + "/" + name }
+
+    /// The numbers that stand, with five digits, after `mark` anywhere in its files.
+    func numbers(after mark: String) throws -> Set<Int> {
+        let mark = Data(mark.utf8)
+        var numbers: Set<Int> = []
+        for name in try FileManager.default.contentsOfDirectory(atPath: path) {
+            var bytes = try Data(contentsOf: URL(fileURLWithPath: path(name)))
+            while let found = bytes.range(of: mark) {
+                bytes = bytes[found.upperBound...]
+                if let number = Int(String(decoding: bytes.prefix(5), as: UTF8.self)) { numbers.insert(number) }
+            }
+        }
+        return numbers
+    }
 }
 
 /// Where a write-ahead log ends, in its file that goes on: after the last frame with the salt of the header.

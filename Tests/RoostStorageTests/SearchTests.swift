@@ -58,7 +58,7 @@ struct SearchTests {
             try send(content, MessageChange(target: target, author: user(1), kind: kind))
         }
 
-        func index() throws { while try store.indexMessages(of: 1, maxBytes: 200) > 0 {} }
+        func index(by bytes: Int = 200) throws { while try store.indexMessages(maxBytes: bytes) > 0 {} }
 
         func page(
             _ text: String, after seq: UInt64 = 0, before: Int64 = .max, at time: Int64 = 0, limit: Int = 10
@@ -76,8 +76,8 @@ struct SearchTests {
         /// Whether the index itself has a message with such a word.
         func isIndexed(_ word: String) throws -> Bool {
             let all = [SeqRange(after: 0, through: nil)]
-            return try (1...2).contains {
-                try !store.searchIndex.seqs([word], in: $0, 1, all, through: .max, limit: 1).isEmpty
+            return try (1...2).contains { key in
+                try !store.searchIndex.read(key) { try $0.seqs([word], in: all, through: .max, limit: 1) }.isEmpty
             }
         }
     }
@@ -107,7 +107,7 @@ struct SearchTests {
         let everyCharacter = (UInt8(0)..<128).map { "w\($0)\(Unicode.Scalar($0))X" }.joined(separator: " ")
         for text in ["", everyCharacter, String(repeating: "Long", count: 30)] {
             let tokens = SearchWords.tokens(of: SearchWords.of(text))
-            #expect(SearchWords.joined(text, prefix: "-") == tokens.map { " -" + $0 }.joined())
+            #expect(SearchWords.joined(text) == tokens.map { " " + $0 }.joined())
         }
     }
 
@@ -164,25 +164,68 @@ struct SearchTests {
         #expect(try replica.found("отчет 2024.pdf") == [#""""#] && replica.found("see plan") == [#""see this""#])
     }
 
-    @Test("An index with other rules serves until it is renewed, and new messages do not wait for that")
+    @Test("The index of version 1.0 is replaced, with the deleted words that it holds")
     func renewal() throws {
         let directory = try TemporaryDirectory()
+        try DatabaseQueue(path: directory.path("search.db")).inDatabase {
+            try $0.execute(
+                sql: """
+                    CREATE TABLE places (partition INTEGER PRIMARY KEY, store INTEGER, idx INTEGER);
+                    CREATE TABLE words_1_content (id INTEGER PRIMARY KEY, c0);
+                    INSERT INTO words_1_content VALUES (1, '1·łodz 1·gone00001');
+                    """)
+        }
         var replica = try Replica(SQLiteStore(directory: directory.path))
         defer { try? replica.store.close() }
         for _ in 0..<20 { try replica.send(#""old Łódź""#) }
         try replica.index()
-        replica.store.searchIndex.close()
-        let file = try DatabaseQueue(path: directory.path("search.db"))
-        try file.writeWithoutTransaction {
-            try $0.execute(sql: "UPDATE words_1 SET words = '1·old 1·łodz'; DROP TABLE stale; PRAGMA user_version = 0")
-        }
-        try file.close()
-        try replica.send(#""new""#)
-        _ = try replica.store.indexMessages(of: 1, maxBytes: 200)
-        #expect(try replica.found("new").count == 1 && replica.page("old", limit: 50).messages.count == 20)
-        #expect(try replica.page("lodz", limit: 50).messages.count < 20)
-        try replica.index()
         #expect(try replica.page("lodz", limit: 50).messages.count == 20 && !replica.isIndexed("łodz"))
+        #expect(try directory.numbers(after: "gone").isEmpty)
+    }
+
+    @Test("A search indexes its own conversations first, however much else waits")
+    func ownFirst() throws {
+        var replica = try Replica(SQLiteStore(inMemory: .init()))
+        for _ in 0..<20 { try replica.send(#""other""#) }
+        try replica.send(#""mine""#, in: conversation(2))
+        let places = [(conversation(2), [SeqRange(after: 0, through: nil)])]
+        let query = SearchQuery(partition: 1, text: "mine", user: user(2), at: 0, places: places, limit: 1)
+        try replica.store.indexMessages(for: query, maxBytes: 200)
+        #expect(try replica.isIndexed("mine") && !replica.isIndexed("other"))
+    }
+
+    @Test("Words that were edited, deleted or removed are in no file", arguments: ["mark", "слово"])
+    func erasing(mark: String) throws {
+        let directory = try TemporaryDirectory()
+        var replica = try Replica(SQLiteStore(directory: directory.path))
+        defer { try? replica.store.close() }
+        let filler = (0..<40).map { "filler\($0)" }.joined(separator: " ")
+        // Most are filed, and the last are loose.
+        for seq in 1...110 { try replica.send("\"\(mark)\(10_000 + seq) \(filler)\"") }
+        try replica.index()
+        for seq: UInt64 in [50, 109] { try replica.change(seq, .delete) }
+        for seq: UInt64 in [51, 110] { try replica.change(seq, .edit, "\"\(mark)\(20_000 + seq)\"") }
+        try replica.apply(Command(RaiseFloorsCommand([FloorRaise(conversation: replica.group, seq: 45)])))
+        try replica.index(by: 4_000)
+        while try replica.store.tidyIndex() || replica.store.wipe() {}
+        let kept = (46...108).filter { $0 != 50 && $0 != 51 }.map { 10_000 + $0 } + [20_051, 20_110]
+        #expect(try directory.numbers(after: mark) == Set(kept))
+        #expect(try replica.page(mark, limit: 100).messages.count == kept.count)
+    }
+
+    @Test("The index of a replica that has moved away is emptied, and filled if it comes back")
+    func moving() throws {
+        let store = try SQLiteStore(inMemory: .init())
+        var replica = try Replica(store)
+        for word in ["apple", "banana"] { try replica.send("\"\(word)\"") }
+        try replica.index()
+        try store.commit([PartitionWrite(partition: 1, clearsState: true, truncateFrom: 1)])
+        try replica.index()
+        #expect(try !replica.isIndexed("apple") && !replica.isIndexed("banana"))
+        replica = try Replica(store)
+        try replica.send("\"apple\"")
+        try replica.index()
+        #expect(try replica.found("apple").count == 1)
     }
 
     @Test("What has disappeared is not found")
@@ -228,12 +271,11 @@ struct SearchTests {
         #expect(found == (0..<20).reversed().map { "\"word \($0)\"" })
     }
 
-    @Test("The index goes on after a restart, and begins anew where it is lost or of another database")
+    @Test("The index goes on after a restart, and begins anew where it is lost or of another history")
     func restarts() throws {
         let directory = try TemporaryDirectory()
         do {
             var replica = try Replica(SQLiteStore(directory: directory.path))
-            try replica.store.saveFacts(NodeFacts(store: StoreID(1), epoch: 1))
             try replica.send("\"one\"")
             try replica.index()
             try replica.send("\"two\"")
@@ -247,13 +289,17 @@ struct SearchTests {
             ).messages.isEmpty
         }
         #expect(try isFound("one") && !isFound("two"))
-        let rest = try store.indexMessages(of: 1, maxBytes: .max)
-        #expect(try rest > 0 && store.indexMessages(of: 1, maxBytes: .max) == 0 && isFound("two"))
+        let rest = try store.indexMessages(maxBytes: .max)
+        #expect(try rest > 0 && store.indexMessages(maxBytes: .max) == 0 && isFound("two"))
         store.dropSearchIndex()
         #expect(try !isFound("one"))
-        #expect(try store.indexMessages(of: 1, maxBytes: .max) > rest && isFound("one"))
-        try store.saveFacts(NodeFacts(store: StoreID(2), epoch: 2))
-        #expect(try store.indexMessages(of: 1, maxBytes: .max) > rest && isFound("two"))
+        #expect(try store.indexMessages(maxBytes: .max) > rest && isFound("one"))
+        try store.commit([PartitionWrite(partition: 1, clearsState: true, truncateFrom: 1)])
+        var other = try Replica(store)
+        try other.send("\"later\"", in: conversation(2))
+        for word in ["three", "four", "five"] { try other.send("\"\(word)\"") }
+        try other.index()
+        #expect(try isFound("three") && !other.isIndexed("one"))
         try store.close()
     }
 }

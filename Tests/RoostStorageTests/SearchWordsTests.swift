@@ -33,7 +33,7 @@ import Testing
 
     /// What the index answers.
     private func isCandidate(_ text: String, for pattern: SearchPattern) -> Bool {
-        let tokens = SearchWords.joined(text, prefix: "").utf8.split(separator: UInt8(ascii: " "))
+        let tokens = SearchWords.joined(text).utf8.split(separator: UInt8(ascii: " "))
         return pattern.beginnings.allSatisfy { beginning in tokens.contains { $0.starts(with: beginning.utf8) } }
     }
 

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import NIOCore
 import RoostChat
 import RoostCore
 import RoostModel
@@ -92,29 +93,24 @@ import Testing
         #expect(store.bytesGivenBack > 1 << 20)
     }
 
-    @Test(arguments: [false, true]) func theSearchIndexShrinks(isOfVersion1: Bool) throws {
-        if isOfVersion1 {
-            try DatabaseQueue(path: directory.path("search.db")).inDatabase {
-                try $0.execute(sql: "CREATE TABLE places (partition INTEGER PRIMARY KEY, store INTEGER, idx INTEGER)")
-            }
-        }
+    @Test func theSearchIndexShrinks() throws {
         let index = SearchIndex(directory: directory.path)
-        func write(_ changes: [SearchIndex.Change]) throws { try index.write(changes, 1, .new, through: 1, of: 1) }
-        try write(
-            (1...Self.count).map { seq in
-                var change = SearchIndex.change(seq...seq, in: 1)
-                change.words = (0..<60).map { "1·w\(seq)x\($0)" }.joined(separator: " ")
-                return change
-            })
+        func write(_ seqs: ClosedRange<UInt64>, words: Int) throws {
+            var update = ConversationIndex.Update(key: 1, place: try index.read(1) { try $0.place() })
+            update.place.seq = Self.count
+            update.texts = seqs.map { seq in (seq, ByteBuffer(string: (0..<words).map { " w\(seq)x\($0)" }.joined())) }
+            try index.write([update])
+        }
+        try write(1...Self.count, words: 60)
         index.close()
         let before = try size("search.db")
 
-        try write([SearchIndex.change(0...10, in: 1)])
-        #expect(try !index.tidy(1, pages: 32), "a few deletions are not worth a merge")
-        try write([SearchIndex.change(0...Self.count - 1, in: 1)])
-        while try index.tidy(1, pages: 32) {}
+        try write(1...10, words: 0)
+        #expect(try !index.tidy(), "a few deletions are not worth moving pages")
+        try write(1...Self.count - 1, words: 0)
+        while try index.tidy() {}
         #expect(try size("search.db") + size("search.db-wal") < before / 5)
         let all = [SeqRange(after: 0, through: nil)]
-        #expect(try index.seqs(["w"], in: 1, 1, all, through: .max, limit: 10) == [Self.count])
+        #expect(try index.read(1) { try $0.seqs(["w"], in: all, through: .max, limit: 10) } == [Self.count])
     }
 }

@@ -86,9 +86,11 @@ private final class GatedStore: NodeStore {
     var bytesGivenBack: UInt64 { 0 }
     func partitionWithStaleNames() throws(StoreError) -> PartitionID? { nil }
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage { SearchPage() }
-    func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int { 0 }
+    func indexMessages(maxBytes: Int) throws(StoreError) -> Int { 0 }
+    func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError) {}
+    func wipe() throws(StoreError) -> Bool { false }
     func tidy() throws(StoreError) -> Bool { false }
-    func tidyIndex(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Bool { false }
+    func tidyIndex() throws(StoreError) -> Bool { false }
 }
 
 /// A thread that runs what is posted, as an event loop does.

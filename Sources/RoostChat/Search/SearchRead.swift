@@ -40,7 +40,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
             limit: min(Int(limit), Self.maxFound))
         return .lookUp(for: user, .messages(in: conversations)) { store in
             // On a full disk, search what is indexed already.
-            _ = try? store.indexMessages(of: query.partition, maxBytes: Self.indexedFirst)
+            try? store.indexMessages(for: query, maxBytes: Self.indexedFirst)
             return try store.search(query)
         } then: { page, replica in
             .answer(
@@ -49,7 +49,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     private static let maxFound = 100
-    /// Bytes of the log that a search indexes first, so that it finds the newest messages.
+    /// Bytes of text that a search indexes first, so that it finds the newest messages.
     private static let indexedFirst = 128 << 10
 }
 

@@ -46,8 +46,8 @@ package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
     func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID]
     /// Messages with certain words, as far as they are indexed.
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage
-    /// Indexes about `maxBytes` of one partition's new entries. Returns the bytes read, or 0 if up to date.
-    func indexMessages(of partition: PartitionID, maxBytes: Int) throws(StoreError) -> Int
+    /// Updates the index for up to about `maxBytes` of text in the query's conversations.
+    func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError)
     /// By id.
     func accounts(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [AccountRecord]
     /// By user and device.

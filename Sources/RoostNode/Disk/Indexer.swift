@@ -4,31 +4,27 @@ import RoostStorage
 
 /// Keeps the indexes of messages and names up to date, in the background.
 final class Indexer: NodePart {
-    /// Bytes of log entries indexed per second, and per step.
-    private static let indexedBytes = 512 << 10
-    private static let indexedAtOnce = 128 << 10
-    /// Seconds between two updates of a partition's index. An update costs about the same for 1 message as for 50.
-    private static let indexPeriod = 16
+    /// Bytes of text in one step. Other reads take their turn between two steps.
+    private static let indexedAtOnce = 64 << 10
+    /// Seconds between two updates of the index. An update costs about the same for 1 message as for 50.
+    private static let indexPeriod: UInt64 = 4
 
     let life: NodeLife
     private let writer: Writer
     private var isIndexing = false
-    /// Partitions whose search index is due for an update.
-    private var unindexed = UniqueQueue<PartitionID>()
+    /// Words that were removed are to leave the files, once in each period.
+    private var mustTidy = false
     /// Names may still be filed by the rules of an older version, and no step that renews them is under way.
     private var mayRenewNames = true
 
     init(_ life: NodeLife, _ writer: Writer) { (self.life, self.writer) = (life, writer) }
     static func of(_ node: isolated Node) -> Indexer { node.indexer }
 
-    /// Called once a second. Indexing yields to all other work of the storage.
+    /// Called once a second.
     func step(second: UInt64) {
-        guard configuration.searches else { return }
-        let first = Int(second % UInt64(Self.indexPeriod))
-        for number in stride(from: first, to: context.partitionCount, by: Self.indexPeriod) {
-            unindexed.append(PartitionID(UInt16(number)))
-        }
-        if !isIndexing { index(Self.indexedBytes) }
+        guard configuration.searches, second % Self.indexPeriod == 0 else { return }
+        mustTidy = true
+        if !isIndexing { index() }
     }
 
     /// Called every tick. Files a few accounts anew by their names, until an upgrade has left none.
@@ -45,18 +41,20 @@ final class Indexer: NodePart {
         }
     }
 
-    private func index(_ room: Int) {
-        guard room > 0, writer.hasTimeToSpare, let partition = unindexed.popFirst() else { return }
+    /// Goes on until the index has caught up, on one reader thread at a time.
+    private func index() {
+        guard !writer.isFull else { return }
+        let tidies = exchange(&mustTidy, with: false)
         isIndexing = true
-        readStorage(doing: "indexing messages for searches") { store throws(StoreError) -> Int in
-            let bytes = try store.indexMessages(of: partition, maxBytes: Self.indexedAtOnce)
-            guard bytes <= Self.indexedAtOnce / 2 else { return bytes }
-            return try store.tidyIndex(of: partition, maxBytes: Self.indexedAtOnce) ? Self.indexedAtOnce : bytes
-        } then: { indexer, bytes in
+        readStorage(doing: "indexing messages for searches") {
+            store throws(StoreError) -> (isBehind: Bool, isUntidy: Bool) in
+            let isBehind = try store.indexMessages(maxBytes: Self.indexedAtOnce) >= Self.indexedAtOnce
+            guard tidies else { return (isBehind: isBehind, isUntidy: false) }
+            return (isBehind: isBehind, isUntidy: try store.tidyIndex())
+        } then: { indexer, left in
             indexer.isIndexing = false
-            // A step that large may have left more.
-            if bytes > Self.indexedAtOnce / 2 { indexer.unindexed.append(partition) }
-            indexer.index(room - bytes)
+            if left.isUntidy { indexer.mustTidy = true }
+            if left.isBehind || left.isUntidy { indexer.index() }
         } failed: { indexer, _ in
             indexer.isIndexing = false
         }

@@ -1,0 +1,185 @@
+import GRDB
+import NIOCore
+package import RoostChat
+internal import RoostCore
+internal import RoostModel
+import Synchronization
+
+/// Brings the search index up to date with the tables. Work is measured in bytes of text.
+extension SQLiteStore {
+    package func indexMessages(maxBytes: Int) throws(StoreError) -> Int {
+        try searchIndex.updating.withLock { _ throws(StoreError) in
+            if searchIndex.backlog.withLock({ $0.awaitsSweep }) { try beginSweep() }
+            return try index(maxBytes: maxBytes) { _ in searchIndex.backlog.withLock { $0.next() } }
+        }
+    }
+
+    package func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError) {
+        var conversations = query.places.map { ConversationKey(partition: query.partition, id: $0.conversation) }[...]
+        try searchIndex.updating.withLock { _ throws(StoreError) in
+            _ = try index(maxBytes: maxBytes) { db in
+                while let conversation = conversations.popFirst() {
+                    guard let key = try keys.key(conversation, db) else { continue }
+                    if searchIndex.backlog.withLock({ $0.mayHold(key) }) { return key }
+                }
+                return nil
+            }
+        }
+    }
+
+    package func tidyIndex() throws(StoreError) -> Bool {
+        try searchIndex.updating.withLock { _ throws(StoreError) in try searchIndex.tidy() }
+    }
+
+    package func dropSearchIndex() { searchIndex.drop() }
+
+    private func beginSweep() throws(StoreError) {
+        searchIndex.backlog.withLock { $0.beginSweep() }
+        do throws(StoreError) {
+            let stored = try read { try $0.firstInteger("SELECT max(key) FROM conversation_keys") ?? 0 }
+            let last = max(stored, try searchIndex.lastKey())
+            searchIndex.backlog.withLock { $0.sweep(through: last) }
+        } catch {
+            searchIndex.backlog.withLock { $0.addAll() }
+            throw error
+        }
+    }
+
+    private func index(maxBytes: Int, next: (Database) throws -> Int64?) throws(StoreError) -> Int {
+        var step = IndexingStep(index: searchIndex, maxBytes: maxBytes)
+        var visited: Set<Int64> = []
+        var unfinished: [Int64] = []
+        defer { searchIndex.backlog.withLock { $0.add(unfinished) } }
+        do throws(StoreError) {
+            try read { db in
+                while step.bytes < maxBytes, let key = try next(db) {
+                    // Its first update is not written yet.
+                    guard visited.insert(key).inserted else {
+                        unfinished.append(key)
+                        step.bytes += IndexingStep.visitBytes
+                        continue
+                    }
+                    // The transaction begins after the key has left the backlog, so a commit that it misses adds it again.
+                    if try !db.transaction({ try step.visit(key, db) }) { unfinished.append(key) }
+                }
+            }
+            try searchIndex.write(step.updates)
+        } catch {
+            unfinished = visited.sorted()
+            throw error
+        }
+        if let damage = step.damage { throw damage }
+        return step.bytes
+    }
+}
+
+/// Finds out how the index differs from the tables, a conversation at a time.
+private struct IndexingStep {
+    /// What looking at a conversation costs.
+    static let visitBytes = 256
+    private static let logColumn = CheckedTable.messages.columns.count + 1
+    private static let selectEvents = LogRow.selectMessages + " AND m.seq > ?3 ORDER BY m.seq"
+
+    let index: SearchIndex
+    let maxBytes: Int
+    var bytes = 0
+    var updates: [ConversationIndex.Update] = []
+    /// Damage is skipped: if no replica can repair it, indexing would stop for good.
+    var damage: StoreError?
+
+    /// Returns whether the conversation is up to date after this step.
+    mutating func visit(_ key: Int64, _ db: Database) throws -> Bool {
+        do {
+            return try compare(key, db)
+        } catch let error as StoreError where !error.isFull {
+            damage = error
+            return true
+        }
+    }
+
+    private mutating func compare(_ key: Int64, _ db: Database) throws -> Bool {
+        let place = try index.read(key) { try $0.place() }
+        var update = ConversationIndex.Update(key: key, place: place)
+        defer {
+            bytes += Self.visitBytes
+            if update.place != place || !update.texts.isEmpty { updates.append(update) }
+        }
+        let stored = try Self.conversation(key, db)
+        if let (partition, floor) = stored, try place.seq <= floor || Self.has(place, key, partition, db) {
+            if floor > 0 { try remove(through: floor, &update) }
+            return try add(after: max(place.seq, floor), above: floor, partition, &update, db)
+        }
+        guard place.seq > 0 else { return true }
+        // The conversation has left this node, or has another history. No event has this seq, so the removal goes on
+        // whatever the tables have next.
+        update.place.seq = ConversationIndex.maxSeq
+        try remove(through: .max, &update)
+        if update.texts.isEmpty { update.place = ConversationIndex.Place() }
+        return false
+    }
+
+    /// Nil if the tables lack the conversation, or are not whole yet.
+    private static func conversation(_ key: Int64, _ db: Database) throws -> (PartitionID, floor: UInt64)? {
+        let number = try db.firstInteger("SELECT partition FROM conversation_keys WHERE key = ?", key)
+        guard let partition = number.map({ PartitionID(UInt16(clamping: $0)) }),
+            try StateReader(db, partition).applied().index > 0
+        else { return nil }
+        return try db.row(.conversations, of: partition, key: key).map { (partition, try $0.bits(7)) }
+    }
+
+    private static func has(
+        _ place: ConversationIndex.Place, _ key: Int64, _ partition: PartitionID, _ db: Database
+    ) throws -> Bool {
+        try db.row(.messages, of: partition, key: key, place.seq)?.integer(3) == place.sentAt
+    }
+
+    private mutating func remove(through last: UInt64, _ update: inout ConversationIndex.Update) throws {
+        let room = maxBytes - bytes
+        let found = try index.read(update.key) { try $0.messages(through: last, maxBytes: room) }
+        update.texts += found.seqs.map { ($0, ByteBuffer()) }
+        bytes += found.bytes
+    }
+
+    /// Returns whether it has reached the last event.
+    private mutating func add(
+        after seq: UInt64, above floor: UInt64, _ partition: PartitionID, _ update: inout ConversationIndex.Update,
+        _ db: Database
+    ) throws -> Bool {
+        let rows = try db.rows(Self.selectEvents, LogPosition(partition, 0), update.key, seq)
+        while bytes < maxBytes {
+            guard let row = try rows.next() else { return true }
+            try row.check(.messages, of: partition)
+            let (seq, target) = (try row.bits(1), try row.bits(6))
+            (update.place.seq, update.place.sentAt) = (seq, try row.integer(3))
+            bytes += ConversationIndex.rowBytes
+            guard try target == 0 || target > floor && Self.replacesText(seq, of: target, update.key, db) else {
+                continue
+            }
+            update.texts.append((target == 0 ? seq : target, try words(row, partition)))
+        }
+        return false
+    }
+
+    /// Whether the event is the message's deletion or its latest edit.
+    private static func replacesText(_ seq: UInt64, of target: UInt64, _ key: Int64, _ db: Database) throws -> Bool {
+        let kind = try db.firstInteger(
+            "SELECT kind FROM message_changes WHERE conversation = ? AND target = ? AND seq = ?", key, target, seq)
+        return [ChangeKind.edit, .delete].contains { Int64($0.rawValue) == kind }
+    }
+
+    /// None for a deletion, and for text that is gone.
+    private mutating func words(_ row: Row, _ partition: PartitionID) throws -> ByteBuffer {
+        let position = LogPosition(partition, try row.bits(2))
+        let send: SendCommand
+        do throws(StoreError) {
+            send = try SendCommand(row, position: position, first: Self.logColumn)
+        } catch {
+            damage = error
+            return ByteBuffer()
+        }
+        guard send.removedHash == nil, send.change?.kind != .delete else { return ByteBuffer() }
+        bytes += send.content.readableBytes
+        return ByteBuffer(
+            string: SearchWords.joined(SearchPattern.texts(send.content, send.details).joined(separator: " ")))
+    }
+}

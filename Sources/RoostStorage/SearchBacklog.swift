@@ -1,0 +1,41 @@
+internal import RoostCore
+
+/// The keys of the conversations in which the search index may be behind. It is only in memory, so it begins with a
+/// *sweep* of all keys.
+struct SearchBacklog: Sendable {
+    /// More changed conversations are found by a sweep.
+    private static let capacity = 262_144
+
+    private var changed = UniqueQueue<Int64>()
+    /// What is left of the current sweep.
+    private var sweep: Range<Int64> = 0..<0
+    private var needsSweep = true
+    /// Nothing is noted before the index is first used, which is never where search is off.
+    private var hasBegun = false
+
+    var awaitsSweep: Bool { needsSweep && sweep.isEmpty }
+
+    func mayHold(_ key: Int64) -> Bool { needsSweep || sweep.contains(key) || changed.contains(key) }
+
+    mutating func add(_ keys: [Int64]) {
+        guard hasBegun else { return }
+        for key in keys {
+            if changed.count < Self.capacity { changed.append(key) } else { needsSweep = true }
+        }
+    }
+
+    mutating func addAll() { needsSweep = true }
+
+    /// Call it before looking up the highest key for `sweep(through:)`, so that no new conversation is missed.
+    mutating func beginSweep() { (needsSweep, hasBegun) = (false, true) }
+
+    mutating func sweep(through key: Int64) { sweep = 1..<max(1, key &+ 1) }
+
+    /// Changed conversations go first.
+    mutating func next() -> Int64? {
+        if let key = changed.popFirst() { return key }
+        guard let key = sweep.first else { return nil }
+        sweep = sweep.dropFirst()
+        return key
+    }
+}

@@ -1,0 +1,82 @@
+import GRDB
+import GRDBSQLite
+
+/// What a write-ahead log holds beyond its end once it has restarted: old versions of pages, with all that was deleted
+/// from them since. They are overwritten with zeros, because the file must keep its size.
+///
+/// SQLite gives the log a new *salt* at each restart, and ignores frames that have another
+/// (https://sqlite.org/fileformat2.html#wal_file_format). Only those are touched.
+struct StaleFrames: Sendable {
+    /// One MiB, which the next commit syncs.
+    private static let framesAStep = 256
+    private static let saltInHeader = 16
+    private static let saltInFrame = 8
+
+    private let salt: [UInt8]
+    /// The frames from this one on are done. Commits work towards it from the start, and save most of the work.
+    private var done = Int.max
+
+    init(before log: LogFile) throws { salt = try Self.salt(of: log) }
+
+    private static func salt(of log: LogFile) throws -> [UInt8] { try log.read(8, at: saltInHeader) }
+
+    func areLeftBehind(in log: LogFile) throws -> Bool { try Self.salt(of: log) != salt }
+
+    /// Returns whether there may be more.
+    mutating func overwriteSome(in log: LogFile) throws -> Bool {
+        let (current, size) = (try Self.salt(of: log), try log.size())
+        let (headerBytes, frameBytes) = (WriteAheadLog.headerBytes, WriteAheadLog.frameBytes)
+        let zeros = [UInt8](repeating: 0, count: frameBytes)
+        // The last frame may be cut off.
+        done = min(done, (size - headerBytes + frameBytes - 1) / frameBytes)
+        var budget = Self.framesAStep
+        while done > 0, budget > 0 {
+            done -= 1
+            let offset = headerBytes + done * frameBytes
+            let frame = try log.read(frameBytes, at: offset)
+            if frame == zeros { continue }
+            if frame[Self.saltInFrame...].starts(with: current) { return false }
+            try log.write(zeros.prefix(size - offset), at: offset)
+            budget -= 1
+        }
+        return done > 0
+    }
+}
+
+/// A connection's write-ahead log, through SQLite's own handle.
+struct LogFile {
+    private let file: UnsafeMutablePointer<sqlite3_file>
+    private let calls: sqlite3_io_methods
+
+    init(_ connection: OpaquePointer?) throws {
+        var pointer: UnsafeMutablePointer<sqlite3_file>?
+        sqlite3_file_control(connection, "main", SQLITE_FCNTL_JOURNAL_POINTER, &pointer)
+        guard let pointer, let calls = pointer.pointee.pMethods?.pointee else {
+            throw DatabaseError(resultCode: .SQLITE_IOERR_FSTAT)
+        }
+        (file, self.calls) = (pointer, calls)
+    }
+
+    func size() throws -> Int {
+        var size: sqlite3_int64 = 0
+        try Self.check(calls.xFileSize(file, &size))
+        return Int(size)
+    }
+
+    /// Gives zeros beyond the end.
+    func read(_ count: Int, at offset: Int) throws -> [UInt8] {
+        var bytes = [UInt8](repeating: 0, count: count)
+        let code = calls.xRead(file, &bytes, CInt(count), sqlite3_int64(offset))
+        if code != ResultCode.SQLITE_IOERR_SHORT_READ.rawValue { try Self.check(code) }
+        return bytes
+    }
+
+    func write(_ bytes: ArraySlice<UInt8>, at offset: Int) throws {
+        try Self.check(
+            bytes.withUnsafeBytes { calls.xWrite(file, $0.baseAddress, CInt($0.count), sqlite3_int64(offset)) })
+    }
+
+    private static func check(_ code: CInt) throws {
+        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
+    }
+}
