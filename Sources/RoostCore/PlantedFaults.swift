@@ -35,6 +35,8 @@
     package static let tombstonesForgotten = Self(bit: 30)
     /// A follower sleeps on when its link to the leader breaks.
     package static let sleepsOn = Self(bit: 26)
+    /// A follower that waits for a snapshot counts towards a commit.
+    package static let countsWithoutState = Self(bit: 25)
 
     // Membership.
     /// A node refutes its death without raising its incarnation.

@@ -35,5 +35,6 @@ extension RepairMessage: FrameBody {
 extension RaftEnvelope: FrameItem {
     static var tag: UInt8 { 0x20 }
     static var mayBeRelayed: Bool { false }
+    var since: UInt16 { message.since }
     static func frame(_ items: [Self]) -> PeerFrame { .raft(items) }
 }

@@ -48,6 +48,9 @@ extension RaftGroup {
         /// Write term and vote, delete all entries from `truncateFrom` on, write `entries`: atomically, and after all
         /// earlier ones. Then `persisted`.
         case persist(ticket: UInt64, hardState: RaftHardState?, truncateFrom: UInt64?, entries: [RaftEntry])
+        /// Like `persist`: write term and vote, delete all entries and the state, and begin the log at `base`. The group
+        /// lacks state from now on.
+        case reset(ticket: UInt64, hardState: RaftHardState?, base: RaftBase)
         /// To be sent at once: what has to wait for `persisted` is held back by the group.
         case send(RaftMessage, to: RaftPeer)
         /// An append that the majority should not need. It may wait briefly to share a packet and a sync with others.
@@ -99,5 +102,7 @@ extension RaftGroup {
         package var isVoter: Bool
         package var isReachable: Bool
         package var matchIndex: UInt64
+        /// It waits for a snapshot. Its `matchIndex` is 0 until it has one.
+        package var lacksState = false
     }
 }

@@ -180,10 +180,10 @@ extension RaftGroup {
     /// The sender learns that its term is over; without this, one whose term ran ahead would be stuck.
     mutating func refuseOldLeader(_ message: RaftMessage, _ peer: RaftPeer, _ actions: inout [Action]) {
         let reply: RaftMessage
-        if case .append = message {
-            reply = .appendReply(term: term, success: false, index: 0, conflictTerm: 0)
-        } else {
+        if case .heartbeat = message {
             reply = .heartbeatReply(term: term, read: 0, lastIndex: log.lastIndex)
+        } else {
+            reply = .appendReply(term: term, success: false, index: 0, conflictTerm: 0)
         }
         outbox.send(reply, to: peer, after: outbox.hardStateTicket, into: &actions)
     }

@@ -1,7 +1,7 @@
 /// Keeps leadership away from peers with a full disk or an incomplete log or state. Raft's safety does not depend on
 /// it.
 extension RaftGroup {
-    /// The term of an entry, or nil beyond the end of the log. Index and term identify an entry.
+    /// The term of an entry, or nil if the log does not have it. Index and term identify an entry.
     package func term(at index: UInt64) -> UInt64? { log.term(at: index) }
 
     /// The disk is full. A leader transfers leadership. If no peer can take over, it stays leader to serve reads, but
@@ -17,7 +17,7 @@ extension RaftGroup {
     }
 
     mutating func setFitness(_ isFit: Bool, _ now: UInt64, _ actions: inout [Action]) {
-        guard isUnfit == isFit else { return }
+        guard isUnfit == isFit, !lacksState else { return }
         isUnfit = !isFit
         skippedElections = 0
         if isUnfit, role == .leader {

@@ -26,7 +26,13 @@ extension RaftGroup {
             fault = "malformed append after \(prevIndex) from \(peer.node)"
             return
         }
+        guard prevIndex >= log.baseIndex else {
+            let known = entries.last { $0.index <= log.baseIndex }?.term ?? prevTerm
+            guard known <= log.term(at: log.baseIndex) ?? 0 else { return diverge(at: log.baseIndex) }
+            return confirmBase(to: peer, &actions)
+        }
         guard log.term(at: prevIndex) == prevTerm else {
+            guard prevIndex > log.baseIndex || prevIndex == 0 else { return diverge(at: prevIndex) }
             let hint = log.lastIndex(upTo: prevIndex, termAtMost: prevTerm)
             let reply = RaftMessage.appendReply(
                 term: term, success: false, index: hint, conflictTerm: log.term(at: hint) ?? 0)
@@ -35,10 +41,23 @@ extension RaftGroup {
         let last = prevIndex + UInt64(entries.count)
         guard take(entries, &actions) else { return }
         commitTo(min(commit, last))
-        let reply = RaftMessage.appendReply(term: term, success: true, index: last, conflictTerm: 0)
-        let ticket = outbox.ticket(covering: last, persisted: log.persisted)
+        confirm(last, to: peer, &actions)
+    }
+
+    /// Once the log is synced through `index`.
+    mutating func confirm(_ index: UInt64, to peer: RaftPeer, _ actions: inout [Action]) {
+        let reply: RaftMessage =
+            lacksState && !options.planted.contains(.countsWithoutState)
+            ? .stored(term: term, index: index, base: log.baseIndex)
+            : .appendReply(term: term, success: true, index: index, conflictTerm: 0)
+        let ticket = outbox.ticket(covering: index, persisted: log.persisted)
         outbox.send(
             reply, to: peer, after: options.planted.contains(.confirmNotSynced) ? 0 : ticket, into: &actions)
+    }
+
+    mutating func diverge(at index: UInt64) {
+        fault = "the leader contradicts the committed entry \(index)"
+        hasDiverged = true
     }
 
     /// Appends new entries after truncating conflicting ones. False if that would remove committed entries.
@@ -53,8 +72,7 @@ extension RaftGroup {
         var changed = false
         if start <= log.lastIndex {
             guard start > commitIndex else {
-                fault = "append contradicts the committed entry \(start)"
-                hasDiverged = true
+                diverge(at: start)
                 return false
             }
             outbox.stageTruncation(from: start)
@@ -63,10 +81,7 @@ extension RaftGroup {
         let news = known == 0 ? entries : Array(entries[known...])
         log.append(news)
         outbox.stage(news)
-        for entry in news where entry.kind == .configuration {
-            guard let configuration = entry.configuration else { continue }
-            log.addConfiguration(configuration, at: entry.index)
-        }
+        for entry in news where entry.kind == .configuration { log.addConfiguration(of: entry) }
         if changed || log.configurationIndex != before {
             adoptConfiguration()
             actions.append(.membershipChanged(configuration))
@@ -87,17 +102,12 @@ extension RaftGroup {
         return true
     }
 
-    mutating func commitTo(_ index: UInt64) {
-        let index = min(index, log.lastIndex)
-        guard index > commitIndex else { return }
-        commitIndex = index
-        log.committed(through: index)
-    }
+    mutating func commitTo(_ index: UInt64) { commitIndex = max(commitIndex, min(index, log.lastIndex)) }
 
     /// Delivers entries that are committed and synced here: from memory if possible, or with one disk load at a time.
     mutating func deliver(_ actions: inout [Action]) {
         let target = min(commitIndex, log.persisted)
-        guard appliedIndex < target, applyLoad == nil, applyRetryAt == nil else { return }
+        guard appliedIndex < target, applyLoad == nil, applyRetryAt == nil, !lacksState else { return }
         let from = appliedIndex + 1
         guard from >= log.cacheStart else {
             lastLoad += 1

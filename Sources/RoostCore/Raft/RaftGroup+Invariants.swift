@@ -7,7 +7,8 @@ extension RaftGroup {
         }
         if let fault { found.append(fault) }
         demand(commitIndex <= log.lastIndex, "committed \(commitIndex) beyond the end \(log.lastIndex)")
-        demand(appliedIndex <= min(commitIndex, log.persisted), "handed out \(appliedIndex) too early")
+        demand(lacksState || appliedIndex <= min(commitIndex, log.persisted), "handed out \(appliedIndex) too early")
+        demand(log.baseIndex <= min(appliedIndex, commitIndex), "compacted \(log.baseIndex) too early")
         demand(log.lastTerm <= term, "an entry of term \(log.lastTerm) in term \(term)")
         demand((role == .leader) == (leader == me), "role and leader differ")
         demand(role != .candidate && role != .leader || hardState.vote == me, "campaigns without its own vote")
@@ -20,7 +21,7 @@ extension RaftGroup {
         guard role == .leader else { return found }
         demand(isHibernating || peers.isEmpty || heartbeatDeadline != nil, "a leader without heartbeats")
         for peer in peers {
-            demand(peer.match < peer.next && peer.next <= log.lastIndex + 1, "next of \(peer.peer.node) is off")
+            demand(peer.stored < peer.next && peer.next <= log.lastIndex + 1, "next of \(peer.peer.node) is off")
             demand(peer.inflight.count <= options.maxInflightAppends, "too much on its way to \(peer.peer.node)")
         }
         return found

@@ -4,13 +4,13 @@ extension RaftGroup {
     package mutating func changeMembership(
         _ change: MembershipChange, now: UInt64, into actions: inout [Action]
     ) -> Result<UInt64, MembershipRefusal> {
-        guard role == .leader, transfer == nil, !isStorageFull else { return .failure(.notLeader) }
+        guard takesEntries else { return .failure(.notLeader) }
         guard commitIndex >= termStart, commitIndex >= log.configurationIndex else { return .failure(.notReady) }
         var next = configuration
         if let refusal = apply(change, to: &next) { return .failure(refusal) }
         rouse(now)
         let entry = RaftEntry(index: log.lastIndex + 1, term: term, kind: .configuration, payload: next.encoded)
-        log.addConfiguration(next, at: entry.index)
+        log.addConfiguration(of: entry)
         adoptConfiguration(now)
         appendAsLeader([entry], now, &actions)
         actions.append(.membershipChanged(next))
@@ -28,7 +28,7 @@ extension RaftGroup {
                 voters: next.voters, learners: next.learners + [peer], tombstones: next.tombstones)
         case .promote(let peer):
             guard next.learners.contains(peer), let position = position(of: peer) else { return .invalid }
-            guard peers[position].isReachable, log.lastIndex - peers[position].match <= options.promotionLag else {
+            guard peers[position].canCommit, log.lastIndex - peers[position].match <= options.promotionLag else {
                 return .notCaughtUp
             }
             next = RaftConfiguration(
@@ -55,15 +55,14 @@ extension RaftGroup {
 
     private func reachesMajority(of voters: [RaftPeer]) -> Bool {
         let reached = voters.count { voter in
-            voter == me || position(of: voter).map { peers[$0].isReachable } == true
+            voter == me || position(of: voter).map { peers[$0].canCommit } == true
         }
         return reached * 2 > voters.count
     }
 
     /// Whether a committed entry has removed the peer. An uncommitted removal may still be overwritten.
     package func isTombstone(_ peer: RaftPeer) -> Bool {
-        guard let record = log.configurations.first, record.index <= commitIndex else { return false }
-        return record.configuration.tombstones.contains(peer)
+        log.configuration(at: commitIndex)?.configuration.tombstones.contains(peer) ?? false
     }
 
     /// Brings what is derived from the configuration in line with the one now in force.
@@ -98,7 +97,7 @@ extension RaftGroup {
         peers.map {
             PeerStatus(
                 peer: $0.peer, isVoter: $0.isVoter, isReachable: $0.isReachable,
-                matchIndex: role == .leader ? $0.match : 0)
+                matchIndex: role == .leader ? $0.match : 0, lacksState: role == .leader && $0.lacksState)
         }
     }
 }

@@ -36,6 +36,7 @@ extension RaftGroup {
     mutating func replicate(_ position: Int, _ now: UInt64, _ actions: inout [Action]) {
         while peers[position].canSend(options), peers[position].next <= log.lastIndex {
             let next = peers[position].next
+            guard next > log.baseIndex else { return sendBase(position, now, &actions) }
             guard next >= log.cacheStart else {
                 guard peers[position].inflight.count < options.maxCatchUpAppends else { return }
                 lastLoad += 1
@@ -56,7 +57,7 @@ extension RaftGroup {
         _ position: Int, _ entries: [RaftEntry], bytes: Int, _ now: UInt64, _ actions: inout [Action]
     ) {
         let prevIndex = peers[position].next - 1
-        guard let prevTerm = log.term(at: prevIndex) else { return }
+        guard let prevTerm = log.term(at: prevIndex) else { return sendBase(position, now, &actions) }
         let message = RaftMessage.append(
             term: term, prevIndex: prevIndex, prevTerm: prevTerm, commit: commitIndex, entries: entries)
         if !entries.isEmpty {
@@ -69,17 +70,15 @@ extension RaftGroup {
         guard role == .leader, let position = peers.firstIndex(where: { $0.load == load }) else { return }
         peers[position].load = nil
         // If it could not be read, the next tick tries again.
-        guard !entries.isEmpty, log.matches(entries, from: peers[position].next) else { return }
+        guard !entries.isEmpty, peers[position].next > log.baseIndex, log.matches(entries, from: peers[position].next)
+        else { return }
         guard peers[position].canSend(options) else { return }
         sendAppend(position, entries, bytes: entries.reduce(0) { $0 + RaftLog.cost($1) }, now, &actions)
         replicate(position, now, &actions)
     }
 
     mutating func confirmed(_ position: Int, through index: UInt64, _ now: UInt64, _ actions: inout [Action]) {
-        guard index <= log.lastIndex else {
-            fault = "\(peers[position].peer.node) confirms \(index), beyond \(log.lastIndex)"
-            return
-        }
+        guard index <= log.lastIndex else { return overconfirmed(position, index) }
         let isNews = peers[position].confirmed(through: index, now: now)
         if isNews {
             chooseSpares(now)
@@ -87,6 +86,10 @@ extension RaftGroup {
         }
         replicate(position, now, &actions)
         tellTransferTarget(position, &actions)
+    }
+
+    mutating func overconfirmed(_ position: Int, _ index: UInt64) {
+        fault = "\(peers[position].peer.node) confirms \(index), beyond \(log.lastIndex)"
     }
 
     /// Once enough followers have the newest entries, and if they were quick, the others are spares for the next ones.
@@ -103,7 +106,7 @@ extension RaftGroup {
         _ position: Int, index: UInt64, conflictTerm: UInt64, _ now: UInt64, _ actions: inout [Action]
     ) {
         // Ignore a reply that is older than a confirmation we already have.
-        guard index >= peers[position].match else { return }
+        guard index >= peers[position].stored else { return }
         let candidate = log.lastIndex(upTo: index, termAtMost: conflictTerm)
         if peers[position].rejected(tryAfter: candidate) {
             probe(position, now, &actions)
@@ -121,12 +124,16 @@ extension RaftGroup {
 
     /// Commits only entries of the current term by counting. Earlier entries follow implicitly (3.6.2).
     mutating func advanceCommit(_ now: UInt64, _ actions: inout [Action]) {
-        let own = options.planted.contains(.leaderCountsUnsynced) ? log.lastIndex : log.persisted
+        let own = lacksState ? 0 : options.planted.contains(.leaderCountsUnsynced) ? log.lastIndex : log.persisted
         let agreed = RaftQuorum.agreed(peers, own: isVoter ? own : nil, planted: options.planted) { $0.match }
         let isOwn = log.term(at: agreed) == term || options.planted.contains(.commitsOldTerms)
-        guard agreed > commitIndex, isOwn else { return }
-        uncommittedBytes -= log.heldBytes(from: max(commitIndex + 1, termStart), through: agreed)
-        commitTo(agreed)
+        if isOwn { commitAsLeader(agreed, now, &actions) }
+    }
+
+    mutating func commitAsLeader(_ index: UInt64, _ now: UInt64, _ actions: inout [Action]) {
+        guard index > commitIndex else { return }
+        uncommittedBytes -= log.heldBytes(from: max(commitIndex + 1, termStart), through: index)
+        commitTo(index)
         serveReads(now, &actions)
     }
 
@@ -146,18 +153,19 @@ extension RaftGroup {
         }
     }
 
-    /// Asks a peer again that has not confirmed for a while; what was sent may be lost.
+    /// Asks a peer again that has not confirmed for a while: what was sent may be lost, or it may have its state by now.
     private mutating func nudge(_ position: Int, _ now: UInt64, _ actions: inout [Action]) {
         let peer = peers[position]
         guard peer.isReachable, peer.match < log.lastIndex, peer.load == nil else { return }
         let isOverdue = now >= peer.movedAt + options.retryAfter
         switch peer.mode {
-        case .replicating where peer.inflight.count == 0: replicate(position, now, &actions)
+        case .replicating where peer.inflight.count == 0 && peer.next <= log.lastIndex:
+            replicate(position, now, &actions)
         case .replicating where isOverdue, .probing(true) where isOverdue:
             // Without entries: it either fits, and the confirmation frees the rest, or it is refused.
             peers[position].movedAt = now
             sendAppend(position, [], bytes: 0, now, &actions)
-        case .probing(false): replicate(position, now, &actions)
+        case .probing(false): probe(position, now, &actions)
         default: break
         }
     }
@@ -176,8 +184,8 @@ extension RaftGroup {
     }
 
     mutating func sendHeartbeat(_ position: Int, hibernate: Bool, _ actions: inout [Action]) {
-        if peers[position].check == nil { peers[position].check = (round, peers[position].match) }
-        let commit = min(commitIndex, peers[position].match)
+        if peers[position].check == nil { peers[position].check = (round, peers[position].stored) }
+        let commit = min(commitIndex, peers[position].stored)
         actions.append(
             .send(
                 .heartbeat(term: term, commit: commit, read: round, hibernate: hibernate), to: peers[position].peer))

@@ -20,6 +20,8 @@ package import NIOCore
 /// 7. Answer a read as of `readReady`'s index or later: wait until it is applied.
 /// 8. After a crash make a new group from what is synced (`RaftRestored`). A store that may have lost something synced
 ///    must not be used again under its store id; `peerRegressed` at a leader tells of one that did.
+/// 9. While the group `lacksState`, fetch a snapshot from at or after its base, `compact` to that, install it, and make a
+///    new group.
 ///
 /// Deviations from the dissertation: a follower may be put to sleep (`heartbeat` with `hibernate`); a learner that is
 /// asked for its vote answers, since only one who counts it as a voter asks (the entry that promotes it may not have
@@ -34,6 +36,8 @@ package struct RaftGroup: Sendable {
     package internal(set) var commitIndex: UInt64
     /// The last index handed out as committed.
     package internal(set) var appliedIndex: UInt64
+    /// The entries through the base cannot be applied, so none can: see `RaftGroup+Compaction.swift`.
+    package internal(set) var lacksState: Bool
     package var term: UInt64 { hardState.term }
     package var vote: RaftPeer? { hardState.vote }
     package var lastIndex: UInt64 { log.lastIndex }
@@ -120,10 +124,10 @@ package struct RaftGroup: Sendable {
         self.options = options
         hardState = restored.hardState
         log = RaftLog(restored)
-        let applied = min(restored.appliedIndex, restored.lastIndex)
+        (lacksState, isUnfit) = (restored.lacksState, restored.lacksState)
+        let applied = max(min(restored.appliedIndex, restored.lastIndex), log.baseIndex)
         commitIndex = applied
         appliedIndex = applied
-        log.committed(through: applied)
         generator = SeededGenerator(seed: seed)
         announced = Announcement(role: .follower, term: restored.hardState.term, leader: nil)
         adoptConfiguration()
@@ -156,14 +160,14 @@ package struct RaftGroup: Sendable {
         finish(now, &actions)
     }
 
-    /// Appends commands. Nil if they cannot be taken: not the leader, handing leadership on, storage full, or too
-    /// much is uncommitted already. Else their indices, ascending; their term is `term`.
+    var takesEntries: Bool { role == .leader && transfer == nil && !isStorageFull && !lacksState }
+
+    /// Appends commands. Nil if they cannot be taken: not the leader, handing leadership on, storage full, no state, or
+    /// too much is uncommitted already. Else their indices, ascending; their term is `term`.
     package mutating func propose(
         _ payloads: [ByteBuffer], now: UInt64, into actions: inout [Action]
     ) -> [UInt64]? {
-        guard role == .leader, transfer == nil, !isStorageFull, uncommittedBytes < options.maxUncommittedBytes else {
-            return nil
-        }
+        guard takesEntries, uncommittedBytes < options.maxUncommittedBytes else { return nil }
         guard !payloads.isEmpty else { return [] }
         rouse(now)
         let first = log.lastIndex + 1
@@ -194,7 +198,7 @@ package struct RaftGroup: Sendable {
 
     /// Entries up to here are applied, and need not be sent to any peer while the roles stay as they are.
     private var settledIndex: UInt64 {
-        role == .leader ? peers.indices.reduce(appliedIndex) { min($0, peers[$1].match) } : appliedIndex
+        role == .leader ? peers.indices.reduce(appliedIndex) { min($0, peers[$1].stored) } : appliedIndex
     }
 
     /// The last thing in every call.
@@ -244,7 +248,7 @@ package struct RaftGroup: Sendable {
         case .vote(let term, let lastIndex, let lastTerm, let transfer):
             answerVote(
                 term: term, lastIndex: lastIndex, lastTerm: lastTerm, transfer: transfer, from: peer, now, &actions)
-        case .append, .heartbeat:
+        case .append, .heartbeat, .base:
             guard message.term >= term else { return refuseOldLeader(message, peer, &actions) }
             guard follow(peer, term: message.term, now, &actions) else { return }
             switch message {
@@ -252,6 +256,7 @@ package struct RaftGroup: Sendable {
                 append(entries, after: prevIndex, prevTerm, commit: commit, from: peer, now, &actions)
             case .heartbeat(_, let commit, let read, let hibernate):
                 heartbeat(commit: commit, read: read, hibernate: hibernate, from: peer, now, &actions)
+            case .base(_, let base): take(base, from: peer, now, &actions)
             default: break
             }
         case .timeoutNow(let term):
@@ -259,7 +264,8 @@ package struct RaftGroup: Sendable {
                 return
             }
             campaign(transfer: true, now, &actions)
-        case .voteReply(let term, _), .appendReply(let term, _, _, _), .heartbeatReply(let term, _, _):
+        case .voteReply(let term, _), .appendReply(let term, _, _, _), .heartbeatReply(let term, _, _),
+            .stored(let term, _, _):
             guard let position, term >= self.term else { return }
             guard term == self.term else { return becomeFollower(term: term, leader: nil, now, &actions) }
             peers[position].heardAt = now
@@ -278,6 +284,7 @@ package struct RaftGroup: Sendable {
             } else {
                 rejected(position, index: index, conflictTerm: conflictTerm, now, &actions)
             }
+        case (.stored(_, let index, let base), .leader): stored(position, through: index, base: base, now, &actions)
         case (.heartbeatReply(_, let read, let lastIndex), .leader):
             heartbeatAnswered(position, round: read, lastIndex: lastIndex, now, &actions)
         default: break

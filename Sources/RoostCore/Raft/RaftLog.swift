@@ -1,14 +1,15 @@
 internal import DequeModule
 internal import NIOCore
 
-/// The log as the group sees it: the term of every index, the configurations that may still matter, and recent entries.
-/// Nothing is compacted away: the first index is 1.
+/// The log as the group sees it: the terms and configurations from its base on, and recent entries.
 struct RaftLog: Sendable {
+    private(set) var baseIndex: UInt64 = 0
+    /// The first begins at the base, or at 1 if there is none.
     private(set) var runs: [RaftTermRun]
     private(set) var lastIndex: UInt64
     /// The last index synced locally.
     private(set) var persisted: UInt64
-    /// Ascending: the last committed one, if known, and what came after it.
+    /// Ascending: the one in force at the base, if known, and what came after it.
     private(set) var configurations: [RaftConfigurationRecord]
     /// The newest entries, ending at `lastIndex`.
     private var cache: Deque<RaftEntry> = []
@@ -20,6 +21,7 @@ struct RaftLog: Sendable {
         lastIndex = restored.lastIndex
         persisted = restored.lastIndex
         configurations = restored.configurations
+        if restored.base.index > 0 { begin(at: restored.base) }
     }
 
     /// What an entry is taken to cost on its way to a peer.
@@ -32,19 +34,23 @@ struct RaftLog: Sendable {
     var configuration: RaftConfiguration { configurations.last?.configuration ?? RaftConfiguration(voters: []) }
     var configurationIndex: UInt64 { configurations.last?.index ?? 0 }
 
-    /// Nil beyond the end; 0 for index 0.
+    /// The one in force at `index`.
+    func configuration(at index: UInt64) -> RaftConfigurationRecord? { configurations.last { $0.index <= index } }
+
+    /// Nil below the base and beyond the end; 0 for index 0.
     func term(at index: UInt64) -> UInt64? {
+        guard index >= baseIndex, index <= lastIndex else { return nil }
         guard index > 0 else { return 0 }
-        guard index <= lastIndex else { return nil }
         // Almost always asked about the end.
         if let last = runs.last, index >= last.firstIndex { return last.term }
         return runs[runOf(index)].term
     }
 
-    /// The last index up to `index` whose term is at most `term` (fast back-up, Ongaro 2014, section 3.5).
+    /// The last index up to `index` whose term is at most `term` (fast back-up, Ongaro 2014, section 3.5). 0 if there is
+    /// none from the base on.
     func lastIndex(upTo index: UInt64, termAtMost term: UInt64) -> UInt64 {
         let index = min(index, lastIndex)
-        guard index > 0, !runs.isEmpty else { return 0 }
+        guard index > 0, index >= baseIndex, !runs.isEmpty else { return 0 }
         var run = runOf(index)
         if runs[run].term <= term { return index }
         while run > 0 {
@@ -77,8 +83,8 @@ struct RaftLog: Sendable {
         }
     }
 
-    mutating func addConfiguration(_ configuration: RaftConfiguration, at index: UInt64) {
-        configurations.append(RaftConfigurationRecord(index: index, configuration: configuration))
+    mutating func addConfiguration(of entry: RaftEntry) {
+        if let record = RaftConfigurationRecord(entry) { configurations.append(record) }
     }
 
     /// Removes all from `index` on. Returns true if that changed the configuration in force.
@@ -99,9 +105,30 @@ struct RaftLog: Sendable {
 
     mutating func persisted(through index: UInt64) { persisted = max(persisted, min(index, lastIndex)) }
 
-    /// Forgets configurations that were replaced by a committed one.
-    mutating func committed(through index: UInt64) {
-        while configurations.count > 1, configurations[1].index <= index { configurations.removeFirst() }
+    func base(at index: UInt64) -> RaftBase? {
+        term(at: index).map { RaftBase(index: index, term: $0, configuration: configuration(at: index)?.entry) }
+    }
+
+    /// Forgets the entries through the base, which is one of this log.
+    mutating func compact(to base: RaftBase) {
+        guard base.index > baseIndex else { return }
+        evict(through: base.index, limit: 0)
+        begin(at: base)
+    }
+
+    /// Forgets all entries. The base counts as synced only once it is reported so.
+    mutating func reset(to base: RaftBase) {
+        (runs, cache, cacheBytes) = ([], [], 0)
+        configurations.removeAll { $0.index > 0 }
+        (lastIndex, persisted) = (base.index, 0)
+        begin(at: base)
+    }
+
+    private mutating func begin(at base: RaftBase) {
+        baseIndex = base.index
+        runs = [RaftTermRun(firstIndex: base.index, term: base.term)] + runs.filter { $0.term > base.term }
+        guard let record = base.configuration.flatMap(RaftConfigurationRecord.init) else { return }
+        configurations = [record] + configurations.filter { $0.index > base.index }
     }
 
     /// Entries in memory from `from` up to `through`, of at most `maxBytes`, at least one. Payloads are shared.
@@ -147,8 +174,12 @@ struct RaftLog: Sendable {
     func checkInvariants() -> [String] {
         var found: [String] = []
         if persisted > lastIndex { found.append("persisted \(persisted) beyond the log's end \(lastIndex)") }
-        if cacheStart > persisted + 1 { found.append("entries before \(cacheStart) evicted, persisted \(persisted)") }
-        if (runs.first?.firstIndex ?? 1) != 1 || runs.isEmpty != (lastIndex == 0) { found.append("runs start late") }
+        if cacheStart > max(persisted, baseIndex) + 1 || cacheStart <= baseIndex {
+            found.append("the cache starts at \(cacheStart), with base \(baseIndex) and persisted \(persisted)")
+        }
+        if (runs.first?.firstIndex ?? 1) != max(1, baseIndex) || runs.isEmpty != (lastIndex == 0) {
+            found.append("runs do not start at the base")
+        }
         for (a, b) in zip(runs, runs.dropFirst()) where a.firstIndex >= b.firstIndex || a.term >= b.term {
             found.append("runs out of order at \(b.firstIndex)")
         }

@@ -20,12 +20,24 @@ package enum RaftMessage: Sendable, Equatable {
     case heartbeatReply(term: UInt64, read: UInt64, lastIndex: UInt64)
     /// Section 3.10: campaign now.
     case timeoutNow(term: UInt64)
+    /// In place of entries that are compacted away. Answered like an append that ends at the base.
+    case base(term: UInt64, RaftBase)
+    /// In place of a successful `appendReply`, from a peer that lacks state: synced from its `base` through `index`.
+    case stored(term: UInt64, index: UInt64, base: UInt64)
+
+    /// The version of the peer protocol that introduced it.
+    package var since: UInt16 {
+        switch self {
+        case .base, .stored: 2
+        default: 1
+        }
+    }
 
     package var term: UInt64 {
         switch self {
         case .preVote(let term, _, _), .preVoteReply(let term, _), .vote(let term, _, _, _), .voteReply(let term, _),
             .append(let term, _, _, _, _), .appendReply(let term, _, _, _), .heartbeat(let term, _, _, _),
-            .heartbeatReply(let term, _, _), .timeoutNow(let term):
+            .heartbeatReply(let term, _, _), .timeoutNow(let term), .base(let term, _), .stored(let term, _, _):
             term
         }
     }
@@ -42,6 +54,8 @@ extension RaftMessage: WireValue {
         case heartbeat = 7
         case heartbeatReply = 8
         case timeoutNow = 9
+        case base = 10
+        case stored = 11
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -61,6 +75,8 @@ extension RaftMessage: WireValue {
         case .heartbeatReply(let term, let read, let lastIndex):
             buffer.write(Tag.heartbeatReply, term, read, lastIndex)
         case .timeoutNow(let term): buffer.write(Tag.timeoutNow, term)
+        case .base(let term, let base): buffer.write(Tag.base, term, base)
+        case .stored(let term, let index, let base): buffer.write(Tag.stored, term, index, base)
         }
     }
 
@@ -91,6 +107,8 @@ extension RaftMessage: WireValue {
         case .heartbeatReply:
             self = .heartbeatReply(term: term, read: try buffer.readVarint(), lastIndex: try buffer.readVarint())
         case .timeoutNow: self = .timeoutNow(term: term)
+        case .base: self = .base(term: term, try buffer.read())
+        case .stored: self = .stored(term: term, index: try buffer.readVarint(), base: try buffer.readVarint())
         }
     }
 }

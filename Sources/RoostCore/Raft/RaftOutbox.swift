@@ -10,6 +10,7 @@ struct RaftOutbox: Sendable {
 
     private var stagedHardState: RaftHardState?
     private var stagedTruncation: UInt64?
+    private var stagedBase: RaftBase?
     private var stagedEntries: [RaftEntry] = []
     /// Issued and not yet synced, with the log's end at that time.
     private var outstanding: Deque<(ticket: UInt64, lastIndex: UInt64)> = []
@@ -21,7 +22,9 @@ struct RaftOutbox: Sendable {
     private(set) var hardStateTicket: UInt64 = 0
 
     var isIdle: Bool { outstanding.isEmpty && !isStaged }
-    private var isStaged: Bool { stagedHardState != nil || stagedTruncation != nil || !stagedEntries.isEmpty }
+    private var isStaged: Bool {
+        stagedHardState != nil || stagedTruncation != nil || stagedBase != nil || !stagedEntries.isEmpty
+    }
 
     mutating func stage(_ hardState: RaftHardState) {
         stagedHardState = hardState
@@ -38,6 +41,12 @@ struct RaftOutbox: Sendable {
         for position in outstanding.indices {
             outstanding[position].lastIndex = min(outstanding[position].lastIndex, index - 1)
         }
+    }
+
+    /// Alone in its event, apart from a new term. Earlier writes say nothing about the log that follows it.
+    mutating func stageReset(to base: RaftBase) {
+        stagedBase = base
+        for position in outstanding.indices { outstanding[position].lastIndex = 0 }
     }
 
     /// After which ticket the log is synced through `index`, given that it is through `persisted`.
@@ -116,9 +125,14 @@ struct RaftOutbox: Sendable {
         guard isStaged else { return }
         lastTicket += 1
         outstanding.append((lastTicket, lastIndex))
-        actions.append(
-            .persist(
-                ticket: lastTicket, hardState: stagedHardState, truncateFrom: stagedTruncation, entries: stagedEntries))
+        if let base = stagedBase.take() {
+            actions.append(.reset(ticket: lastTicket, hardState: stagedHardState, base: base))
+        } else {
+            actions.append(
+                .persist(
+                    ticket: lastTicket, hardState: stagedHardState, truncateFrom: stagedTruncation,
+                    entries: stagedEntries))
+        }
         stagedHardState = nil
         stagedTruncation = nil
         stagedEntries = []

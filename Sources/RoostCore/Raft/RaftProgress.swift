@@ -15,6 +15,8 @@ struct RaftProgress: Sendable {
     /// Enough other followers confirmed the last entries first, and quickly.
     var isSpare = false
     /// The last index that the peer has confirmed in this term.
+    private(set) var stored: UInt64 = 0
+    /// The last that counts towards a commit: the same, unless the peer lacks state.
     private(set) var match: UInt64 = 0
     /// The first entry that the next append carries.
     private(set) var next: UInt64 = 1
@@ -31,9 +33,12 @@ struct RaftProgress: Sendable {
     /// A heartbeat round and the index confirmed before it. Replies from then on must report at least that index.
     var check: (round: UInt64, match: UInt64)?
 
+    var lacksState: Bool { match < stored }
+    var canCommit: Bool { isReachable && !lacksState }
+
     /// A new leader first assumes that every peer has its whole log.
     mutating func reset(lastIndex: UInt64, now: UInt64) {
-        match = 0
+        (stored, match) = (0, 0)
         next = lastIndex + 1
         mode = .probing(awaiting: false)
         inflight.removeAll()
@@ -65,24 +70,37 @@ struct RaftProgress: Sendable {
         }
     }
 
+    mutating func sentBase(now: UInt64) {
+        inflight.removeAll()
+        mode = .probing(awaiting: true)
+        movedAt = now
+    }
+
     /// Returns false if this was known.
     mutating func confirmed(through index: UInt64, now: UInt64) -> Bool {
+        let isNews = index > match || mode != .replicating
+        match = max(match, index)
+        advance(through: index, now: now)
+        return isNews
+    }
+
+    /// A confirmation from a peer that lacks state.
+    mutating func stored(through index: UInt64, now: UInt64) {
+        match = 0
+        advance(through: index, now: now)
+    }
+
+    private mutating func advance(through index: UInt64, now: UInt64) {
         inflight.free(through: index)
         movedAt = now
-        let isNews = index > match
-        match = max(match, index)
-        if mode != .replicating {
-            mode = .replicating
-            next = match + 1
-            return true
-        }
-        next = max(next, match + 1)
-        return isNews
+        stored = max(stored, index)
+        next = mode == .replicating ? max(next, stored + 1) : stored + 1
+        mode = .replicating
     }
 
     /// The logs diverge at or before `next - 1`, so retry after `candidate`. Returns false for a stale rejection.
     mutating func rejected(tryAfter candidate: UInt64) -> Bool {
-        let attempt = max(candidate, match) + 1
+        let attempt = max(candidate, stored) + 1
         guard attempt < next else { return false }
         next = attempt
         mode = .probing(awaiting: false)
@@ -93,7 +111,7 @@ struct RaftProgress: Sendable {
 
     /// What was on its way may be lost.
     mutating func probe() {
-        if mode == .replicating { next = match + 1 }
+        if mode == .replicating { next = stored + 1 }
         mode = .probing(awaiting: false)
         inflight.removeAll()
         load = nil

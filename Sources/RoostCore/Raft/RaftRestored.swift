@@ -5,35 +5,47 @@ package struct RaftTermRun: Sendable, Equatable {
     package init(firstIndex: UInt64, term: UInt64) { (self.firstIndex, self.term) = (firstIndex, term) }
 }
 
-/// A configuration and the index of the entry that holds it; 0 for the founding one, which is in no log.
+/// A configuration and the entry that holds it. The founding one is in no log, and has index 0.
 package struct RaftConfigurationRecord: Sendable, Equatable {
-    package var index: UInt64
     package var configuration: RaftConfiguration
-    package init(index: UInt64, configuration: RaftConfiguration) {
-        (self.index, self.configuration) = (index, configuration)
+    package var entry: RaftEntry?
+    package var index: UInt64 { entry?.index ?? 0 }
+
+    package init(founding: RaftConfiguration) { configuration = founding }
+
+    /// Nil if the entry holds no configuration.
+    package init?(_ entry: RaftEntry) {
+        guard let configuration = entry.configuration else { return nil }
+        (self.configuration, self.entry) = (configuration, entry)
     }
 }
 
 /// The synced state that a group starts from.
 package struct RaftRestored: Sendable {
     package var hardState: RaftHardState
-    /// Ascending by index. The last two of the log suffice, since at most one is not committed; the one before is what
-    /// is in force again if the last is truncated. None: a replica the leader has just made, which learns from its log.
+    package var base: RaftBase
+    /// Ascending by index: the founding one and those of the log. Those that the base replaces are ignored. None: a
+    /// replica the leader has just made, which learns from its log.
     package var configurations: [RaftConfigurationRecord]
     package var lastIndex: UInt64
-    /// Ascending, covering 1 ... `lastIndex`.
+    /// Ascending, covering the entries after the base.
     package var termRuns: [RaftTermRun]
     /// How far the state tables are. Entries after it are handed out again once they are known to be committed.
     package var appliedIndex: UInt64
+    /// There are no state tables, and the log cannot rebuild them.
+    package var lacksState: Bool
 
     package init(
-        hardState: RaftHardState = RaftHardState(), configurations: [RaftConfigurationRecord] = [],
-        lastIndex: UInt64 = 0, termRuns: [RaftTermRun] = [], appliedIndex: UInt64 = 0
+        hardState: RaftHardState = RaftHardState(), base: RaftBase = RaftBase(),
+        configurations: [RaftConfigurationRecord] = [],
+        lastIndex: UInt64 = 0, termRuns: [RaftTermRun] = [], appliedIndex: UInt64 = 0, lacksState: Bool = false
     ) {
         self.hardState = hardState
+        self.base = base
         self.configurations = configurations
         self.lastIndex = lastIndex
         self.termRuns = termRuns
         self.appliedIndex = appliedIndex
+        self.lacksState = lacksState
     }
 }

@@ -1,5 +1,5 @@
 /// Chooses a leader's next membership change, so that exactly the wanted nodes hold replicas, under their current
-/// stores. A new node is added as a learner, filled by ordinary appends and promoted. A node that lost its disk has a
+/// stores. A new node is added as a learner, filled by appends or a snapshot, and promoted. A node that lost its disk has a
 /// new store id, and its old peer is removed before the promotion. Unwanted voters are removed last, so that there are
 /// never too few. Each change is committed before the next.
 package enum ReplicaPlan {
@@ -52,6 +52,7 @@ package enum ReplicaPlan {
         me: RaftPeer, configuration: RaftConfiguration, status: [RaftGroup.PeerStatus], wanted: [NodeID]
     ) -> RaftPeer? {
         guard configuration.learners.isEmpty, isComplete(configuration, wanted: wanted) else { return nil }
+        guard !status.contains(where: { $0.lacksState && wanted.contains($0.peer.node) }) else { return nil }
         let unwanted = configuration.voters.filter { $0 != me && !wanted.contains($0.node) }.sorted()
         return unwanted.first { peer in status.contains { $0.peer == peer && !$0.isReachable } } ?? unwanted.first
     }

@@ -44,6 +44,10 @@ extension Partition {
                     self?.onCore { $0.receive(.persisted(ticket: ticket)) }
                 }
             }
+        case .reset(_, let hardState, let base):
+            // The sweep before the snapshot deletes the rest of the log, in small steps.
+            let write = PartitionWrite(partition: id, hardState: hardState, truncateFrom: base.index + 1, base: base)
+            node.onCore { $0.keeper.restart(self, after: write) }
         case .send(let message, let peer):
             let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
             node.onCore { $0.links.send(raft: envelope, to: peer) }
@@ -133,7 +137,7 @@ extension Partition {
     private func roleChanged(_ role: RaftGroup.Role, term: UInt64, leader: RaftPeer?) {
         if role == .candidate { context.counters.elections.increment() }
         endStreams()
-        if role == .leader {
+        if isLeader {
             readSteps = 0
             renewDuties()
         } else {

@@ -47,8 +47,8 @@ actor Partition: CoreActor {
     var waitingEntry: UInt64 = 0
     /// A retired replica sends and writes nothing.
     private(set) var isRetired = false
-    /// Its state is void, and it is about to be retired.
-    var isAbandoned = false
+    /// Its state is void: it is about to be retired, or waits for a snapshot.
+    var isAbandoned: Bool
 
     // Empty unless this leads.
     var streams = LeaderStreams()
@@ -79,18 +79,20 @@ actor Partition: CoreActor {
             context.counters.stateRowsRead.increment(by: UInt64($0))
         }
         self.tables = tables
-        state = PartitionState(partition: id, limits: stateLimits, restoring: restored.state, source: tables)
+        isAbandoned = restored.lacksState
+        state =
+            restored.lacksState
+            ? PartitionState(partition: id, limits: stateLimits)
+            : PartitionState(partition: id, limits: stateLimits, restoring: restored.state, source: tables)
         hlc = HybridLogicalClock(last: restored.state.lastStamp)
         let shares = max(1, context.configuration.partitions)
         filter = MessageFilter(
             capacity: max(64, 32_768 / shares), budget: context.filterBudget, known: context.storage.store)
         rows = RowBacklog(writtenThrough: restored.state.appliedIndex)
         dutySeed = seed
-        var configurations = [RaftConfigurationRecord(index: 0, configuration: founding)]
-        for entry in restored.configurations {
-            guard let configuration = entry.configuration else { continue }
-            configurations.append(RaftConfigurationRecord(index: entry.index, configuration: configuration))
-        }
+        let configurations =
+            [RaftConfigurationRecord(founding: founding)]
+            + restored.configurations.compactMap(RaftConfigurationRecord.init)
         var options = RaftOptions()
         options.planted = context.configuration.planted
         let timing = context.configuration.timing
@@ -106,13 +108,15 @@ actor Partition: CoreActor {
         raft = RaftGroup(
             id: id, me: me,
             restored: RaftRestored(
-                hardState: restored.hardState, configurations: configurations, lastIndex: restored.lastIndex,
+                hardState: restored.hardState, base: restored.base, configurations: configurations,
+                lastIndex: restored.lastIndex,
                 termRuns: restored.termRuns.map { RaftTermRun(firstIndex: $0.firstIndex, term: $0.term) },
-                appliedIndex: restored.state.appliedIndex),
+                appliedIndex: state.appliedIndex, lacksState: restored.lacksState),
             options: options, now: context.clock.now(), seed: seed)
     }
 
-    var isLeader: Bool { raft.role == .leader }
+    /// One that lacks state leads its Raft group only to hand it over.
+    var isLeader: Bool { raft.role == .leader && !raft.lacksState }
 
     /// Starts the timers; called once.
     func start() {

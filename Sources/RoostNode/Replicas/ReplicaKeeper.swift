@@ -63,16 +63,21 @@ final class ReplicaKeeper: NodePart {
         if let partition = replicas[id] {
             // The removal of the older one is committed, or the leader could not have made this one.
             guard let own = self.number(of: partition.me.store), number > own else { return }
-            end(partition)
-            // Its last rows must be written first, or the tables would get ahead of the new replica's state.
-            replicas.beginLoading(id)
-            write(PartitionWrite(partition: id), .now) {
-                $0.replicas.endLoading(id)
-                $0.load(id)
-            }
+            restart(partition, after: PartitionWrite(partition: id))
         }
         wanted[id] = envelope.toStore
         load(id)
+    }
+
+    /// Its last rows must be written before it is loaded, or the tables would get ahead of the new replica's state.
+    func restart(_ partition: Partition, after last: PartitionWrite) {
+        let id = partition.id
+        end(partition)
+        replicas.beginLoading(id)
+        write(last, .now) {
+            $0.replicas.endLoading(id)
+            $0.load(id)
+        }
     }
 
     /// Loads the partition off the core executor and starts its replica. Rows without which it cannot start are asked
@@ -263,7 +268,7 @@ extension RaftMessage {
     /// Whether only a leader sends this message.
     var isOfLeader: Bool {
         switch self {
-        case .append, .heartbeat: true
+        case .append, .heartbeat, .base: true
         default: false
         }
     }

@@ -29,6 +29,8 @@ extension RaftMessage {
         case .heartbeat(let term, let commit, let read, _): "heartbeat(\(term), commit \(commit), read \(read))"
         case .heartbeatReply(let term, let read, _): "heartbeatReply(\(term), read \(read))"
         case .timeoutNow(let term): "timeoutNow(\(term))"
+        case .base(let term, let base): "base(\(term), \(base.index))"
+        case .stored(let term, let index, let base): "stored(\(term), \(index), base \(base))"
         }
     }
 }

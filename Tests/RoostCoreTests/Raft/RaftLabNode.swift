@@ -7,11 +7,17 @@ struct LabDisk {
         var ticket: UInt64
         var hardState: RaftHardState?
         var truncateFrom: UInt64?
-        var entries: [RaftEntry]
+        var entries: [RaftEntry] = []
+        var base: RaftBase?
+        /// With a base: the log and the state are dropped.
+        var isReset = false
     }
 
     var hardState = RaftHardState()
+    /// From index 1 on. Those through the base stand for the state, and are placeholders while that is lacking.
     var entries: [RaftEntry] = []
+    var base = RaftBase()
+    var lacksState = false
     var founding: RaftConfiguration?
     /// What the state tables would say.
     var appliedIndex: UInt64 = 0
@@ -22,6 +28,14 @@ struct LabDisk {
         let done = unsynced.prefix(count)
         for write in done {
             if let hardState = write.hardState { self.hardState = hardState }
+            if let base = write.base {
+                self.base = base
+                appliedIndex = max(appliedIndex, base.index)
+                if write.isReset {
+                    entries = (1...base.index).map { RaftEntry(index: $0, term: 0, kind: .noop, payload: ByteBuffer()) }
+                    lacksState = true
+                }
+            }
             if let from = write.truncateFrom { entries.removeLast(max(0, entries.count + 1 - Int(from))) }
             for entry in write.entries {
                 // A gap would be the group's fault; `checkInvariants` of the lab finds it.
@@ -29,7 +43,7 @@ struct LabDisk {
             }
         }
         unsynced.removeFirst(done.count)
-        return done.last?.ticket
+        return done.map(\.ticket).max()
     }
 
     /// The log as the group has it.
@@ -39,19 +53,23 @@ struct LabDisk {
         return copy.entries
     }
 
+    /// The snapshot must end at the base.
+    mutating func install(_ snapshot: [RaftEntry]) {
+        entries.replaceSubrange(..<snapshot.count, with: snapshot)
+        (appliedIndex, lacksState) = (UInt64(snapshot.count), false)
+    }
+
     func restored() -> RaftRestored {
         var runs: [RaftTermRun] = []
         var configurations: [RaftConfigurationRecord] = []
-        if let founding { configurations.append(RaftConfigurationRecord(index: 0, configuration: founding)) }
-        for entry in entries {
+        if let founding { configurations.append(RaftConfigurationRecord(founding: founding)) }
+        for entry in entries.dropFirst(Int(base.index)) {
             if runs.last?.term != entry.term { runs.append(RaftTermRun(firstIndex: entry.index, term: entry.term)) }
-            if let configuration = entry.configuration {
-                configurations.append(RaftConfigurationRecord(index: entry.index, configuration: configuration))
-            }
+            if let record = RaftConfigurationRecord(entry) { configurations.append(record) }
         }
         return RaftRestored(
-            hardState: hardState, configurations: Array(configurations.suffix(2)), lastIndex: UInt64(entries.count),
-            termRuns: runs, appliedIndex: appliedIndex)
+            hardState: hardState, base: base, configurations: configurations, lastIndex: UInt64(entries.count),
+            termRuns: runs, appliedIndex: appliedIndex, lacksState: lacksState)
     }
 }
 
@@ -107,6 +125,25 @@ struct LabNode {
         return result
     }
 
+    @discardableResult
+    mutating func compact(through index: UInt64) -> Bool {
+        guard let base = group.compact(through: index) else { return false }
+        disk.unsynced.append(LabDisk.Write(ticket: 0, base: base))
+        return true
+    }
+
+    /// What is applied here. Nil if it has no state.
+    var snapshot: [RaftEntry]? { group.lacksState ? nil : Array(disk.entries.prefix(Int(group.appliedIndex))) }
+
+    /// Installs the snapshot and starts again. False if the log has not reached it, or begins after it.
+    mutating func fill(with snapshot: [RaftEntry], now: UInt64) -> Bool {
+        guard group.lacksState, compact(through: UInt64(snapshot.count)) else { return false }
+        _ = disk.sync()
+        disk.install(snapshot)
+        self = LabNode(peer, disk: disk, options: group.options, now: now, seed: now)
+        return true
+    }
+
     mutating func syncAll(now: UInt64) {
         if let ticket = disk.sync() { receive(.persisted(ticket: ticket), now: now) }
     }
@@ -121,6 +158,7 @@ struct LabNode {
         var found: [RaftEntry] = []
         var bytes = 0
         for index in load.from...load.through where index <= disk.entries.count {
+            guard index > disk.base.index else { break }
             let entry = disk.entries[Int(index) - 1]
             bytes += entry.payload.readableBytes
             if !found.isEmpty, bytes > load.maxBytes { break }
@@ -137,6 +175,8 @@ struct LabNode {
                 disk.unsynced.append(
                     LabDisk.Write(
                         ticket: ticket, hardState: hardState, truncateFrom: truncateFrom, entries: entries))
+            case .reset(let ticket, let hardState, let base):
+                disk.unsynced.append(LabDisk.Write(ticket: ticket, hardState: hardState, base: base, isReset: true))
             case .send(let message, let to), .sendSoon(let message, let to): outgoing.append((to, message))
             case .committed(let entries): applied += entries
             case .load(let id, let from, let through, let maxBytes, _):
@@ -157,7 +197,7 @@ struct LabNode {
         }
         var expected = disk.appliedIndex + 1
         for entry in applied {
-            if entry.index < expected, expected == disk.appliedIndex + 1 { expected = entry.index }
+            if entry.index < expected, entry == applied.first { expected = entry.index }
             if entry.index != expected { found.append("handed out \(entry.index) after \(expected - 1)") }
             expected = entry.index + 1
         }

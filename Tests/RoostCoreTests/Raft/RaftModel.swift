@@ -35,7 +35,7 @@ struct RaftModel {
         leaders[term] = peer
         let log = view()
         for (position, entry) in committed.enumerated() where entry.term < term {
-            if position >= log.count || log[position] != entry {
+            if position >= log.count || log[position] != entry && !log[position].isPlaceholder {
                 fail("leader \(peer.node) of term \(term) lacks the committed entry \(entry.index)")
                 return
             }
@@ -47,8 +47,22 @@ struct RaftModel {
         var last = min(a.count, b.count) - 1
         while last >= 0, a[last].term != b[last].term { last -= 1 }
         guard last >= 0 else { return }
-        if a[0...last] != b[0...last] { fail("logs agree at \(last + 1) but not before") }
+        if zip(a[0...last], b).contains(where: { $0 != $1 && !$0.isPlaceholder && !$1.isPlaceholder }) {
+            fail("logs agree at \(last + 1) but not before")
+        }
     }
+
+    /// What is committed is on a majority of the disks, in their logs or their state.
+    mutating func demandDurable(on disks: [[RaftEntry]]) {
+        guard let last = committed.last else { return }
+        let whole = disks.count { $0.count >= last.index && $0[Int(last.index) - 1] == last && !$0[0].isPlaceholder }
+        if 2 * whole <= disks.count { fail("only \(whole) disks have everything through \(last.index)") }
+    }
+}
+
+extension RaftEntry {
+    /// See `LabDisk.entries`.
+    fileprivate var isPlaceholder: Bool { term == 0 }
 }
 
 /// Things to come, ordered by time and then by when they were planned.

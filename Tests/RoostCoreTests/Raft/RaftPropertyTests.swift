@@ -12,22 +12,34 @@ import Testing
     private func check(voters: Int, spares: Int = 0) {
         var committed = 0
         var reads = 0
+        var fills = 0
         for seed in 0..<Self.count {
             var simulation = RaftSimulation(seed: seed, voters: voters, spares: spares)
             simulation.run(milliseconds: 4_000)
             let broken = simulation.model.broken.isEmpty ? simulation.demandProgress() : simulation.model.broken
             committed += simulation.model.committed.count
             reads += simulation.readsAnswered
+            fills += simulation.fills
             #expect(broken == [], "seed \(seed), \(voters) voters, \(spares) spares")
         }
         // The faults must leave something to judge.
         #expect(committed > Int(Self.count) * 40)
         #expect(reads > Int(Self.count) * 20)
+        #expect(fills > Int(Self.count) / 2)
     }
 
     @Test func threeVoters() { check(voters: 3) }
     @Test func fiveVoters() { check(voters: 5) }
     @Test func membersComeAndGo() { check(voters: 3, spares: 2) }
+
+    @Test func aPeerWithoutStateMustNotCount() {
+        let isCaught = (1..<Self.count).contains { seed in
+            var simulation = RaftSimulation(seed: seed, voters: 3, planted: .countsWithoutState)
+            simulation.run(milliseconds: 4_000)
+            return simulation.model.broken.contains { $0.contains("disks have everything") }
+        }
+        #expect(isCaught)
+    }
 
     @Test func aSeedRepeats() {
         func run() -> (Int, Int, UInt64) {

@@ -24,7 +24,9 @@ extension RaftSimulation {
         var disk = slots[number].node.disk
         disk.unsynced = []
         let applied = slots[number].node.group.appliedIndex
-        disk.appliedIndex += random(applied - min(applied, disk.appliedIndex) + 1)
+        if !slots[number].node.group.lacksState {
+            disk.appliedIndex += random(applied - min(applied, disk.appliedIndex) + 1)
+        }
         slots[number].node.disk = disk
         slots[number].isUp = false
         slots[number].life += 1

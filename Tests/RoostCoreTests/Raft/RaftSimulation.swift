@@ -2,7 +2,7 @@ import NIOCore
 import RoostCore
 
 /// Nodes under faults drawn from a seed: loss, delay, reordering, duplicates, crashes that forget what is not synced,
-/// partitions, full disks, and changes of membership. Then all is healed, and progress demanded.
+/// partitions, full disks, and changes of membership, while they compact their logs all the time. Then all is healed, and progress demanded.
 struct RaftSimulation {
     enum Item {
         case deliver(RaftMessage, from: RaftPeer, to: RaftPeer)
@@ -13,6 +13,7 @@ struct RaftSimulation {
         case propose
         case read
         case trouble
+        case compact
     }
 
     struct Slot {
@@ -42,6 +43,7 @@ struct RaftSimulation {
     /// For each read, what was known to be committed when it was asked.
     var reads: [UInt64] = []
     var readsAnswered = 0
+    var fills = 0
     var proposed = 0
     var steps = 0
 
@@ -52,7 +54,8 @@ struct RaftSimulation {
     let maxSync: UInt64
     let troubleEvery: UInt64
 
-    init(seed: UInt64, voters: Int, spares: Int = 0) {
+    init(seed: UInt64, voters: Int, spares: Int = 0, planted: PlantedFaults = []) {
+        options.planted = planted
         self.seed = seed
         changesMembers = spares > 0
         generator = SeededGenerator(seed: seed)
@@ -78,6 +81,7 @@ struct RaftSimulation {
         for number in slots.indices { arm(number) }
         schedule.plan(.propose, at: now)
         schedule.plan(.read, at: now)
+        if seed % 5 > 0 { schedule.plan(.compact, at: now) }
         schedule.plan(.trouble, at: now + troubleEvery)
     }
 
@@ -133,12 +137,31 @@ struct RaftSimulation {
                 receive(number, .readIndex(id: UInt64(reads.count - 1)))
             }
             schedule.plan(.read, at: now + (20 + random(100)) * Self.millisecond)
+        case .compact:
+            compactOrFill(Int(random(UInt64(slots.count))))
+            schedule.plan(.compact, at: now + random(60) * Self.millisecond)
         case .trouble:
             guard !isHealed else { return }
             trouble()
             if chance(25) { compareLogs() }
             schedule.plan(.trouble, at: now + random(2 * troubleEvery))
         }
+    }
+
+    private mutating func compactOrFill(_ number: Int) {
+        guard slots[number].isUp, !slots[number].isFull else { return }
+        let source = Int(random(UInt64(slots.count)))
+        if !slots[number].node.group.lacksState {
+            let applied = slots[number].node.group.appliedIndex
+            slots[number].node.compact(through: applied - min(applied, random(4)))
+        } else if slots[source].isUp, groups[source] == groups[number], let snapshot = slots[source].node.snapshot,
+            slots[number].node.fill(with: snapshot, now: now)
+        {
+            fills += 1
+            slots[number] = Slot(node: slots[number].node, life: slots[number].life + 1, store: slots[number].store)
+        }
+        after(number)
+        if !changesMembers { model.demandDurable(on: slots.map(\.node.disk.entries)) }
     }
 
     /// By index, since a slot is large to copy.

@@ -11,6 +11,7 @@ enum RaftTranscriptText {
             if let truncateFrom { text += " truncate from \(truncateFrom)" }
             if !entries.isEmpty { text += " " + of(entries) }
             return text
+        case .reset(let ticket, _, let base): return "persists #\(ticket) base \(base.index)/\(base.term)"
         case .sendSoon(let message, let to): return "-> \(to.node) soon \(of(message))"
         case .send(let message, let to): return "-> \(to.node) \(of(message))"
         case .committed(let entries): return "hands out \(of(entries))"
@@ -41,6 +42,8 @@ enum RaftTranscriptText {
         case .heartbeatReply(let term, let read, let lastIndex):
             "heartbeatReply \(term) round \(read) last \(lastIndex)"
         case .timeoutNow(let term): "timeoutNow \(term)"
+        case .base(let term, let base): "base \(term) \(base.index)/\(base.term)"
+        case .stored(let term, let index, let base): "stored \(term) \(base)...\(index)"
         }
     }
 
