@@ -212,6 +212,8 @@ package struct ClusterConfig: Sendable, Equatable {
     package var warnings: [String] = []
     /// For simulations; nothing reads it from a file.
     package var planted: PlantedFaults = []
+    /// See `StateLimits`. Simulations lower it, so that small conversations are heavy.
+    package var rowsAtOnce = StateLimits.rowsAtOnce
     /// The highest peer protocol version that this node speaks. Simulations vary it.
     package var speaks = PeerFrameCodec.versions.upperBound
 

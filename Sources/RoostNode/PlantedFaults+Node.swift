@@ -12,6 +12,8 @@ extension PlantedFaults {
     package static let ignoresFailedSync = Self(bit: 10)
     /// The applied index is written one too high.
     package static let appliedAhead = Self(bit: 11)
+    /// Entries are applied while an earlier one waits for its conversation.
+    package static let overtakesLoad = Self(bit: 80)
 
     // Changes of messages, and what is read.
     /// Read marks end with the process.

@@ -54,9 +54,11 @@ package struct SimulationRun {
             $0.limits.window = window
             $0.durability = plan.durability
             // Every third seed caches nothing, or only a few conversations.
-            if seed % 3 == 0 || planted.contains(.evictsUnwritten) {
+            if seed % 3 == 0 || planted.contains(.evictsUnwritten) || planted.contains(.overtakesLoad) {
                 $0.durability.cacheBytes = seed % 2 == 0 ? 16_384 : 0
             }
+            // For half of those, most groups are heavy.
+            if seed % 3 == 0 && seed % 4 >= 2 || planted.contains(.overtakesLoad) { $0.rowsAtOnce = 3 }
             if let expiry = plan.deviceExpiry { $0.limits.deviceExpirySeconds = expiry }
             $0.planted = planted
             for watch in watches { watch.switchOn(in: &$0) }

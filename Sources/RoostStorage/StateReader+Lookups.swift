@@ -26,8 +26,9 @@ extension StateReader {
             found.quotas.append((user, quota ?? Quota()))
         }
         for id in request.conversations {
-            let conversation = try conversation(id, cost: &found.cost)
-            found.conversations.append((id, conversation))
+            let before = found.cost
+            let conversation = try conversation(id, rowLimit: request.rowLimit, cost: &found.cost)
+            if found.cost - before <= request.rowLimit { found.conversations.append((id, conversation)) }
         }
         for user in request.memberships {
             guard let ids = try conversations(of: user, atMost: request.membershipLimit) else { continue }
@@ -49,15 +50,22 @@ extension StateReader {
         return ids
     }
 
-    private func conversation(_ id: ConversationID, viewOf user: UserID? = nil, cost: inout Int) throws
-        -> ConversationState?
+    /// Stops at the first row beyond `rowLimit`.
+    private func conversation(_ id: ConversationID, viewOf user: UserID? = nil, rowLimit: Int = .max, cost: inout Int)
+        throws -> ConversationState?
     {
         try find(id, by: Self.keyLookup) { keyRow in
             let key = try keyRow.integer(0)
             guard var state = try row(of: id, key: key).map({ ConversationState($0) }) else { return nil }
+            var count = 0
+            defer { cost += count }
             func read(_ part: Part, _ body: (Row, UserID) throws -> Void) throws {
                 let rows = try user.map { try db.rows(part.ofUser, key, $0) } ?? db.rows(part.whole, key)
-                cost += try all(part.table, rows) { try body($0, UserID(try $0.uuid(1))) }.count
+                while count <= rowLimit, let row = try rows.next() {
+                    try row.check(part.table, of: partition)
+                    try body(row, UserID(try row.uuid(1)))
+                    count += 1
+                }
             }
             try read(Self.members) { row, user in
                 state.restore(

@@ -70,6 +70,9 @@ package struct ConversationState: Sendable, Cacheable {
         return view
     }
 
+    /// In the tables, at least.
+    var rowCount: Int { members.everCount + cursors.slots.count + deviceRows.userCount }
+
     var heapBytes: Int {
         let texts = (name?.heapBytes ?? 0) + (avatar?.heapBytes ?? 0)
         return texts + members.heapBytes + cursors.slots.count * 80 + deviceRows.heapBytes

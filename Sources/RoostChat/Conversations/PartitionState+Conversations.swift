@@ -61,10 +61,10 @@ extension PartitionState {
     }
 }
 
-extension [UserID] {
-    var sortedOnce: [UserID] {
-        var once: [UserID] = []
-        for user in sorted() where once.last != user { once.append(user) }
+extension Array where Element: Comparable {
+    var sortedOnce: [Element] {
+        var once: [Element] = []
+        for id in sorted() where once.last != id { once.append(id) }
         return once
     }
 }

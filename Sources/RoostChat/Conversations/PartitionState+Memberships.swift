@@ -48,13 +48,6 @@ extension PartitionState {
         memberships.refresh(memberships.insert(Memberships([]), for: user)) { $0.set(view) }
     }
 
-    func renewViews(of conversation: ConversationState) {
-        for user in conversation.members.everyone {
-            guard let list = memberships.peek(user) else { continue }
-            memberships.refresh(list) { $0.set(conversation.view(for: user)) }
-        }
-    }
-
     /// Those of `users`, in their order, whose presence `user` may see: both are members of some conversation now, and
     /// they have written in it. So nobody sees a stranger's by writing to them or putting them into a group.
     ///

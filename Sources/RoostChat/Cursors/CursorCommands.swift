@@ -35,6 +35,7 @@ package struct AdvanceCursorsCommand: Sendable, Equatable, ImpersonalCommand, Wi
 
     package static let tag = CommandTag(7, "advanceCursors")
     package var home: HomePartition { .given }
+    package var conversations: [ConversationID] { cursors.map(\.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.cursors }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {

@@ -16,6 +16,8 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     var isLimited: Bool { get }
     /// The conversation that it looks at, and the user at whose expense the leader loads it.
     var loads: (conversation: ConversationID, user: UserID)? { get }
+    /// All that it looks at, so that applying it can wait for heavy ones. An omission is slow, never wrong.
+    var conversations: [ConversationID] { get }
     /// The conversation in which it may take a seq.
     var extendedConversation: ConversationID? { get }
 
@@ -36,6 +38,7 @@ extension StoredCommand {
     package static var needsIdentity: Bool { false }
     package var isLimited: Bool { false }
     package var loads: (conversation: ConversationID, user: UserID)? { nil }
+    package var conversations: [ConversationID] { loads.map { [$0.conversation] } ?? [] }
     package var extendedConversation: ConversationID? { nil }
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
 }

@@ -26,17 +26,24 @@ package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
             return (row, stored.message.originDevice, entry.term)
         } then: { found, replica in
             guard let (row, device, term) = found else { return .answer(nil) }
-            let (state, group) = (replica.state, replica.group)
-            let readers = Array(state.readers(of: row.conversation, row.seq, among: among).prefix(ReadLimits.members))
-            let replicas = (group.voters + group.learners).sorted().map {
-                MessageReplica(node: $0.node, isVoter: group.voters.contains($0))
+            return .load(.conversations([row.conversation], for: nil)) {
+                .answer(location(of: row, from: device, term: term, in: $0))
             }
-            return .answer(
-                MessageLocation(
-                    conversation: row.conversation, seq: row.seq, sender: row.sender, originDevice: device,
-                    sentAt: row.sentAt, index: row.index, term: term, leader: replica.node, replicas: replicas,
-                    readers: readers, cursors: state.cursors(of: row.conversation, readers)))
         }
+    }
+
+    private func location(of row: MessageRow, from device: DeviceID, term: UInt64, in replica: ReplicaView)
+        -> MessageLocation
+    {
+        let (state, group) = (replica.state, replica.group)
+        let readers = Array(state.readers(of: row.conversation, row.seq, among: among).prefix(ReadLimits.members))
+        let replicas = (group.voters + group.learners).sorted().map {
+            MessageReplica(node: $0.node, isVoter: group.voters.contains($0))
+        }
+        return MessageLocation(
+            conversation: row.conversation, seq: row.seq, sender: row.sender, originDevice: device, sentAt: row.sentAt,
+            index: row.index, term: term, leader: replica.node, replicas: replicas, readers: readers,
+            cursors: state.cursors(of: row.conversation, readers))
     }
 }
 

@@ -55,7 +55,7 @@ extension PartitionState {
     /// Cached conversations in which a former leader may have left something undone, latest activity first.
     package func conversationsToPush(activeSince stamp: Int64) -> [ConversationID] {
         let found = conversations.values.filter { conversation in
-            conversation.activeAt >= stamp
+            conversation.activeAt >= stamp || conversation.deviceRows.userCount > limits.rowsAtOnce
                 || conversation.deviceRows.users.contains { needsClearing($0, in: conversation.id) }
         }
         return found.map { ConversationPlace(activeAt: $0.activeAt, conversation: $0.id) }.sorted().map(\.conversation)

@@ -64,6 +64,7 @@ package struct AdvancePushMarksCommand: Sendable, Equatable, ImpersonalCommand, 
 
     package static let tag = CommandTag(43, "advancePushMarks")
     package var home: HomePartition { marks.first.map { .of($0.target.conversation) } ?? .given }
+    package var conversations: [ConversationID] { marks.map(\.target.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.marks }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {

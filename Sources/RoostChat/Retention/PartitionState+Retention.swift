@@ -44,13 +44,18 @@ extension PartitionState {
         return raises
     }
 
-    /// Those who could read something above the floor up to `seq`; sorted.
-    package func readers(of conversation: ConversationID, aboveFloorThrough seq: UInt64) -> [UserID] {
-        guard let position = position(of: conversation) else { return [] }
+    /// Of `rowsAtOnce` members above `user`, those who could read something above the floor up to `seq`; sorted. `last`
+    /// is where to continue, or nil at the end.
+    package func readers(
+        of conversation: ConversationID, aboveFloorThrough seq: UInt64, after user: UserID? = nil
+    ) -> (users: [UserID], last: UserID?) {
+        guard let position = position(of: conversation) else { return ([], nil) }
         let conversation = conversations[position]
-        return conversation.members.everyone.filter { user in
+        let page = conversation.members.page(since: 0, after: user, limit: limits.rowsAtOnce)
+        let users = page.filter { user in
             conversation.nextReadable(by: user, after: conversation.retention.floor).map { $0 <= seq } ?? false
         }
+        return (users, page.count < limits.rowsAtOnce ? nil : page.last)
     }
 
     /// How far the floor may rise towards `seq`: what a known device of a reader has not acknowledged stays. `start` tells

@@ -16,6 +16,7 @@ package struct RaiseFloorsCommand: Sendable, Equatable, ImpersonalCommand, WireR
 
     package static let tag = CommandTag(13, "raiseFloors")
     package var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
+    package var conversations: [ConversationID] { raises.map(\.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
@@ -43,6 +44,7 @@ package struct RaiseIDFloorsCommand: Sendable, Equatable, ImpersonalCommand, Wir
 
     package static let tag = CommandTag(14, "raiseIDFloors")
     package var home: HomePartition { raises.first.map { .of($0.conversation) } ?? .given }
+    package var conversations: [ConversationID] { raises.map(\.conversation) }
     package static var fields: some WireFields<Self> { FieldList({ $0.raises }, Self.init) }
 
     /// The newest message of a conversation keeps its row, which tells the last seq.

@@ -26,7 +26,8 @@ package struct RetentionDuty: Duty {
     /// It asks the users' leaders for their devices before it proposes new floors.
     private struct Sweep {
         var raises: [FloorRaise] = []
-        var devices: [DeviceRecord] = []
+        /// Only the first conversation may be heavy. Its readers above this member are not asked about yet.
+        var rest: (conversation: ConversationID, after: UserID)?
         /// Answers that are not here yet.
         var missing = 0
     }
@@ -35,8 +36,6 @@ package struct RetentionDuty: Duty {
     private static let conversationsASweep = 64
     /// Messages removed by one entry, which each replica does in the transaction that records it.
     private static let messagesAnEntry: UInt64 = 1_000
-    /// A sweep ends early once it has loaded this many rows.
-    private static let rowsASweep = 2_048
     /// Users asked about in one read.
     private static let usersARead = 256
 
@@ -79,15 +78,20 @@ package struct RetentionDuty: Duty {
                 in: rows, removedBefore: now - idRetention, limit: Self.messagesAnEntry)
             if !ids.isEmpty { effects.append(.propose(Command(RaiseIDFloorsCommand(ids)), to: state.partition)) }
             findOld(in: rows, state, now: now, into: &effects)
-        case .answered(.old(let found)): askForDevices(found, state, into: &effects)
+        case .answered(.old(let found)):
+            if let load = load(found.first, state, then: .old(found)) { return effects.append(load) }
+            choose(among: found, state, into: &effects)
         case .answered(.unreadable): sweep = nil
         case .answered(.devices(_, let number)) where number != sweeps: break
         // The user's devices are unknown, so leave it to a later sweep.
         case .answered(.devices(.failure, _)): sweep = nil
         case .answered(.devices(.success(let devices), _)):
-            sweep?.devices += devices
+            if let load = load(sweep?.raises.first, state, then: .devices(.success(devices), sweep: sweeps)) {
+                return effects.append(load)
+            }
+            lowerRaises(for: devices, state)
             sweep?.missing -= 1
-            if sweep?.missing == 0 { raiseFloors(state, into: &effects) }
+            if sweep?.missing == 0 { goOn(state, into: &effects) }
         }
     }
 
@@ -116,45 +120,79 @@ package struct RetentionDuty: Duty {
             })
     }
 
-    private mutating func askForDevices(_ found: [FloorRaise], _ state: PartitionState, into effects: inout Effects) {
+    /// Nil unless the conversation must be loaded on a reader thread.
+    private func load(_ raise: FloorRaise?, _ state: PartitionState, then answer: Answer) -> Effects.Element? {
+        guard let id = raise?.conversation, !state.loadIfLight(id) else { return nil }
+        return .read(
+            .load(.conversations([id], for: nil)) { _ in .answer(answer) },
+            failed: .devices(.failure(.unavailable), sweep: sweeps))
+    }
+
+    /// The sweep ends early before a heavy conversation, or once it has loaded or listed `rowsAtOnce`.
+    private mutating func choose(among found: [FloorRaise], _ state: PartitionState, into effects: inout Effects) {
         var left = Self.messagesAnEntry
-        var raises: [FloorRaise] = []
+        var chosen = Sweep()
         var users: Set<UserID> = []
         let rowsRead = state.rowsRead
         for (number, item) in found.enumerated() where left > 0 {
-            guard state.rowsRead - rowsRead < Self.rowsASweep else {
+            let id = item.conversation
+            let hasRoom = max(state.rowsRead - rowsRead, users.count) < state.limits.rowsAtOnce
+            guard number == 0 || hasRoom && chosen.rest == nil && state.loadIfLight(id) else {
                 place = found[number - 1].conversation
                 break
             }
-            let floor = state.retention(of: item.conversation).floor
+            let floor = state.retention(of: id).floor
             let seq = min(item.seq, floor + left)
             guard seq > floor else { continue }
+            let readers = state.readers(of: id, aboveFloorThrough: seq)
+            guard number == 0 || readers.last == nil else {
+                place = found[number - 1].conversation
+                break
+            }
             left -= seq - floor
-            raises.append(FloorRaise(conversation: item.conversation, seq: seq))
-            users.formUnion(state.readers(of: item.conversation, aboveFloorThrough: seq))
+            chosen.raises.append(FloorRaise(conversation: id, seq: seq))
+            chosen.rest = readers.last.map { (id, $0) }
+            users.formUnion(readers.users)
         }
-        let byPartition = Dictionary(grouping: users.sorted()) {
-            PartitionID(of: $0.uuid, count: state.limits.partitions)
-        }
+        sweep = chosen
+        askForDevices(of: users.sorted(), state, into: &effects)
+    }
+
+    private mutating func askForDevices(of users: [UserID], _ state: PartitionState, into effects: inout Effects) {
+        guard !users.isEmpty else { return goOn(state, into: &effects) }
+        let byPartition = Dictionary(grouping: users) { PartitionID(of: $0.uuid, count: state.limits.partitions) }
         let reads: Effects = byPartition.sorted { $0.key < $1.key }.flatMap { [sweeps] partition, users in
             users.chunks(of: Self.usersARead).map {
                 .ask(KnownDevicesRead(of: $0), of: partition) { .devices($0, sweep: sweeps) }
             }
         }
-        sweep = Sweep(raises: raises, missing: reads.count)
-        if reads.isEmpty { raiseFloors(state, into: &effects) } else { effects += reads }
+        sweep?.missing = reads.count
+        effects += reads
     }
 
-    private mutating func raiseFloors(_ state: PartitionState, into effects: inout Effects) {
-        guard let sweep = sweep.take() else { return }
-        let raises = sweep.raises.compactMap { raise -> FloorRaise? in
+    /// Asks about the next of the `rest`, or ends the sweep.
+    private mutating func goOn(_ state: PartitionState, into effects: inout Effects) {
+        guard let raises = sweep?.raises, let first = raises.first else { return sweep = nil }
+        guard let (id, after) = sweep?.rest, id == first.conversation else {
+            sweep = nil
+            return effects.append(.propose(Command(RaiseFloorsCommand(raises)), to: state.partition))
+        }
+        let readers = state.readers(of: id, aboveFloorThrough: first.seq, after: after)
+        sweep?.rest = readers.last.map { (id, $0) }
+        guard readers.users.isEmpty else { return askForDevices(of: readers.users, state, into: &effects) }
+        sweep?.missing = 1
+        effects.append(.wake(afterMilliseconds: 1, .devices(.success([]), sweep: sweeps)))
+    }
+
+    private mutating func lowerRaises(for devices: [DeviceRecord], _ state: PartitionState) {
+        let raises = sweep?.raises.compactMap { raise -> FloorRaise? in
             let floor = state.retention(of: raise.conversation).floor
-            let seq = state.clearedFloor(of: raise.conversation, towards: raise.seq, devices: sweep.devices) { device in
+            let seq = state.clearedFloor(of: raise.conversation, towards: raise.seq, devices: devices) { device in
                 // Uses only the state in memory. If in doubt, keep everything.
                 state.lastSeq(of: raise.conversation, sentBefore: device.startAt) ?? 0
             }
             return seq > floor ? FloorRaise(conversation: raise.conversation, seq: seq) : nil
         }
-        if !raises.isEmpty { effects.append(.propose(Command(RaiseFloorsCommand(raises)), to: state.partition)) }
+        sweep?.raises = raises ?? []
     }
 }

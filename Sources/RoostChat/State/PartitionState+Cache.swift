@@ -5,7 +5,7 @@ package import RoostModel
 extension PartitionState {
     // MARK: Loading on a miss
 
-    /// The conversation's place in `conversations`, until the next `evict`.
+    /// The conversation's place in `conversations`, until one is evicted.
     func position(of conversation: ConversationID) -> Int? {
         if let position = conversations.find(conversation) { return position }
         if !conversations.knows(conversation) { load(StateRequest(conversations: [conversation])) }
@@ -71,6 +71,30 @@ extension PartitionState {
     package func isCached(_ conversation: ConversationID) -> Bool { conversations.knows(conversation) }
     package func isCached(account user: UserID) -> Bool { users.knows(user) }
 
+    /// False if the conversation is heavy and not cached.
+    package func loadIfLight(_ id: ConversationID) -> Bool {
+        if conversations.find(id) != nil || conversations.knows(id) { return true }
+        guard !conversations.isKnownAsHeavy(id) else { return false }
+        guard let rows = source?.rows(for: StateRequest(conversations: [id], rowLimit: limits.rowsAtOnce)) else {
+            return true
+        }
+        insert(rows) { [] }
+        if rows.conversations.isEmpty { conversations.noteHeavy(id) }
+        return !rows.conversations.isEmpty
+    }
+
+    /// Loads the conversations that the command looks at, until `rowsAtOnce` have been read since `rowsRead` was
+    /// `start`. Returns those that the caller should read on another thread.
+    package func prepare(for command: Command, since start: Int) -> [ConversationID] {
+        func isLeft(_ id: ConversationID) -> Bool {
+            conversations.find(id) == nil && !isCached(id) && (rowsRead - start > limits.rowsAtOnce || !loadIfLight(id))
+        }
+        return switch command {
+        case .send(let send): isLeft(send.conversation) ? [send.conversation] : []
+        case .other(let command): command.conversations.filter(isLeft).sortedOnce
+        }
+    }
+
     /// The part of a request that the caller should read on another thread and `adopt`.
     package func missing(of request: StateRequest) -> StateRequest {
         StateRequest(
@@ -84,28 +108,6 @@ extension PartitionState {
         guard index >= forgottenIndex else { return false }
         insert(rows) { conversations.positions(changedAfter: index) }
         return true
-    }
-
-    // MARK: Evicting
-
-    /// An estimate.
-    package var cachedBytes: Int {
-        users.measure() + conversations.measure() + quotas.measure() + memberships.measure()
-    }
-
-    /// Looks at a sixteenth of the cache, and evicts what is written and was not used lately.
-    package mutating func evict() {
-        guard source != nil else { return }
-        let written = limits.planted.contains(.evictsUnwritten) ? .max : durableIndex
-        var forgotten = forgottenIndex
-        users.sweep(written: written) { forgotten = max(forgotten, $1) }
-        quotas.sweep(written: written) { forgotten = max(forgotten, $1) }
-        memberships.sweep(written: written) { _, _ in }
-        conversations.sweep(written: written) { conversation, changedAt in
-            forgotten = max(forgotten, changedAt)
-            if changedAt > 0 { renewViews(of: conversation) }
-        }
-        forgottenIndex = forgotten
     }
 
     /// The rows of all entries up to `index` are in the tables, which are asked for them from now on.

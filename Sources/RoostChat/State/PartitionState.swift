@@ -27,7 +27,7 @@ package struct PartitionState {
     /// Nil if everything is in memory.
     let source: (any StateSource)?
     /// Grows by what it costs to load rows from there.
-    var rowsRead: Int { source?.rowsRead ?? 0 }
+    package var rowsRead: Int { source?.rowsRead ?? 0 }
     let users = RowCache<UserID, AccountState>()
     let conversations = RowCache<ConversationID, ConversationState>()
     let memberships = RowCache<UserID, Memberships>()
@@ -36,6 +36,8 @@ package struct PartitionState {
     var durableIndex: UInt64
     /// The last entry whose effect may be in the tables only.
     var forgottenIndex: UInt64 = 0
+    /// Heavy conversations that are to be evicted, in their order.
+    var leaving: [LeavingConversation] = []
     /// Conversations with new members whom the tables lack, and the entry that added the last one.
     var unwrittenJoins: [ConversationID: UInt64] = [:]
     /// Removed devices whose cursors the tables still have, ascending by index.

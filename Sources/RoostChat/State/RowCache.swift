@@ -7,7 +7,7 @@ protocol Cacheable {
 /// are up to date for every key that is not here.
 ///
 /// Eviction is generalised CLOCK (Smith, "Sequentiality and prefetching in database systems", 1978). Positions are
-/// valid until the next `sweep`. A class, because a read that misses fills it.
+/// valid until a value is evicted. A class, because a read that misses fills it.
 final class RowCache<Key: Hashable, Value: Cacheable> {
     private struct Slot {
         var key: Key
@@ -17,6 +17,9 @@ final class RowCache<Key: Hashable, Value: Cacheable> {
         /// How often the hand has passed since it was used.
         var age = 0
         var isMeasured = false
+
+        /// A large value is expensive to load again, so it gets more rounds.
+        var isIdle: Bool { age > 1 + min(64, bytes >> 16) }
     }
 
     private(set) var values: ContiguousArray<Value> = []
@@ -24,6 +27,8 @@ final class RowCache<Key: Hashable, Value: Cacheable> {
     private var positions: [Key: Int] = [:]
     /// A few keys that were looked for in vain, because one request asks for the same key several times.
     private var absent: Set<Key> = []
+    /// A few keys whose values were found too heavy to load at once, which spares the next attempt.
+    private var heavy: Set<Key> = []
     private var unmeasured: [Int] = []
     private var bytes = 0
     private var hand = 0
@@ -82,6 +87,13 @@ final class RowCache<Key: Hashable, Value: Cacheable> {
         if peek(key) == nil { absent.insert(key) }
     }
 
+    func isKnownAsHeavy(_ key: Key) -> Bool { heavy.contains(key) }
+
+    func noteHeavy(_ key: Key) {
+        if heavy.count >= 128 { heavy.removeAll(keepingCapacity: true) }
+        heavy.insert(key)
+    }
+
     private func resized(_ position: Int) {
         guard slots[position].isMeasured else { return }
         slots[position].isMeasured = false
@@ -101,27 +113,35 @@ final class RowCache<Key: Hashable, Value: Cacheable> {
         return bytes
     }
 
-    /// Moves the hand over a sixteenth of the values, and evicts those that are written and were not used lately.
-    func sweep(written: UInt64, evicted: (Value, _ changedAt: UInt64) -> Void) {
+    /// The entry that changed the value last, or 0. Nil if it was used lately.
+    func idleSince(_ position: Int) -> UInt64? { slots[position].isIdle ? slots[position].changedAt : nil }
+
+    /// Moves the hand over a sixteenth of the values, and offers `evicts` those that are written and were not used
+    /// lately.
+    func sweep(written: UInt64, evicts: (Value, _ changedAt: UInt64) -> Bool) {
         measure()
         for _ in 0..<(slots.count + 15) / 16 {
             hand = hand + 1 < slots.count ? hand + 1 : 0
             slots[hand].age += 1
             let slot = slots[hand]
-            // A large value is expensive to load again, so it gets more rounds.
-            guard slot.changedAt <= written, slot.age > 1 + min(64, slot.bytes >> 16) else { continue }
-            let last = slots.count - 1
-            positions[slots[last].key] = hand
-            positions[slot.key] = nil
-            slots.swapAt(hand, last)
-            values.swapAt(hand, last)
-            slots.removeLast()
-            bytes -= slot.bytes
-            evicted(values.removeLast(), slot.changedAt)
+            if slot.changedAt <= written, slot.isIdle, evicts(values[hand], slot.changedAt) { evict(hand) }
         }
         guard values.capacity > 4 * values.count + 64 else { return }
         values = ContiguousArray(values.lazy.map { $0 })
         slots = ContiguousArray(slots.lazy.map { $0 })
         positions = positions.filter { _ in true }
+    }
+
+    @discardableResult
+    func evict(_ position: Int) -> Value {
+        if !unmeasured.isEmpty { measure() }
+        let (slot, last) = (slots[position], slots.count - 1)
+        positions[slots[last].key] = position
+        positions[slot.key] = nil
+        slots.swapAt(position, last)
+        values.swapAt(position, last)
+        slots.removeLast()
+        bytes -= slot.bytes
+        return values.removeLast()
     }
 }

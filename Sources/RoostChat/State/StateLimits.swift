@@ -29,6 +29,11 @@ package struct StateLimits: Sendable, Equatable {
     package var sendOrderLifetime: UInt64
     /// Answers to calls of one node that are remembered.
     package var callsRemembered: Int
+    /// A conversation with more rows is *heavy*: it is loaded and freed on another thread, and gone through in steps.
+    /// No decision depends on it.
+    package var rowsAtOnce = Self.rowsAtOnce
+    /// Reading them takes about 5 ms.
+    package static let rowsAtOnce = 2_048
     /// Rules broken on purpose, in simulations.
     package var planted: PlantedFaults = []
 

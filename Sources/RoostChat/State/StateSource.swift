@@ -17,16 +17,19 @@ package struct StateRequest: Sendable {
     package var memberships: [UserID]
     /// Users with more conversations than this are left out of the answer's `memberships`.
     package var membershipLimit: Int
+    /// Conversations with more rows than this are left out of the answer's `conversations`.
+    package var rowLimit: Int
 
     package init(
         accounts: [UserID] = [], conversations: [ConversationID] = [], quotas: [UserID] = [],
-        memberships: [UserID] = [], membershipLimit: Int = .max
+        memberships: [UserID] = [], membershipLimit: Int = .max, rowLimit: Int = .max
     ) {
         self.accounts = accounts
         self.conversations = conversations
         self.quotas = quotas
         self.memberships = memberships
         self.membershipLimit = membershipLimit
+        self.rowLimit = rowLimit
     }
 
     package var count: Int { accounts.count + conversations.count + quotas.count + memberships.count }

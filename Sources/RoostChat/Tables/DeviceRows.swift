@@ -6,6 +6,7 @@ struct DeviceRows: Sendable {
 
     /// In no order.
     var users: some Sequence<UserID> { byUser.keys }
+    var userCount: Int { byUser.count }
     var heapBytes: Int { byUser.count * 320 }
 
     /// By user, device and table.

@@ -59,12 +59,12 @@ package struct FeedDuty: Duty {
             beginBatch(state, now: now, into: &effects)
         case .answered(.proven(let range)):
             let (partition, last) = (state.partition, min(range.upperBound, state.appliedIndex))
-            effects.append(
-                .lookUp(.everything, failed: .unreadable) { store in
-                    let page = try store.events(
-                        partition: partition, after: range.lowerBound - 1, through: last, at: now.cluster)
-                    return range.contains(page.through) ? .page(page) : .unreadable
-                })
+            let read = ReadStep<Answer>.lookUp(for: nil, .everything) {
+                try $0.events(partition: partition, after: range.lowerBound - 1, through: last, at: now.cluster)
+            } then: { page, _ in
+                range.contains(page.through) ? .load(page.needs) { _ in .answer(.page(page)) } : .answer(.unreadable)
+            }
+            effects.append(.read(read, failed: .unreadable))
         case .answered(.unreadable): progress.wait(until: now.monotonic + 500_000_000)
         case .answered(.page(let page)):
             (through, hadEvents) = (page.through, !page.events.isEmpty)

@@ -34,6 +34,15 @@ package struct EventPage: Sendable, Equatable {
 
     package init(through: UInt64) { self.through = through }
 
+    /// What `PartitionState.webhookEvent` looks at for these events.
+    var needs: StateNeeds {
+        let conversations = events.compactMap { event -> ConversationID? in
+            if case .createConversation(let command) = event.kind { return command.id }
+            return if case .removed(let conversation) = event.kind { conversation } else { nil }
+        }
+        return .conversations(conversations.sortedOnce, for: nil)
+    }
+
     /// Ends the page before the entry at `index`.
     package mutating func cut(before index: UInt64) {
         events.removeAll { $0.index >= index }

@@ -25,10 +25,12 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         } then: { page, replica in
             // The tables of a retired replica may have been cleared under the read.
             guard !replica.isGone, page.through > after else { return .refuse(.unavailable) }
-            return .answer(
-                EventsAnswer(
-                    events: page.events.compactMap(replica.state.webhookEvent), through: page.through,
-                    hasMore: page.through < replica.state.lastEventIndex))
+            return .load(page.needs) { replica in
+                .answer(
+                    EventsAnswer(
+                        events: page.events.compactMap(replica.state.webhookEvent), through: page.through,
+                        hasMore: page.through < replica.state.lastEventIndex))
+            }
         }
     }
 

@@ -35,6 +35,8 @@ extension RaftGroup {
         case draining(NodeID)
         /// The node came back and drains no more.
         case drainingEnded(NodeID)
+        /// Whether the shell can apply entries. While it cannot, no more are handed out or loaded for it.
+        case applying(Bool)
     }
 
     /// What a `load` is for; it only tells how urgent it is.

@@ -107,7 +107,7 @@ extension RaftGroup {
     /// Delivers entries that are committed and synced here: from memory if possible, or with one disk load at a time.
     mutating func deliver(_ actions: inout [Action]) {
         let target = min(commitIndex, log.persisted)
-        guard appliedIndex < target, applyLoad == nil, applyRetryAt == nil, !lacksState else { return }
+        guard appliedIndex < target, isApplying, applyLoad == nil, applyRetryAt == nil, !lacksState else { return }
         let from = appliedIndex + 1
         guard from >= log.cacheStart else {
             lastLoad += 1

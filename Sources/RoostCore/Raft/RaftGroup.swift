@@ -93,6 +93,7 @@ package struct RaftGroup: Sendable {
     var reads = RaftReads()
 
     var hibernation = Hibernation.awake
+    var isApplying = true
     var applyLoad: UInt64?
     var applyRetryAt: UInt64?
     var lastLoad: UInt64 = 0
@@ -153,6 +154,7 @@ package struct RaftGroup: Sendable {
         case .storageAvailable: isStorageFull = false
         case .draining(let node): startDraining(node)
         case .drainingEnded(let node): draining.removeAll { $0 == node }
+        case .applying(let isOn): isApplying = isOn
         case .fitness(let isFit): setFitness(isFit, now, &actions)
         case .peersUnfit(let nodes): setUnfit(nodes, now, &actions)
         case .stepDown: if role == .leader { becomeFollower(term: term, leader: nil, now, &actions) }

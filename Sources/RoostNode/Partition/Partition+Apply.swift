@@ -5,11 +5,14 @@ import RoostStorage
 
 extension Partition {
     /// Applies committed entries in the log's order, answers proposals, streams messages.
-    func apply(_ entries: [RaftEntry]) {
+    /// - Parameter isFirstPrepared: the first entry has waited for its conversations, and must not wait again.
+    func apply(_ entries: [RaftEntry], isFirstPrepared: Bool = false) {
         guard !isAbandoned else { return }
+        guard loads.entries.isEmpty else { return loads.entries += entries }
         output.clear()
-        let known = filter
-        for entry in entries {
+        let (known, rowsRead) = (filter, tables.rowsRead)
+        var waiting: (place: Int, conversations: [ConversationID])?
+        for (place, entry) in entries.enumerated() {
             guard entry.kind == .command else {
                 state.pass(index: entry.index, term: entry.term)
                 continue
@@ -29,10 +32,21 @@ extension Partition {
                 }
                 return
             }
+            let missing = inPlace(&state) { $0.prepare(for: stamped.command, since: rowsRead) }
+            if !missing.isEmpty, place > 0 || !isFirstPrepared {
+                waiting = (place, missing)
+                if isPlanted(.overtakesLoad) { continue }
+                break
+            }
             hlc.advance(to: stamped.stamp)
             state.apply(index: entry.index, term: entry.term, stamped, known: known, into: &output)
         }
         if abandonsDistrusted() { return }
+        if let waiting { apply(entries[waiting.place...], afterLoading: waiting.conversations) }
+        publishApplied(from: entries)
+    }
+
+    private func publishApplied(from entries: [RaftEntry]) {
         let areRoutine = output.changes.allSatisfy(\.isRoutine)
         rows.add(output.changes, through: state.appliedIndex, areRoutine: areRoutine)
         if !areRoutine {

@@ -49,14 +49,19 @@ extension Partition {
                 for job in jobs { partition.reply(.rejected(.unavailable), to: job.origin) }
                 partition.settle(target)
             }
-        ) { $0.decide(jobs, of: target, found: $1.0, $1.1) }
+        ) { partition, found in
+            // Load the conversation before anybody is answered: that may fail.
+            partition.withLoaded(target.conversation, for: first.command.sender) {
+                $0.giveUp(jobs, of: target)
+            } _: {
+                $0.decide(jobs, of: target, found: found.0, found.1)
+            }
+        }
     }
 
     private func decide(
         _ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target, found message: Message?, _ sets: [UserReactions]
     ) {
-        // Load the conversation before anybody is answered: that may fail.
-        _ = state.lastSeq(of: target.conversation)
         guard isLeader, !abandonsDistrusted() else { return giveUp(jobs, of: target) }
         var accepted: [ChangeDesk.Job] = []
         let now = clusterTime

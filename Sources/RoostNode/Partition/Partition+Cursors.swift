@@ -1,5 +1,6 @@
 import RoostChat
 internal import RoostCore
+internal import RoostModel
 
 /// Commits the leader's `PendingCursors`, at most once a second.
 extension Partition {
@@ -9,7 +10,7 @@ extension Partition {
             if let leader = raft.leader?.node, leader != context.id { forward(advances, to: leader) }
             return
         }
-        cursors.note(advances, state) { load($0, for: $1) }
+        cursors.note(advances, state) { load($0, for: $1) == .cached }
         scheduleCursorCommit()
     }
 
@@ -19,13 +20,21 @@ extension Partition {
 
     func scheduleCursorCommit() {
         guard cursors.schedulesCommit() else { return }
-        schedule(afterMilliseconds: context.configuration.timing.cursorCommitMilliseconds) { $0.commitCursors() }
+        schedule(afterMilliseconds: context.configuration.timing.cursorCommitMilliseconds) {
+            $0.cursors.commitIsDue()
+            $0.commitCursors(mayLoad: true)
+        }
     }
 
-    private func commitCursors() {
-        cursors.commitIsDue()
+    /// - Parameter mayLoad: whether to load heavy conversations, and then commit again.
+    private func commitCursors(mayLoad: Bool) {
         guard isLeader else { return }
-        let entries = cursors.beginCommit(state) { load($0, for: $1) }
+        var heavy: Set<ConversationID> = []
+        let entries = cursors.beginCommit(state) { conversation, user in
+            let loaded = load(conversation, for: user)
+            if loaded == .heavy { heavy.insert(conversation) }
+            return loaded == .cached
+        }
         for advances in entries {
             node.onCore {
                 _ = $0.leaders.call(.propose(Command(AdvanceCursorsCommand(advances))), partition: self.id) {
@@ -40,6 +49,10 @@ extension Partition {
         // People wait for read receipts.
         if entries.joined().contains(where: { $0.device == .reader }) { forceSync() }
         scheduleCursorCommit()
+        guard mayLoad, !heavy.isEmpty else { return }
+        withCached(StateRequest(conversations: heavy.sorted()), for: nil, failed: { _ in }) {
+            $0.commitCursors(mayLoad: false)
+        }
     }
 
     /// Whether no entry is waiting for a lazy sync, which would delay a leadership transfer. If one is, forces the

@@ -1,6 +1,7 @@
 import NIOCore
 internal import RoostChat
 internal import RoostCore
+internal import RoostModel
 
 extension Partition {
     /// Handles a proposal from an ingress. All proposals of a turn are appended together at its end.
@@ -23,8 +24,10 @@ extension Partition {
         // Stripped sends exist only in the log and cannot be proposed.
         guard command.sending?.removedHash == nil else { return reply(.rejected(.invalid), to: key) }
         if command.sending?.importedTime != nil { return append(proposal.command, command, origin: key) }
-        let isLoaded = command.loads.map { load($0.conversation, for: $0.user) } ?? true
-        guard isLoaded, !inPlace(&streams, { $0.putsOff(command) }) else {
+        let loads = command.loads
+        let loaded = loads.map { load($0.conversation, for: $0.user) } ?? .cached
+        if loaded == .heavy, let loads { return propose(proposal, from: origin, afterLoading: loads) }
+        guard loaded == .cached, !inPlace(&streams, { $0.putsOff(command) }) else {
             // Only the log may refuse a call, because a copy of it may be there. Its node will send it again.
             if command.sending != nil { reply(.rejected(.rateLimited), to: key) }
             return
@@ -53,6 +56,14 @@ extension Partition {
             return reply(.rejected(.rateLimited), to: key)
         }
         append(proposal.command, command, origin: key)
+    }
+
+    /// As if the network had delayed the proposal, or lost it if the load fails: its node sends it again.
+    private func propose(
+        _ proposal: Proposal, from origin: NodeID, afterLoading loads: (conversation: ConversationID, user: UserID)
+    ) {
+        let kept = Proposal(id: proposal.id, partition: id, command: ByteBuffer(buffer: proposal.command))
+        withLoaded(loads.conversation, for: loads.user, failed: { _ in }) { $0.propose(kept, from: origin) }
     }
 
     /// Charges the sender for the fan-out: each member's connected devices, and at least one per member. In a large

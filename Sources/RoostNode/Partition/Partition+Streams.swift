@@ -77,7 +77,8 @@ extension Partition {
 
     /// Signals travel from a session's node to the conversation's leader, and from there to the members' sessions.
     func signal(_ signal: ClientSignal, from user: UserID) {
-        guard isLeader, load(signal.conversation, for: user) else { return }
+        // A signal is not worth loading a heavy conversation.
+        guard isLeader, load(signal.conversation, for: user) == .cached else { return }
         stream { state, now, sent in
             streams.signal(signal, from: user, state, now: now, charge: { mayDeliver(of: $0, to: $1) }, into: &sent)
         }

@@ -34,8 +34,7 @@ actor Partition: CoreActor {
     /// Counts the steps of all reads. A session's generation is the count at which it was granted.
     var readSteps: UInt64 = 0
 
-    /// Conversations, and users' lists of them, that a reader thread is loading; with the reads that wait for each.
-    var loading: [UUID128: [@Sendable (isolated Partition) -> Void]] = [:]
+    var loads = Loads()
 
     /// Spares most lookups of message ids.
     let filter: MessageFilter
@@ -75,6 +74,7 @@ actor Partition: CoreActor {
             conversationsPerUser: limits.maxConversationsPerUser, devicesPerUser: limits.maxDevicesPerUser,
             deviceExpiry: limits.deviceExpiry)
         stateLimits.planted = context.configuration.planted
+        stateLimits.rowsAtOnce = context.configuration.rowsAtOnce
         let tables = StoredState(context.storage.store, partition: id) {
             context.counters.stateRowsRead.increment(by: UInt64($0))
         }
@@ -140,6 +140,7 @@ actor Partition: CoreActor {
         let waiters = rows.takeWaiters { _ in true }
         stop()
         isRetired = true
+        freeAside(state.heavyConversations)
         for waiter in waiters { waiter.failed?(self) }
     }
 

@@ -12,9 +12,9 @@ import RoostModel
 final class PushNotifier: NodeFeature {
     /// What is known so far about some conversations that are due.
     private struct Round {
-        enum Step { case recipients, proofs, tails }
+        enum Step { case candidates, recipients, proofs, tails }
 
-        var step = Step.recipients
+        var step = Step.candidates
         /// Answers that this step still waits for. There is one round at a time, and none while this is 0.
         var missing = 0
         var candidates: OrderedDictionary<ConversationID, [UserID]> = [:]
@@ -75,6 +75,10 @@ final class PushNotifier: NodeFeature {
 
     private func beginRound() {
         guard round.missing == 0, outbox.sender != nil, life.phase == .serving else { return }
+        take(.candidates) { findCandidates() }
+    }
+
+    private func findCandidates() {
         var room = Self.candidatesARound
         if let (id, last) = unfinished.elements.first {
             unfinished[id] = nil
@@ -87,18 +91,25 @@ final class PushNotifier: NodeFeature {
                 outbox.look(at: id, after: PushRules.delay)
             }
         }
-        if !round.candidates.isEmpty { take(.recipients) { askForRecipients() } }
     }
 
     /// Returns the room that they take.
     private func addCandidates(in id: ConversationID, after user: UserID?) -> Int {
         guard let partition = parts.replicas.leading(id) else { return 1 }
-        let (users, last) = partition.onCore {
-            $0.state.pushCandidates(in: id, after: user, limit: StateLimits.largeConversation)
+        let (limit, missing) = (StateLimits.largeConversation, round.missing)
+        round.missing += 1
+        let note = callback { (notifier, page: (users: [UserID], last: UserID?)?) in
+            if page == nil { notifier.outbox.look(at: id, after: PushRules.delay) }
+            notifier.unfinished[id] = page?.last
+            if let users = page?.users, !users.isEmpty { notifier.round.candidates[id] = users }
+            notifier.answered()
         }
-        unfinished[id] = last
-        if !users.isEmpty { round.candidates[id] = users }
-        return 1 + users.count
+        partition.onCore {
+            $0.withLoaded(id, for: nil, failed: { _ in note(nil) }) {
+                note($0.state.pushCandidates(in: id, after: user, limit: limit))
+            }
+        }
+        return 1 + (round.missing > missing ? limit : round.candidates[id]?.count ?? 0)
     }
 
     private func take(_ step: Round.Step, _ questions: () -> Void) {
@@ -113,6 +124,7 @@ final class PushNotifier: NodeFeature {
         guard round.missing == 0 else { return }
         guard outbox.sender != nil else { return round = Round() }
         switch round.step {
+        case .candidates: if !round.candidates.isEmpty { take(.recipients) { askForRecipients() } }
         case .recipients: take(.proofs) { askForProofsAndActivity() }
         case .proofs: take(.tails) { for id in round.candidates.keys { readTail(of: id) } }
         case .tails:

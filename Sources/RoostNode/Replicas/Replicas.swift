@@ -76,7 +76,7 @@ final class Replicas {
         let trusted = all.filter { partition in partition.onCore { !$0.abandonsDistrusted() } }
         rowsRead = life.context.counters.stateRowsRead.value
         for step in 0...Self.evictionSteps {
-            if step > 0 { for partition in trusted { partition.onCore { $0.state.evict() } } }
+            if step > 0 { for partition in trusted { partition.onCore { $0.evict() } } }
             cachedBytes = trusted.reduce(0) { $0 + $1.onCore { inPlace(&$0.state) { $0.cachedBytes } } }
             if cachedBytes <= cacheLimit { return }
         }

@@ -51,6 +51,7 @@ package struct PlantedRule: Sendable {
         PlantedRule("ignores-failed-sync", .ignoresFailedSync, .disks, "a failed sync ends the process"),
         PlantedRule("applied-ahead", .appliedAhead, .crashes, "state tables are never ahead of the log"),
         PlantedRule("evicts-unwritten", .evictsUnwritten, .mixed, "only what is written may leave the cache"),
+        PlantedRule("overtakes-load", .overtakesLoad, .mixed, "entries wait for one whose conversation is loading"),
         PlantedRule(
             "order-ignored", .orderIgnored, .handovers, "a leader appends a session's sends in their order",
             nodes: "5"),

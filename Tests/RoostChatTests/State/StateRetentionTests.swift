@@ -122,7 +122,7 @@ import Testing
                     ]))
             )
         }
-        #expect(machine.state.readers(of: group(1), aboveFloorThrough: 3) == [a, b])
+        #expect(machine.state.readers(of: group(1), aboveFloorThrough: 3).users == [a, b])
         #expect(cleared(8) == 0)
         acknowledge(a, 10)
         #expect(cleared(8) == 0)
