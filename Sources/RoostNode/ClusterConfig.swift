@@ -195,9 +195,10 @@ package struct ClusterConfig: Sendable, Equatable {
     }
 
     package var cluster: String
+    /// What a cluster is founded with. Afterwards its ring decides.
     package var replication: Int
-    /// What the file asks for, on a node that has joined and therefore took `replication` from the cluster.
-    package var replicationInFile: Int?
+    /// False for a node that has only its options.
+    package var hasFile = true
     package var partitions: Int
     package var nodes: [Node]
     package var limits: Limits
@@ -232,7 +233,7 @@ package struct ClusterConfig: Sendable, Equatable {
     }
 
     /// A warning for the operator if there are fewer than three replicas.
-    package var durabilityWarning: String? {
+    package static func durabilityWarning(replication: Int) -> String? {
         switch replication {
         case 1:
             "replication is 1: each message is on a single node. It is unavailable while that node is down, and "

@@ -30,6 +30,8 @@ extension PlantedFaults {
     // Nodes.
     /// A node that lost its disk keeps its store id, and votes.
     package static let wipedVotes = Self(bit: 23)
+    /// Replicas are placed by the founding record's `replication`, whatever an operator has set since.
+    package static let replicationAsFounded = Self(bit: 78)
     /// A node comes back with the epoch it had.
     package static let epochIgnored = Self(bit: 24)
     /// A session that ended is not withdrawn from the presence table.

@@ -217,6 +217,7 @@ package struct SimulationRun {
             left += workload.breachesOfPresence(atRest: usersOnline())
             if !cluster.isServing { left.append(Breach(.selfHealing, "not every node serves")) }
             left += cluster.unsettled().map { Breach(.selfHealing, $0) }
+            if left.isEmpty { left = cluster.wrongCopies() }
             if left.isEmpty { return }
         }
         breaches += left

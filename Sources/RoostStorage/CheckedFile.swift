@@ -9,12 +9,19 @@ import GRDBSQLite
 enum CheckedFile {
     private typealias File = UnsafeMutablePointer<sqlite3_file>
 
+    /// SQLite gets a pointer to the first field, by which the callbacks find the others.
+    private struct Methods {
+        var checked: sqlite3_io_methods
+        let plain: sqlite3_io_methods
+        let check: PageCheck?
+    }
+
     /// What SQLite leaves unused at the end of each page. Not 8, which one flipped bit in the header would turn into 0.
     static let reservedBytes: CInt = 12
     private static let checksumOffset = PageChecksum.pageBytes - 8
 
-    /// Call it before the connection reads its first page.
-    static func install(in db: Database, verifies: Bool) throws {
+    /// Call it before the connection reads its first page. Without `check`, pages are always verified.
+    static func install(in db: Database, check: PageCheck?) throws {
         var file: File?
         var size: sqlite3_int64 = 0
         sqlite3_file_control(db.sqliteConnection, "main", SQLITE_FCNTL_FILE_POINTER, &file)
@@ -27,61 +34,59 @@ enum CheckedFile {
         // A database that was made from an SQL dump has no room for checksums.
         guard reserved > 0 else { return }
 
-        // Our methods, followed by those they call.
-        let methods = UnsafeMutablePointer<sqlite3_io_methods>.allocate(capacity: 2)
-        methods.initialize(repeating: plain, count: 2)
+        let methods = UnsafeMutablePointer<Methods>.allocate(capacity: 1)
+        methods.initialize(to: Methods(checked: plain, plain: plain, check: check))
         // Version 3 can map the file into memory, which would bypass `xRead`.
-        methods.pointee.iVersion = min(plain.iVersion, 2)
-        if verifies {
-            methods.pointee.xRead = { CheckedFile.read($0, $1, $2, at: $3, verifies: true) }
-        } else {
-            methods.pointee.xRead = { CheckedFile.read($0, $1, $2, at: $3, verifies: false) }
-        }
+        methods.pointee.checked.iVersion = min(plain.iVersion, 2)
+        methods.pointee.checked.xRead = { CheckedFile.read($0, $1, $2, at: $3) }
         if reserved == reservedBytes {
-            methods.pointee.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: true) }
+            methods.pointee.checked.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: true) }
         } else {
-            methods.pointee.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: false) }
+            methods.pointee.checked.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: false) }
         }
-        methods.pointee.xClose = { file in
-            guard let methods = file?.pointee.pMethods else { return SQLITE_MISUSE }
-            defer { methods.deallocate() }
-            return methods[1].xClose(file)
+        methods.pointee.checked.xClose = { file in
+            guard let methods = CheckedFile.methods(of: file) else { return SQLITE_MISUSE }
+            defer { methods.deinitialize(count: 1).deallocate() }
+            return methods.pointee.plain.xClose(file)
         }
-        file.pointee.pMethods = UnsafePointer(methods)
+        file.pointee.pMethods = UnsafeRawPointer(methods).assumingMemoryBound(to: sqlite3_io_methods.self)
     }
 
     /// Call it after a complete checkpoint. Cached pages still have their gaps, and would be logged with them again.
     static func forgetPages(_ db: Database) { sqlite3_db_release_memory(db.sqliteConnection) }
 
-    private static func read(
-        _ file: File?, _ bytes: UnsafeMutableRawPointer?, _ count: CInt, at offset: Int64, verifies: Bool
-    ) -> CInt {
-        guard let methods = file?.pointee.pMethods, let bytes else { return SQLITE_MISUSE }
-        let code = methods[1].xRead(file, bytes, count, offset)
+    private static func methods(of file: File?) -> UnsafeMutablePointer<Methods>? {
+        UnsafeMutableRawPointer(mutating: file?.pointee.pMethods)?.assumingMemoryBound(to: Methods.self)
+    }
+
+    private static func read(_ file: File?, _ bytes: UnsafeMutableRawPointer?, _ count: CInt, at offset: Int64) -> CInt
+    {
+        guard let methods = methods(of: file), let bytes else { return SQLITE_MISUSE }
+        let code = methods.pointee.plain.xRead(file, bytes, count, offset)
         guard code == SQLITE_OK, count == PageChecksum.pageBytes else { return code }
         let stored = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: checksumOffset, as: UInt64.self))
         store(0, in: bytes)
-        guard verifies, stored != 0 else { return SQLITE_OK }
+        guard stored != 0, methods.pointee.check?.isOn ?? true else { return SQLITE_OK }
         return stored == PageChecksum(of: bytes, at: offset).value ? SQLITE_OK : SQLITE_CORRUPT
     }
 
     private static func write(
         _ file: File?, _ bytes: UnsafeRawPointer?, _ count: CInt, at offset: Int64, clearsGap: Bool
     ) -> CInt {
-        guard let methods = file?.pointee.pMethods, let bytes else { return SQLITE_MISUSE }
-        guard count == PageChecksum.pageBytes else { return methods[1].xWrite(file, bytes, count, offset) }
+        guard let methods = methods(of: file), let bytes else { return SQLITE_MISUSE }
+        guard count == PageChecksum.pageBytes else { return methods.pointee.plain.xWrite(file, bytes, count, offset) }
         let page = UnsafeMutableRawPointer.allocate(byteCount: PageChecksum.pageBytes, alignment: 8)
         defer { page.deallocate() }
         page.copyMemory(from: bytes, byteCount: PageChecksum.pageBytes)
         if clearsGap {
             PageGap.clear(in: page, at: offset) {
                 var size: sqlite3_int64 = 0
-                return methods[1].xFileSize(file, &size) == SQLITE_OK ? size : nil
+                return methods.pointee.plain.xFileSize(file, &size) == SQLITE_OK ? size : nil
             }
         }
         store(0, in: page)
         store(PageChecksum(of: page, at: offset).value, in: page)
-        return methods[1].xWrite(file, page, count, offset)
+        return methods.pointee.plain.xWrite(file, page, count, offset)
     }
 
     private static func store(_ checksum: UInt64, in page: UnsafeMutableRawPointer) {

@@ -13,17 +13,21 @@ enum Connections {
         return configuration
     }
 
-    private static func open(_ path: String, readonly: Bool, _ options: SQLiteStore.Options) throws -> DatabaseQueue {
+    private static func open(_ path: String, readonly: Bool, _ check: PageCheck, _ options: SQLiteStore.Options) throws
+        -> DatabaseQueue
+    {
         var configuration = configuration(options)
         configuration.readonly = readonly
         // GRDB's check is slow and traps. If a rollback fails, the writer's next BEGIN throws instead.
         configuration.allowsUnsafeTransactions = !readonly
-        configuration.prepareDatabase { try CheckedFile.install(in: $0, verifies: options.verifiesPages) }
+        configuration.prepareDatabase { try CheckedFile.install(in: $0, check: check) }
         return try DatabaseQueue(path: path, configuration: configuration)
     }
 
-    static func openWriter(path: String, log: WriteAheadLog, options: SQLiteStore.Options) throws -> DatabaseQueue {
-        let writer = try open(path, readonly: false, options)
+    static func openWriter(path: String, log: WriteAheadLog, check: PageCheck, options: SQLiteStore.Options) throws
+        -> DatabaseQueue
+    {
+        let writer = try open(path, readonly: false, check, options)
         try writer.inDatabase { db in
             // GRDB's callback serves its observers, and there are none.
             sqlite3_commit_hook(db.sqliteConnection, nil, nil)
@@ -45,8 +49,8 @@ enum Connections {
         return writer
     }
 
-    static func openReader(path: String, options: SQLiteStore.Options) throws -> DatabaseQueue {
-        let reader = try open(path, readonly: true, options)
+    static func openReader(path: String, check: PageCheck, options: SQLiteStore.Options) throws -> DatabaseQueue {
+        let reader = try open(path, readonly: true, check, options)
         try reader.inDatabase { try $0.execute(sql: "PRAGMA cache_size = -\(options.readerCacheKiB)") }
         return reader
     }

@@ -138,6 +138,8 @@ package protocol NodeStore: ChatStore, KnownMessages {
     func distrust(of partition: PartitionID) -> String?
     /// The database can't be trusted any more: nothing is written from now on, and the next start sets it aside.
     func condemn(_ reason: String)
+    /// Says whether no other node could replace this database. A damaged page then does not condemn it.
+    func holdsOnlyCopy(_ isOnlyCopy: Bool)
     /// The size of the database in bytes.
     func size() throws(StoreError) -> UInt64
 

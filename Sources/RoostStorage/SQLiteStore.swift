@@ -24,7 +24,8 @@ package final class SQLiteStore: NodeStore {
         package var cachedKeys = 65_536
         /// Bound of the database file in pages of 4 KiB, above which commits throw `.full`; nil for none.
         package var maxPages: Int?
-        /// Whether a page with a wrong checksum makes the database `.corrupt`. Checksums are written either way.
+        /// Whether a page with a wrong checksum makes the database `.corrupt`, until `holdsOnlyCopy` says otherwise.
+        /// Checksums are written either way.
         package var verifiesPages = true
         /// A snapshot's piece ends once it has this many bytes. The average is less than half of that.
         package var pieceBytes = 512 << 10
@@ -49,6 +50,8 @@ package final class SQLiteStore: NodeStore {
     let distrusted: Distrusted
     /// Nil for an in-memory database.
     let mark: CommitMark?
+    /// Nil for an in-memory database.
+    let pageCheck: PageCheck?
     /// The last slot that is committed: see `LogWriter`.
     let lastSlot: Mutex<UInt64>
     let givenBack = Atomic<UInt64>(0)
@@ -88,16 +91,18 @@ package final class SQLiteStore: NodeStore {
         distrusted = Distrusted(directory: directory)
         let mark = CommitMark(directory: directory)
         self.mark = mark
+        let check = PageCheck(directory: directory, verifies: options.verifiesPages)
+        pageCheck = check
         searchIndex = SearchIndex(directory: directory)
         let writeAheadLog = WriteAheadLog(checkpointPages: options.checkpointPages)
         self.writeAheadLog = writeAheadLog
         let path = directory + "/" + DataDirectory.database
         let opened = try mappingErrors(directory: directory) {
-            let writer = try Connections.openWriter(path: path, log: writeAheadLog, options: options)
+            let writer = try Connections.openWriter(path: path, log: writeAheadLog, check: check, options: options)
             try Schema.prepare(writer)
             try Connections.assertDurable(writer)
             let readers = try (0..<max(1, options.readers) + 1).map { _ in
-                try Connections.openReader(path: path, options: options)
+                try Connections.openReader(path: path, check: check, options: options)
             }
             return (writer, readers, try writer.inDatabase { try LogWriter($0, marked: mark.read()?.slot).lastSlot })
         }
@@ -125,6 +130,7 @@ package final class SQLiteStore: NodeStore {
         lookups = queue
         distrusted = Distrusted(directory: nil)
         mark = nil
+        pageCheck = nil
         searchIndex = SearchIndex(directory: nil)
         lastSlot = Mutex(0)
         readers = ReaderPool([queue])

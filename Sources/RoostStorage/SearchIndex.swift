@@ -108,7 +108,7 @@ final class SearchIndex: Sendable {
         guard let directory else { return try DatabaseQueue() }
         var configuration = Configuration()
         configuration.prepareDatabase { db in
-            try CheckedFile.install(in: db, verifies: true)
+            try CheckedFile.install(in: db, check: nil)
             try db.execute(sql: "PRAGMA secure_delete = ON; PRAGMA synchronous = NORMAL")
         }
         return try DatabaseQueue(path: "\(directory)/\(Self.name)", configuration: configuration)

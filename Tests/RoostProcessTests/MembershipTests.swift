@@ -105,6 +105,44 @@ extension ProcessSuite {
             }
         }
 
+        @Test("One node grows to three under load, and is lost", .timeLimit(.minutes(6)))
+        func fromOneToThree() async throws {
+            let settings = ProcessCluster.defaults + #","partitions":8"#
+            try await ProcessCluster.run(nodes: 1, spares: 2, settings: settings) { cluster in
+                let alice = try await cluster.account("alice", at: 0)
+                let bob = try await cluster.account("bob", at: 0)
+                var talks: [String] = []
+                for number in 0..<6 {
+                    talks.append(try await cluster.conversation("group", alice, with: [bob], name: "talk \(number)"))
+                }
+                #expect(try await cluster.admin(0, "/admin/replication", post: #"{"replication":3}"#).status == 409)
+                let load = Load(cluster, alice, "desk", to: talks)
+                try await load.run(at: 0) {
+                    try await eventually("some are accepted") { load.accepted.count >= 50 }
+                    for node in [1, 2] { try cluster.start(node) }
+                    try await cluster.ready()
+                    try await roost(cluster, "replication", "3", "--force", "--admin", admin(cluster, 0))
+                    try await cluster.kill(0)
+                    let before = load.accepted.count
+                    try await eventually("sends go on", within: .seconds(60)) { load.accepted.count > before + 50 }
+                }
+                #expect(load.open.isEmpty && load.orderFaults == [])
+                #expect(try cluster.child(0).errors.contains("replication=3 force=true"))
+                let (accepted, phone) = (load.accepted, try await cluster.live(bob, "phone", at: 1))
+                try await eventually("bob has everything") { Deliveries(sessions: [phone]).has(accepted) }
+                #expect(Deliveries(sessions: [phone]).faults(accepted: accepted) == [])
+
+                // The file still says 1.
+                try cluster.start(0)
+                try await cluster.ready([0])
+                #expect(
+                    try cluster.child(0).errors.contains("cluster.json says replication 1, but the cluster keeps 3"))
+                try await roost(cluster, "replication", "1", "--admin", admin(cluster, 0))
+                let fresh = try await cluster.live(bob, "new", at: 0)
+                try await eventually("one copy has everything") { Deliveries(sessions: [fresh]).has(accepted) }
+            }
+        }
+
         @Test("One joins, one leaves, one is gone for good, under load", .timeLimit(.minutes(6)))
         func growAndShrink() async throws {
             try await ProcessCluster.run(spares: 1) { cluster in

@@ -78,6 +78,16 @@ struct CommandCodecTests {
         }
     }
 
+    @Test("A ring has its replication in front, if it has one")
+    func rings() throws {
+        for (replication, text) in [(nil, "100700"), (UInt16(3), "100000030700")] {
+            let command = Command(Ring(version: 7, members: [], replication: replication))
+            var bytes = encoded { command.encode(into: &$0) }
+            #expect(hex(bytes) == text)
+            #expect(try Command(decoding: &bytes) == command)
+        }
+    }
+
     private static let zeroID = String(repeating: "00", count: 16)
 
     /// Bytes, and what is wrong with them.

@@ -56,6 +56,17 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        (#"{"replication":1}"#, 200), (#"{"replication":3}"#, 409), (#"{"replication":3,"force":true}"#, 200),
+        (#"{"replication":0}"#, 400), (#"{"replication":129}"#, 400), (#"{"replication":"3"}"#, 400), ("{}", 400),
+    ])
+    func replicationIsSet(body: String, status: Int) async throws {
+        try await TestServer.run { server in
+            let connection = try await server.connectAdmin()
+            #expect(try await connection.call("POST", "/admin/replication", body: body).status == status)
+        }
+    }
+
     @Test func theClusterIsShown() async throws {
         try await TestServer.run { server in
             let connection = try await server.connectAdmin()

@@ -78,6 +78,18 @@ import Testing
         #expect(opened.setAside?.reason.contains("malformed") == true)
     }
 
+    @Test func theOnlyCopyIsNotVerifiedUntilThereAreOthers() throws {
+        func reads(isOnlyCopy: Bool) throws -> Bool {
+            let store = try SQLiteStore(directory: directory.path)
+            defer { try? store.close() }
+            store.holdsOnlyCopy(isOnlyCopy)
+            return (try? store.read { try GRDB.Row.fetchAll($0, sql: "SELECT * FROM messages").count }) != nil
+        }
+        try damage(page("leaf", of: "messages") + 4)
+        #expect(try reads(isOnlyCopy: true) && rows(of: "messages") != nil)
+        #expect(try !reads(isOnlyCopy: false) && rows(of: "messages") == nil)
+    }
+
     @Test func theShellMayLookAtTheDatabaseOfAKilledNode() throws {
         let (store, copy) = (try SQLiteStore(directory: directory.path), try TemporaryDirectory())
         var log = MessageLog(2)

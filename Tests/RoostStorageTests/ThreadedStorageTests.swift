@@ -71,6 +71,7 @@ private final class GatedStore: NodeStore {
         throw .failed("none")
     }
     func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows { StateRows() }
+    func holdsOnlyCopy(_ isOnlyCopy: Bool) {}
     func condemn(_ reason: String) {}
     func distrust(of partition: PartitionID) -> String? { nil }
     func size() throws(StoreError) -> UInt64 { 0 }

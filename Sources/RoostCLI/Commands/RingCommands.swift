@@ -54,9 +54,14 @@ enum RingProgress {
 
     /// Until the node is out of the ring and every partition is where it should be, as far as those asked know.
     static func wait(for node: String, _ options: AdminOptions) async throws {
+        try await follow { try await look(at: node, options) }
+    }
+
+    /// Prints each new line until the last.
+    static func follow(_ look: () async throws -> (line: String, isDone: Bool)) async throws {
         var said = ""
         while true {
-            let (line, isDone) = try await look(at: node, options)
+            let (line, isDone) = try await look()
             if line != said { Console.out(line) }
             said = line
             if isDone { return }
@@ -69,7 +74,9 @@ enum RingProgress {
         let ring = try await client.get("/admin/cluster")["ring"]
         let nodes = (ring?["members"]?.arrayValue ?? []).count { $0["state"]?.stringValue == "active" }
         guard let wanted = ring?["replication"]?.intValue, nodes < wanted else { return nil }
-        return "too few nodes remain: there will be \(nodes) instead of \(wanted) copies of everything"
+        return
+            "too few nodes remain: there will be \(nodes) instead of \(wanted) copies of everything. To stay that small, "
+            + "run \"roost replication \(nodes)\""
     }
 
     static func waiting(for nodes: [String]) -> String {

@@ -105,9 +105,7 @@ extension Finding {
     static func cluster(_ overview: JSONValue, file: ClusterConfig) -> [Finding] {
         func data(_ value: JSONValue) -> Data { Data(Console.json(value).utf8) }
         let nodes = overview["nodes"]?.arrayValue ?? []
-        guard let asked = overview["node_id"]?.stringValue, let now = overview["at"]?.doubleValue,
-            let picture = ClusterPicture(asked: asked, at: now, reports: nodes.map(data))
-        else {
+        guard let picture = ClusterPicture(overview: overview) else {
             return [Finding("the node's answer cannot be read").fail("Check admin_port and the node's version.")]
         }
         // A node of version 1.0 only reports.
@@ -129,5 +127,14 @@ extension Finding {
         var copies = Finding(health.copies)
         if health.findings.contains(where: { $0.level != .note }) { copies.severity = .note }
         return well + health.findings.map { Finding($0) } + [copies, program]
+    }
+}
+
+extension ClusterPicture {
+    /// From the answer of `/admin/overview`.
+    init?(overview: JSONValue) {
+        guard let asked = overview["node_id"]?.stringValue, let now = overview["at"]?.doubleValue else { return nil }
+        let reports = (overview["nodes"]?.arrayValue ?? []).map { Data(Console.json($0).utf8) }
+        self.init(asked: asked, at: now, reports: reports)
     }
 }

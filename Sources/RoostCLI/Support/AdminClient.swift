@@ -36,6 +36,10 @@ package struct AdminClient {
     func get(_ target: String) async throws -> JSONValue { try await call("GET", target) }
 
     func post(_ target: String, _ body: [String: String]) async throws -> JSONValue {
+        try await post(target, encoding: body)
+    }
+
+    func post(_ target: String, encoding body: some Encodable) async throws -> JSONValue {
         try await call("POST", target, body: Array(JSONEncoder().encode(body)))
     }
 

@@ -47,6 +47,7 @@ struct OwnNodeOptions: ParsableArguments {
         let file =
             isGiven && options.isInstalled ? nil : isGiven ? try options.loadIfPresent() : try options.loadAsOwner()
         var config = file ?? ClusterConfig(cluster: "", replication: 1, nodes: [])
+        config.hasFile = file != nil
         if let clusterSecretFile { config.security.clusterSecretFile = path(clusterSecretFile) }
         if let certificates {
             config.security.certificates = path(certificates)

@@ -28,12 +28,13 @@ package enum ReplicaPlan {
             return former.map { .remove($0) } ?? .promote(learner)
         }
         let members = configuration.voters + configuration.learners
-        for node in wanted.sorted() where node != me.node && mayAdd {
+        for node in wanted.sorted() where node != me.node {
             guard let store = stores[node],
                 !members.contains(where: { $0.node == node && store.replicaNumber(of: $0.store) != nil }),
                 let peer = newPeer(node, store, configuration)
             else { continue }
-            return .addLearner(peer)
+            // Nobody goes meanwhile: the node's vote may be that of a lost disk.
+            return mayAdd ? .addLearner(peer) : nil
         }
         return surplus(me: me, configuration: configuration, status: status, wanted: wanted).map { .giveUp($0) }
     }

@@ -7,21 +7,36 @@ package struct Ring: Sendable, Equatable {
     package var version: UInt64
     /// Sorted by node. Removed members stay listed, so that they can be told of their removal.
     package var members: [RingMember]
-    package init(version: UInt64, members: [RingMember]) {
+    /// Copies of each partition. Nil until an operator changes the number of the founding record.
+    package var replication: UInt16?
+    package init(version: UInt64, members: [RingMember], replication: UInt16? = nil) {
         self.version = version
+        self.replication = replication
         self.members = members.sorted { $0.node < $1.node }
     }
 }
 
 extension Ring: WireValue, BinaryCodable {
-
-    package func encode(into buffer: inout ByteBuffer) { buffer.write(version, members) }
+    /// An empty ring of version 0, which no cluster has, announces `replication`. Protocol version 1 cannot read that.
+    package func encode(into buffer: inout ByteBuffer) {
+        if let replication {
+            buffer.write(UInt64(0), [RingMember]())
+            buffer.writeVarint(replication)
+        }
+        buffer.write(version, members)
+    }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        let version = try buffer.readVarint()
-        let members: [RingMember] = try buffer.readArray()
+        var version = try buffer.readVarint()
+        var members: [RingMember] = try buffer.readArray()
+        var replication: UInt16?
+        if version == 0, members.isEmpty {
+            replication = try buffer.readVarint(as: UInt16.self, "replication")
+            version = try buffer.readVarint()
+            members = try buffer.readArray()
+        }
         for (a, b) in zip(members, members.dropFirst()) where a.node >= b.node { throw .invalid("order of members") }
-        self.init(version: version, members: members)
+        self.init(version: version, members: members, replication: replication)
     }
 }
 

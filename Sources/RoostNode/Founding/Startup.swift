@@ -68,10 +68,10 @@ final class Startup: NodePart {
                     + "\(record.partitions): put that number back")
             return
         }
-        let isFounder = record.members.contains { $0.node == me }
-        if isFounder, record.configurationHash != configuration.foundingHash {
+        let members = RingKeeper.members(life.facts, configuration).map(\.node)
+        if record.members.contains(where: { $0.node == me }), Set(members) != Set(configuration.nodes.map(\.id)) {
             context.logger.warning(
-                "cluster.json differs from what the cluster was founded with; the cluster's own record is used")
+                "cluster.json lists other nodes than the cluster has; the cluster's own list is used")
         }
         life.phase = .starting
         context.logger.info("loading", metadata: ["cluster_id": "\(record.clusterID)"])

@@ -148,4 +148,8 @@ extension Node: NodeService {
     package func remove(_ node: NodeID, force: Bool) async -> Result<Void, RingRefusal> {
         await RingChanges.of(self).remove(node, force: force, through: self)
     }
+
+    package func setReplication(_ copies: Int, force: Bool) async -> Result<Void, RingRefusal> {
+        await RingChanges.of(self).setReplication(copies, force: force, through: self)
+    }
 }

@@ -79,6 +79,7 @@ extension Node {
             reviewFitness()
         }
         if ticks % 10 == 0, ring.record != nil {
+            ring.reviewCopies()
             scrub.step()
             indexer.step(second: ticks / 10)
         }

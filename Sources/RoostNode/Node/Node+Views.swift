@@ -8,7 +8,7 @@ extension Node {
         var view = NodeView(
             cluster: configuration.cluster, clusterID: ring.record?.clusterID ?? .zero, node: context.id,
             phase: life.phase, waitingFor: startup.waitingFor, members: gossip.swim.allMembers.map(ring.view),
-            ringVersion: ring.version, replication: Int(ring.record?.replication ?? UInt16(configuration.replication)),
+            ringVersion: ring.version, replication: ring.replication,
             partitions: replicas.all.map { $0.onCore { $0.view() } }, links: context.transport.linkInfo(),
             presenceVersions: gossip.presence.versions, onlineDevices: gossip.presence.onlineDevices,
             localSessions: users.deviceCount, unfilled: mover.unfilled, filling: mover.filling, storage: storageView,
@@ -16,6 +16,7 @@ extension Node {
             problems: problems, recent: recent.view(recent.totals(context)), refused: context.transport.refusedPeers())
         // Combine what nodes report with what local leaders see.
         view.unfilledEverywhere = max(unfilled + fitness.unfilledElsewhere, view.filling.reduce(0) { $0 + $1.replicas })
+        view.replicationInFile = ring.replicationInFile
         (view.unsettled, view.awaited) = mover.unsettled
         return view
     }

@@ -33,7 +33,7 @@ package struct UnsafeRecovery: Sendable {
         case twice(NodeID)
         /// The two nodes have different cluster ids.
         case strangers(NodeID, NodeID)
-        /// No survivor holds these partitions. Lists the nodes that held them at the founding.
+        /// No survivor holds these partitions. Lists the nodes that should hold them.
         case lacks([PartitionID], [NodeID])
     }
 
@@ -62,8 +62,10 @@ package struct UnsafeRecovery: Sendable {
             }
         }
         guard lacking.isEmpty else {
-            let founded = first.record.configurations
-            throw .lacks(lacking, Set(lacking.flatMap { founded[Int($0.value)].voters.map(\.node) }).sorted())
+            let ring = surveys.compactMap(\.ring).max { $0.version < $1.version }
+            let holders =
+                ring?.layout(foundedBy: first.record) ?? first.record.configurations.map { $0.voters.map(\.node) }
+            throw .lacks(lacking, Set(lacking.flatMap { holders.dropFirst(Int($0.value)).first ?? [] }).sorted())
         }
         self.surveys = surveys
         self.choices = choices

@@ -78,7 +78,9 @@ final class ReplicaMover: NodePart {
     /// they wait for.
     var unsettled: (count: Int, awaited: [NodeID]) {
         let unsettled = replicas.led.filter { partition in
-            !ReplicaPlan.isDone(partition.onCore { $0.raft.configuration }, wanted: ring.holders(of: partition.id))
+            partition.onCore { $0.raft.configurationIndex > $0.raft.commitIndex }
+                || !ReplicaPlan.isDone(
+                    partition.onCore { $0.raft.configuration }, wanted: ring.holders(of: partition.id))
         }
         let holders = Set(unsettled.flatMap { ring.holders(of: $0.id) })
         return (unsettled.count, holders.filter { $0 != me && !links.isUp($0) }.sorted())

@@ -11,6 +11,15 @@ extension FoundingRecord {
 }
 
 extension Ring {
+    /// The number of copies in force.
+    func replication(foundedBy record: FoundingRecord) -> Int { Int(replication ?? record.replication) }
+
+    /// By partition: the nodes that should hold it, the one that should lead it first.
+    func layout(foundedBy record: FoundingRecord) -> [[NodeID]] {
+        Placement.layout(
+            partitions: Int(record.partitions), among: active, zones: zones, count: replication(foundedBy: record))
+    }
+
     init(founding record: FoundingRecord, _ configuration: ClusterConfig) {
         self.init(
             version: 1,

@@ -1,7 +1,7 @@
 import RoostChat
 import RoostCore
 
-/// Checks and proposes what operators and blank nodes ask for: joining, leaving and removing nodes.
+/// Checks and proposes what operators and blank nodes ask for: joining, leaving, removing, and the number of copies.
 struct RingChanges: NodePart {
     typealias Admission = @Sendable (Result<JoinGrant, RingRefusal>) -> Void
 
@@ -106,6 +106,51 @@ struct RingChanges: NodePart {
         return RingRefusal(
             "\(silent) partitions have no leader, so it is unknown whether they still need this node: try again, "
                 + "or remove it with --force", retry: true)
+    }
+
+    /// Starts adding or removing replicas. Returns before that is finished.
+    /// - Parameter force: allows copies to share zones so that the loss of one stops partitions.
+    func setReplication(_ copies: Int, force: Bool, through service: isolated Node) async -> Result<Void, RingRefusal> {
+        // After `roost recover`, the log's ring is older than the nodes' for a moment.
+        guard case .success(let newest?) = await service.read(RingRead()), newest.version >= ring.version,
+            let record = ring.record
+        else { return .failure(Self.isSilent) }
+        let present = newest.replication(foundedBy: record)
+        guard copies != present else { return .success(()) }
+        if let refusal = speaksAgainst(copies: copies, in: newest, needsZones: copies > present && !force) {
+            return .failure(refusal)
+        }
+        let change = ReplicationChange(version: newest.version, copies: UInt32(clamping: copies))
+        switch await service.propose(Command(change)) {
+        case .done: return .success(())
+        case .rejected(.conflict), .rejected(.invalid):
+            return .failure(RingRefusal("another change of the cluster came first: try again", retry: true))
+        default: return .failure(Self.isSilent)
+        }
+    }
+
+    private func speaksAgainst(copies: Int, in ring: Ring, needsZones: Bool) -> RingRefusal? {
+        let old = ring.present.filter { $0.speaks < ReplicationChange.since }.map(\.node.name)
+        guard old.isEmpty else {
+            return RingRefusal("finish the upgrade first: \(old.joined(separator: ", ")) cannot do this", retry: true)
+        }
+        let active = ring.members.filter { $0.state == .active }
+        guard copies <= active.count else {
+            return RingRefusal(
+                "\(copies) copies need \(copies) nodes, and the cluster has \(active.count): add nodes with --join first",
+                retry: false)
+        }
+        // With three zones, none holds a majority of any number of copies.
+        let (zones, needed) = (Set(active.map(\.effectiveZone)).count, min(copies, 3))
+        guard zones >= needed || !needsZones else {
+            return RingRefusal(
+                "\(copies) copies need \(needed) zones to survive the loss of one, and the nodes are in \(zones): put "
+                    + "them on other machines or set their zone, or use --force", retry: false)
+        }
+        // Partitions would stop halfway, and two voters are less available than one.
+        let down = active.map(\.node).filter { !isAlive($0) }.map(\.name)
+        guard !down.isEmpty else { return nil }
+        return RingRefusal("start \(down.joined(separator: ", ")) first, or remove what is gone for good", retry: true)
     }
 
     private static let isSilent = RingRefusal("partition 0 does not answer", retry: true)

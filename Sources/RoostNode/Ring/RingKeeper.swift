@@ -19,6 +19,8 @@ final class RingKeeper: NodePart {
     private(set) var layout: [[NodeID]] = []
     /// The ring lists, or listed, this node as leaving.
     private(set) var isLeaving = false
+    /// What `cluster.json` asked for at the start. Nil without a file, or once an operator has changed the number.
+    private(set) var replicationInFile: Int?
     private var isProposing = false
     /// The new addresses that peers have announced.
     private var announced: [NodeID: String] = [:]
@@ -37,12 +39,23 @@ final class RingKeeper: NodePart {
     }
 
     var version: UInt64 { newest?.version ?? 0 }
+    var replication: Int { record.flatMap { newest?.replication(foundedBy: $0) } ?? configuration.replication }
     subscript(node: NodeID) -> RingMember? { newest?[node] }
     func holders(of id: PartitionID) -> [NodeID] { Int(id.value) < layout.count ? layout[Int(id.value)] : [] }
 
     func founded(_ record: FoundingRecord) {
         self.record = record
         follow(life.facts.ring ?? Ring(founding: record, configuration), record)
+        if let warning = ClusterConfig.durabilityWarning(replication: replication) {
+            context.logger.warning("\(warning)")
+        }
+        replicationInFile = configuration.hasFile ? configuration.replication : nil
+        guard let asked = replicationInFile, asked != replication else { return }
+        context.logger.warning(
+            """
+            cluster.json says replication \(asked), but the cluster keeps \(replication): run \
+            "roost replication \(asked)", or correct the file
+            """)
     }
 
     /// Adopts a ring from the log, a peer or the disk, if it is newer.
@@ -50,7 +63,13 @@ final class RingKeeper: NodePart {
         guard let record, newer.version > version else { return }
         life.saveFacts({ $0.ring = newer })
         logChanges(from: newest, to: newer)
+        let former = replication
         follow(newer, record)
+        if replication != former {
+            replicationInFile = nil
+            context.logger.notice(
+                "replication changes from \(former) to \(replication)", metadata: ["ring": "\(version)"])
+        }
         for node in links.linked { links.send(control: .ring(.record(newer)), to: node) }
     }
 
@@ -67,8 +86,9 @@ final class RingKeeper: NodePart {
         }
         let members = Self.members(life.facts, configuration)
         links.add(members.map(\.node))
-        layout = Placement.layout(
-            partitions: Int(record.partitions), among: ring.active, zones: ring.zones, count: Int(record.replication))
+        var followed = ring
+        if configuration.planted.contains(.replicationAsFounded) { followed.replication = nil }
+        layout = followed.layout(foundedBy: record)
         gossip.setMembers(members)
         context.transport.peersChanged()
         // Give removed nodes time to receive the new ring.
@@ -98,6 +118,14 @@ final class RingKeeper: NodePart {
                 }
             context.logger.notice("\(member.node) \(news)", metadata: ["ring": "\(newer.version)"])
         }
+    }
+
+    /// Tells the store whether other nodes could replace it. While replicas load, the last answer stands.
+    func reviewCopies() {
+        guard replicas.loading.isEmpty else { return }
+        let isAlone =
+            replication == 1 || replicas.all.contains { $0.onCore { $0.raft.configuration.voters == [$0.me] } }
+        context.storage.store.holdsOnlyCopy(isAlone)
     }
 
     // MARK: Spreading

@@ -54,6 +54,8 @@ package protocol NodeService: Sendable {
     func leave(_ node: NodeID) async -> Result<Void, RingRefusal>
     /// Removes a node that is gone permanently.
     func remove(_ node: NodeID, force: Bool) async -> Result<Void, RingRefusal>
+    /// Sets the number of copies of each partition. Returns when that is decided, long before it is done.
+    func setReplication(_ copies: Int, force: Bool) async -> Result<Void, RingRefusal>
     /// Microseconds since 1970, by the other nodes' clocks where this one's is wrong.
     func wall() -> Int64
     /// The node's monotonic clock, nanoseconds.
@@ -256,6 +258,8 @@ package struct NodeView: Sendable {
     package var members: [Member]
     package var ringVersion: UInt64
     package var replication: Int
+    /// What this node's `cluster.json` asks for, unless an operator has changed the number since it was read.
+    package var replicationInFile: Int?
     package var partitions: [PartitionView]
     package var links: [LinkInfo]
     package var presenceVersions: [PresenceDigest]

@@ -18,6 +18,7 @@ struct ClusterRoutes: FeaturePart {
         table.get("/admin/log", .admin) { _ in .json { $0.value(services.log.oldestFirst) } }
         table.post("/admin/leave", .admin) { try await leave($0) }
         table.post("/admin/remove", .admin) { try await remove($0) }
+        table.post("/admin/replication", .admin) { try await setReplication($0) }
         table.post("/admin/drain", .admin) { _ in
             await node.drain()
             return .object { $0.field("status", "drained") }
@@ -39,6 +40,17 @@ struct ClusterRoutes: FeaturePart {
         let force = try body.optional("force") == "true"
         request.audit.set("node_id=\(name.name) force=\(force)")
         return try answer(await node.remove(name, force: force), "removed")
+    }
+
+    private func setReplication(_ request: Request) async throws -> Response {
+        let body = try request.json()
+        let copies: Int = try body.required("replication")
+        let force = try body.optional("force") ?? false
+        request.audit.set("replication=\(copies) force=\(force)")
+        guard (1...Ring.maxMembers).contains(copies) else {
+            throw Problem.invalid("replication must be 1 to \(Ring.maxMembers)")
+        }
+        return try answer(await node.setReplication(copies, force: force), "set")
     }
 
     private func answer(_ result: Result<Void, RingRefusal>, _ status: String) throws -> Response {
@@ -87,9 +99,8 @@ struct ClusterRoutes: FeaturePart {
                 if let port = member.adminPort { json.field("admin_port", port) }
             }
             $0.object("file") {
-                let config = node.configuration
-                $0.field("replication", config.replicationInFile ?? config.replication)
-                $0.array("nodes", config.nodes) { $0.value($1.id.name) }
+                $0.field("replication", view.replicationInFile ?? view.replication)
+                $0.array("nodes", node.configuration.nodes) { $0.value($1.id.name) }
             }
             $0.object("recent") {
                 $0.field("elections", view.recent.elections)

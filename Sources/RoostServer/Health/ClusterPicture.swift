@@ -76,6 +76,20 @@ package struct ClusterPicture {
         }
     }
 
+    /// What is left to do until every partition and its files have exactly this many copies. Nil if nothing is.
+    package func remaining(until copies: Int) -> String? {
+        let silent = members.filter { $0.says == nil }.map(\.id)
+        guard silent.isEmpty else { return "waiting for \(Words.list(silent))" }
+        let says = members.compactMap(\.says)
+        let (all, done) = (own.ring.partitions, voters.values.count { $0.count == copies })
+        let moving = max(all - done, says.reduce(0) { $0 + $1.unsettledPartitions })
+        guard moving == 0 else { return "\(moving) of \(all) partitions moving" }
+        let isFilled = says.allSatisfy { $0.ring.replication == copies && $0.unfilledReplicasEverywhere == 0 }
+        return isFilled && leaderless.isEmpty ? nil : "the last copies are being filled"
+    }
+
+    package var replication: Int { own.ring.replication }
+
     /// What a new node passes to `--join`.
     var seed: String {
         own.ring.members.first { $0.id == asked }.map { authority(host: $0.host, port: $0.peerPort) }

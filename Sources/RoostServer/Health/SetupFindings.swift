@@ -39,7 +39,11 @@ extension ClusterPicture {
         let unlisted = members.map(\.id).filter { !listed.contains($0) }
         if !unlisted.isEmpty {
             let what = "\(Words.list(unlisted, "is", "are")) in the cluster, but not in cluster.json"
-            found.append(.init(.warning, what, first: "Correct the file when convenient: commands read it."))
+            let first =
+                listed.count == 1
+                ? "Correct the file: with it, a node that has lost its disk founds another cluster."
+                : "Correct the file when convenient: commands read it."
+            found.append(.init(.warning, what, first: first))
         }
         return found
     }
@@ -52,9 +56,9 @@ extension ClusterPicture {
                 .init(
                     file.replication > kept ? .error : .warning,
                     "cluster.json asks for \(Words.copies(file.replication)), but the cluster keeps \(kept)",
-                    means: "replication is fixed when a cluster is founded. Adding nodes adds no copies.",
-                    first: "Move to a new cluster with roost backup and roost restore, or put \(kept) back into the "
-                        + "file and restart the nodes."))
+                    means: "The file counts only when a cluster is founded. Adding nodes adds no copies.",
+                    first: "Change the cluster's number, or put \(kept) into the file and restart the nodes.",
+                    run: "roost replication \(file.replication)"))
         }
         let strangers = file.nodes.filter { id in !own.ring.members.contains { $0.id == id } }
         if let one = strangers.first {

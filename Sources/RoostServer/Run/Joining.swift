@@ -56,10 +56,8 @@ enum Joining {
     static func adapt(_ config: ClusterConfig, to record: FoundingRecord, node: NodeID) -> ClusterConfig {
         guard !record.members.contains(where: { $0.node == node }) else { return config }
         var config = config
-        if !config.cluster.isEmpty { config.replicationInFile = config.replication }
         config.cluster = record.cluster
         config.partitions = Int(record.partitions)
-        config.replication = Int(record.replication)
         return config
     }
 }

@@ -97,7 +97,6 @@ struct NodeProcess: Sendable {
                 "data_dir": "\(own.dataDirectory)", "epoch": "\(opened.facts.epoch)", "pid": "\(getpid())",
                 "store": "\(opened.facts.store)",
             ])
-        if let warning = config.durabilityWarning { logger.warning("\(warning)") }
         for warning in config.warnings { logger.warning("\(warning)") }
         // Runs until the process exits: transfers and long polls may still return to it after `stop`.
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()

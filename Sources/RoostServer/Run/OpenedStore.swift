@@ -58,7 +58,7 @@ struct OpenedStore {
     ) throws(NodeRunError) -> OpenedStore? {
         var options = SQLiteStore.Options()
         options.readers = config.durability.readerThreads
-        // One flipped bit must not set the only copy aside.
+        // One flipped bit must not set the only copy aside. Once the node runs, it goes by its replicas.
         options.verifiesPages = config.replication > 1
         let directory = own.dataDirectory
         do throws(StoreError) {

@@ -1,5 +1,6 @@
 package import RoostCore
 import RoostNode
+import RoostStorage
 
 /// Which disks a cluster could lose: as the replicas themselves have committed it.
 extension SimulationCluster {
@@ -42,5 +43,17 @@ extension SimulationCluster {
                 committed: committed[partition] ?? 0)
         }
         return found
+    }
+
+    /// For a settled cluster: the partitions that are on more or fewer disks than the operator has asked for.
+    package func wrongCopies() -> [Breach] {
+        let wanted = min(wantedReplication, nodeIDs.count)
+        return (0..<configuration.partitions).compactMap { number in
+            let holders = nodeIDs.filter {
+                (try? disk(of: $0)?.loadPartition(PartitionID(UInt16(number))).lastIndex) ?? 0 > 0
+            }
+            guard holders.count != wanted else { return nil }
+            return Breach(.durable, "partition \(number) is on \(holders), with replication \(wantedReplication)")
+        }
     }
 }

@@ -53,6 +53,18 @@ extension SimulationCluster {
         }
     }
 
+    /// All simulated nodes are on one host, so it takes `force`.
+    package func setReplication(_ copies: Int) {
+        note("replication is to be \(copies)")
+        wantedReplication = copies
+        replication = min(copies, replication.lowerBound)...max(copies, replication.upperBound)
+        until {
+            false
+        } ask: {
+            await $0.setReplication(copies, force: true)
+        }
+    }
+
     private func until(
         _ isOver: @escaping () -> Bool,
         ask body: @escaping @Sendable (Node) async -> Result<Void, RingRefusal>

@@ -22,6 +22,10 @@ package final class SimulationCluster: @unchecked Sendable {
     package let features: SimulatedFeatures
     /// As founded.
     package let configuration: ClusterConfig
+    /// What an operator has asked for last.
+    package internal(set) var wantedReplication: Int
+    /// The fewest and the most copies that a partition may have: one number, unless that is being changed.
+    var replication: ClosedRange<Int>
     /// The nodes that are there or will be again, in the order of their founding and joining.
     package private(set) var nodeIDs: [NodeID]
     private var joining: Set<NodeID> = []
@@ -72,6 +76,8 @@ package final class SimulationCluster: @unchecked Sendable {
         configuration.searches = false
         configure(&configuration)
         self.configuration = configuration
+        wantedReplication = configuration.replication
+        self.replication = configuration.replication...configuration.replication
         nodeIDs = list.map(\.id)
         nodesEver = nodes
         for node in list { machines[node.id] = try SimulationMachine(executor: executor) }
@@ -86,7 +92,10 @@ package final class SimulationCluster: @unchecked Sendable {
     /// Of the node: that of the founding, and its own entry if it joined later.
     func configuration(of id: NodeID) -> ClusterConfig {
         var own = configuration
-        if own.node(id) == nil, let number = machines[id]?.number { own.nodes.append(Self.node(id, number: number)) }
+        // The file of a lone founder is kept up to date, or it would found another cluster after losing its disk.
+        for listed in own.nodes.count == 1 ? nodeIDs + [id] : [id] where own.node(listed) == nil {
+            if let number = machines[listed]?.number { own.nodes.append(Self.node(listed, number: number)) }
+        }
         own.speaks = builds[id] ?? own.speaks
         return own
     }

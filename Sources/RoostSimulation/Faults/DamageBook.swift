@@ -22,7 +22,7 @@ struct DamageBook {
 
     init(cluster: SimulationCluster) { self.cluster = cluster }
 
-    private var tolerable: Int { (cluster.configuration.replication - 1) / 2 }
+    private var tolerable: Int { (cluster.replication.lowerBound - 1) / 2 }
 
     // MARK: What may be done
 

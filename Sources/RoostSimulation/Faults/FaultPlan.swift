@@ -48,6 +48,8 @@ package struct FaultPlan: Sendable {
         case leave
         /// A node is gone with its disk, and is removed.
         case remove
+        /// An operator raises or lowers `replication`.
+        case replication
 
         /// Mistakes of operators: off until a run asks for them.
         package static let mistakes: [Kind] = [.oldDisk]
@@ -55,8 +57,8 @@ package struct FaultPlan: Sendable {
         package static let loud: Set<Kind> = [
             .crash, .crashAll, .drain, .failedSync, .lostConnection, .lostDelivery, .cut,
         ]
-        /// Those that change who belongs to the cluster: in the scenario of that name alone.
-        package static let membership: [Kind] = [.join, .leave, .remove]
+        /// Those that change the ring: in the scenario of that name alone.
+        package static let membership: [Kind] = [.join, .leave, .remove, .replication]
     }
 
     package struct Weighted: Sendable {
@@ -151,7 +153,7 @@ extension FaultPlan.Kind {
         case .crashAll, .split, .drain: 1
         case .oldDisk: 8
         case .fullDisk, .wipe, .flippedBit, .failedSync: 2
-        case .crash, .pause, .lostConnection, .join, .leave, .remove: 4
+        case .crash, .pause, .lostConnection, .join, .leave, .remove, .replication: 4
         default: 3
         }
     }
@@ -182,7 +184,7 @@ package enum Scenario: String, Sendable, CaseIterable {
     case idle
     /// Accounts are disabled and enabled all the time, while answers get lost.
     case calls
-    /// Nodes join, leave and are removed, and are killed in the middle of it.
+    /// Nodes join, leave and are removed, `replication` changes, and nodes are killed in the middle of it.
     case membership
 
     package var kinds: Set<FaultPlan.Kind> {
@@ -199,7 +201,8 @@ package enum Scenario: String, Sendable, CaseIterable {
         case .losses: [.wipe, .oldDisk, .crash, .crashAll]
         case .idle: [.crash, .lostConnection]
         case .disks: [.slowDisk, .failedSync, .fullDisk, .wipe, .flippedBit, .crash]
-        case .membership: [.join, .leave, .remove, .crash, .lostConnection, .cut, .isolation, .drain, .slowDisk]
+        case .membership:
+            Set(FaultPlan.Kind.membership + [.crash, .lostConnection, .cut, .isolation, .drain, .slowDisk])
         }
     }
 

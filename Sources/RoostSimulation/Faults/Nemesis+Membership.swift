@@ -1,7 +1,7 @@
 package import RoostModel
 internal import RoostNode
 
-/// Adds and removes nodes, at most two at a time. Any node involved may be killed midway.
+/// Adds and removes nodes and changes `replication`, at most two changes at a time. Any node involved may be killed midway.
 extension Nemesis {
     /// A change of the ring that is under way.
     package struct Move {
@@ -26,7 +26,7 @@ extension Nemesis {
         let isSecond = moves.count == 1 && moves[0].node != node && (kind != .remove || moves[0].kind != .remove)
         guard moves.isEmpty ? cluster.isSettled : isSecond else { return }
         let staying = cluster.nodeIDs.count { id in !moves.contains { $0.kind == .leave && $0.node == id } }
-        let mayGo = staying > max(3, cluster.configuration.replication)
+        let mayGo = staying > max(3, cluster.replication.upperBound)
         switch kind {
         case .join:
             guard cluster.nodeIDs.count < Self.mostNodes, cluster.nodesEver < Self.mostEver else { return }
@@ -37,8 +37,15 @@ extension Nemesis {
             guard mayGo else { return }
             begin(move: kind, node)
             cluster.leave(node)
+        case .replication:
+            // The replicas of a removed node are dead voters, which fewer copies might not outvote.
+            guard !moves.contains(where: { $0.kind == .replication || $0.kind == .remove }) else { return }
+            let copies = Int(random(1...UInt64(min(staying, 5))))
+            guard copies != cluster.wantedReplication else { return }
+            begin(move: kind, node)
+            cluster.setReplication(copies)
         default:
-            guard mayGo, !cluster.isPaused(node) else { return }
+            guard mayGo, tolerable > 0, !cluster.isPaused(node) else { return }
             begin(move: kind, node)
             cluster.remove(node)
         }

@@ -40,7 +40,7 @@ package final class Nemesis: @unchecked Sendable {
         next = drawNext()
     }
 
-    private func random(_ range: ClosedRange<UInt64>) -> UInt64 { .random(in: range, using: &generator) }
+    func random(_ range: ClosedRange<UInt64>) -> UInt64 { .random(in: range, using: &generator) }
 
     /// Gaps between faults are evenly spread up to twice their mean.
     private func drawNext() -> UInt64 { cluster.executor.now + random(0...2 * plan.gap) * 1_000_000 }
@@ -118,7 +118,7 @@ package final class Nemesis: @unchecked Sendable {
     /// Damage to disks that is not mended, a line each.
     package func unmended() -> [String] { damage.unmended() }
 
-    private var tolerable: Int { (cluster.configuration.replication - 1) / 2 }
+    var tolerable: Int { (cluster.replication.lowerBound - 1) / 2 }
 
     /// A process that ended by itself is started again after a while, as a supervisor would.
     private func restartEnded() {
@@ -165,7 +165,7 @@ package final class Nemesis: @unchecked Sendable {
         case .lostConnection, .lostDelivery, .cut, .silence, .oneWay, .isolation, .split, .slowLink:
             inflict(network: kind, node, other, nodes)
         case .slowDisk, .fullDisk, .flippedBit, .clockJump, .wrongClock: try inflict(machine: kind, node)
-        case .join, .leave, .remove: try inflict(membership: kind, node)
+        case .join, .leave, .remove, .replication: try inflict(membership: kind, node)
         }
     }
 
@@ -178,6 +178,7 @@ package final class Nemesis: @unchecked Sendable {
 
     func moved() {
         moves.removeAll()
+        cluster.replication = cluster.wantedReplication...cluster.wantedReplication
         changedAt = cluster.executor.now
     }
 

@@ -75,6 +75,8 @@ package struct PlantedRule: Sendable {
         PlantedRule(
             "wiped-votes", .wipedVotes, .losses, "a node without its disk is another peer", seconds: 120,
             needs: [.wipe]),
+        PlantedRule(
+            "replication-as-founded", .replicationAsFounded, .membership, "the ring says how many copies there are"),
         PlantedRule("epoch-ignored", .epochIgnored, .crashes, "every start of a node has a higher epoch"),
         PlantedRule("sleeps-on", .sleepsOn, .idle, "a follower wakes when it loses its leader", seconds: 120),
         PlantedRule(

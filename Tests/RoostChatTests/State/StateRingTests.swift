@@ -116,6 +116,21 @@ import Testing
         #expect(machine.state.snapshot().resident[Ring.self].rows.first?.version == 2)
     }
 
+    @Test func replicationChangesAndOutlastsOtherChanges() {
+        var machine = Machine()
+        func set(_ copies: UInt32, at version: UInt64) -> CommandResult? {
+            machine.apply(Command(ReplicationChange(version: version, copies: copies)))
+        }
+        #expect(set(3, at: 1) == .rejected(.unavailable))
+        #expect(machine.apply(Command(founding)) == .done)
+        #expect(set(0, at: 1) == .rejected(.invalid) && set(4, at: 1) == .rejected(.invalid))
+        #expect(set(3, at: 1) == .done && set(3, at: 1) == .done && set(1, at: 2) == .done)
+        // A late duplicate undoes nothing.
+        #expect(set(3, at: 1) == .rejected(.conflict))
+        #expect(machine.apply(Command(RingChange.join(member(4)))) == .done)
+        #expect(machine.state.ring?.replication == 1 && machine.state.ring?.version == 4)
+    }
+
     /// The end of the log was lost for good, and the nodes heard what stood there.
     @Test func aNewerRingThanTheLogHasIsTaken() {
         var machine = Machine()

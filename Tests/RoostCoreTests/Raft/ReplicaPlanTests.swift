@@ -75,6 +75,12 @@ import Testing
     }
 
     /// From nodes 1, 2, 3 to 1, 2, 4: never fewer than three voters, and node 3 goes last.
+    @Test func nobodyGoesWhileOneWhoStaysHasLostItsDisk() {
+        let three = RaftConfiguration(voters: [peer(1, 1), peer(2, 2), peer(3, 3)])
+        #expect(plan(three, stores: [(2, 2), (3, 3)], wanted: [1, 2], mayAdd: false) == .giveUp(peer(3, 3)))
+        #expect(plan(three, stores: [(2, 9), (3, 3)], wanted: [1, 2], mayAdd: false) == nil)
+    }
+
     @Test func aReplicaMoves() {
         var configuration = RaftConfiguration(voters: [peer(1, 1), peer(2, 2), peer(3, 3)])
         let stores: [(Int, UInt64)] = [(2, 2), (3, 3), (4, 4)]

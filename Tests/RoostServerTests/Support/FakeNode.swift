@@ -346,6 +346,9 @@ final class FakeNode: NodeService {
             return .success(())
         }
     }
+    func setReplication(_ copies: Int, force: Bool) async -> Result<Void, RingRefusal> {
+        copies == 1 || force ? .success(()) : .failure(RingRefusal("too few zones", retry: false))
+    }
     func remove(_ node: NodeID, force: Bool) async -> Result<Void, RingRefusal> {
         state.withLockedValue { state in
             if let refusal = state.ringRefusal, !force { return .failure(refusal) }
