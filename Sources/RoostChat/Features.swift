@@ -15,7 +15,7 @@ extension Feature {
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
-package protocol FeatureStores: PushStore {}
+package protocol FeatureStores: PushStore, RetentionStore {}
 
 package enum Features {
     static let all: [any Feature.Type] = [

@@ -5,30 +5,40 @@ internal import RoostCore
 
 /// The tables beside the log. Their rows end with a CRC-32C of the other columns, in the order of `columns`.
 extension CheckedTable {
-    // These three are not derived from the log.
+    // These four are not derived from the log.
     static let facts = CheckedTable(
         1, "facts", key: ["id"], values: ["store", "epoch", "promised", "founded", "ring", "given_back", "joins_only"])
     static let hardState = CheckedTable(
         2, "hard_state", key: ["partition"], values: ["term", "vote_node", "vote_store"])
     static let commits = CheckedTable(20, "commits", key: ["id"], values: ["number"])
+    static let bases = CheckedTable(32, "bases", key: ["partition"], values: ["base"])
 
     static let applied = CheckedTable(3, "applied", key: ["partition"], values: ["idx", "last_stamp"])
     static let conversationKeys = CheckedTable(8, "conversation_keys", key: ["key"], values: ["partition", "id"])
     static let totals = CheckedTable(
         31, "totals", key: ["partition"], values: ["accounts", "conversations", "last_sent_at"])
+    static let installations = CheckedTable(33, "installations", key: ["partition"], values: ["header", "pieces"])
 
     /// Ascending by number.
-    static let all = ([facts, hardState, commits, applied, conversationKeys, totals] + Features.tables)
+    static let all =
+        ([facts, hardState, commits, bases, applied, conversationKeys, totals, installations] + Features.tables)
         .sorted { $0.number < $1.number }
 
     /// The names of the tables that hold a partition's derived state under a column `partition`.
     static let ofPartitions =
-        all.filter { $0.columns.first == "partition" && $0 != hardState }.map(\.name) + ["stale_names"]
+        all.filter { $0.columns.first == "partition" && $0 != hardState && $0 != bases }.map(\.name) + [
+            "stale_names", "unswept",
+        ]
     /// The names of those that hold it under a column `conversation`.
     static let ofConversations = all.filter(\.isByConversation).map(\.name)
 
     /// What a snapshot copies. The others are local to a database, or follow from these.
     static let inSnapshots = (Features.tables + [totals]).filter { $0 != names }.sorted { $0.number < $1.number }
+
+    /// The condition for the rows of the partition ?1.
+    var isOfPartition: String {
+        isByConversation ? "conversation IN (SELECT key FROM conversation_keys WHERE partition = ?1)" : "partition = ?1"
+    }
 
     /// Its columns and the checksum, for a SELECT.
     func selected(as alias: String) -> String { (columns + ["crc"]).map { "\(alias).\($0)" }.joined(separator: ", ") }

@@ -68,6 +68,13 @@ extension ConversationKeys {
         return try row.integer(0)
     }
 
+    static func selectOrInsert(_ conversation: ConversationKey, _ db: Database) throws -> Int64 {
+        if let key = try select(conversation, db) { return key }
+        let key = (try db.firstInteger("SELECT max(key) FROM conversation_keys") ?? 0) + 1
+        try db.insert(.conversationKeys, key, conversation.partition, conversation.id)
+        return key
+    }
+
     private static let selectKey = CheckedTable.conversationKeys.select("partition = ? AND id = ?")
 
     /// The key of a committed conversation, from memory or the table; nil if there are no rows of it.

@@ -54,6 +54,16 @@ enum LogRow {
         _ = try wantsMore(after: db.rows(selectTail, tailStart(db) ?? 0, next, last))
     }
 
+    /// Like `scan`, for applied entries.
+    static func scanIndexed(
+        _ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database,
+        _ body: (LogPosition, Row) throws -> Bool
+    ) throws {
+        let rows = try db.rows(
+            selectIndexed, LogPosition(partition, indexes.lowerBound), LogPosition(partition, indexes.upperBound))
+        while let row = try rows.next(), try body(LogPosition(rowID: row.integer(columnCount)), row) {}
+    }
+
     /// Nil if the row is missing or damaged.
     static func intact(_ index: UInt64, of partition: PartitionID, _ db: Database) throws -> RaftEntry? {
         var entry: RaftEntry?
@@ -89,20 +99,20 @@ enum LogRow {
 
     /// Reads `columns` beginning with the column `first`. Throws `.damagedEntry`, naming partition and index.
     static func read(_ row: Row, position: LogPosition, first: Int = 0) throws(StoreError) -> RaftEntry {
-        do {
-            let term = try row.bits(first + 1)
-            let body = try row.buffer(first + 4)
-            if let tag = UInt8(exactly: try row.integer(first + 2)), let kind = RaftEntry.Kind(rawValue: tag),
-                try row.integer(first) == position.rowID,
-                try row.integer(first + 3) == Int64(checksum(position.rowID, term, tag, body))
-            {
-                return RaftEntry(index: position.index, term: term, kind: kind, payload: body)
-            }
-        } catch {
-            // A column of another type is damage too.
-        }
-        throw .damagedEntry(LogDamage(position.partition, position.index, .checksum))
+        guard let entry = unchecked(row, position: position, first: first), (try? row.integer(first)) == position.rowID,
+            (try? row.integer(first + 3))
+                == Int64(checksum(position.rowID, entry.term, entry.kind.rawValue, entry.payload))
+        else { throw .damagedEntry(LogDamage(position.partition, position.index, .checksum)) }
+        return entry
     }
+
+    /// What the row claims to be. Nil if a column has another type.
+    static func unchecked(_ row: Row, position: LogPosition, first: Int = 0) -> RaftEntry? {
+        try? RaftEntry(
+            index: position.index, term: row.bits(first + 1), kind: row.tag(first + 2), payload: row.buffer(first + 4))
+    }
+
+    static func bodyBytes(_ row: Row) -> Int { if case .blob(let bytes) = row[4] { bytes.count } else { 0 } }
 
     static func missing(_ position: LogPosition) -> StoreError {
         .damagedEntry(LogDamage(position.partition, position.index, .missing))

@@ -6,7 +6,9 @@ internal import RoostCore
 struct LogSurvey {
     private let db: Database
     private let partition: PartitionID
-    /// 0 if the log is empty.
+    /// Only what lies above it is looked at.
+    private let base: UInt64
+    /// That of the base if nothing follows it.
     private(set) var lastIndex: UInt64 = 0
     private(set) var termRuns: [(firstIndex: UInt64, term: UInt64)] = []
     private(set) var configurations: [RaftEntry] = []
@@ -19,20 +21,21 @@ struct LogSurvey {
     /// How many neighbours of a damaged row are examined on each side.
     private static let reach: UInt64 = 128
 
-    init(_ db: Database, _ partition: PartitionID) {
+    init(_ db: Database, _ partition: PartitionID, base: UInt64) {
         self.db = db
+        self.base = base
         self.partition = partition
     }
 
     mutating func survey(appliedIndex: UInt64) throws {
         lastIndex = try readLastIndex()
-        try checkTail(after: appliedIndex)
+        try checkTail(after: max(base, appliedIndex))
         try readConfigurations()
         try readTermRuns()
     }
 
     private func readLastIndex() throws -> UInt64 {
-        var last = try LogRow.lastIndexed(partition, db)
+        var last = max(base, try LogRow.lastIndexed(partition, db))
         try LogRow.scan(last + 1...UInt64.max, of: partition, db) { position, _ in
             last = position.index
             return true
@@ -52,7 +55,7 @@ struct LogSurvey {
     private mutating func readConfigurations() throws {
         let rows = try db.rows(
             "SELECT \(LogRow.columns) FROM log l WHERE kind = 2 AND position BETWEEN ? AND ? ORDER BY position",
-            LogPosition(partition, 0), LogPosition(partition, .max))
+            LogPosition(partition, base + 1), LogPosition(partition, .max))
         while let row = try rows.next() {
             do throws(StoreError) {
                 configurations.append(try LogRow.read(row, position: LogPosition(rowID: try row.integer(0))))
@@ -66,7 +69,7 @@ struct LogSurvey {
     /// Terms never decrease along a log, so bisection finds the end of each run without reading the whole log. Stops
     /// before an entry whose term is unknown.
     private mutating func readTermRuns() throws {
-        var first: UInt64 = 1
+        var first = base + 1
         var last = lastIndex
         while first <= last {
             guard let term = try term(at: first) else { return }
@@ -92,7 +95,7 @@ struct LogSurvey {
     /// A damaged row gets the term of its neighbours if they agree, otherwise nil.
     private mutating func term(at index: UInt64) throws -> UInt64? {
         if case .success(let term)? = try rows(index...index).first?.result { return term }
-        let low = index > Self.reach ? index - Self.reach : 1
+        let low = max(base + 1, index > Self.reach ? index - Self.reach : 1)
         let around = try rows(low...min(lastIndex, index + Self.reach))
         func whole(_ rows: [SurveyedRow]) -> (index: UInt64, term: UInt64)? {
             for row in rows { if case .success(let term) = row.result { return (row.index, term) } }

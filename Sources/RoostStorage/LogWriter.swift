@@ -10,7 +10,7 @@ internal import RoostCore
 ///
 /// 1. Applied entries are indexed.
 /// 2. Rows up to the slot in `commits` are indexed. The rows after it are the *tail*.
-/// 3. A partition's unindexed rows continue its indexed ones, in order and without a gap.
+/// 3. A partition's unindexed rows continue its indexed ones or its base, in order and without a gap.
 ///
 /// After a failed transaction, discard the writer and make a new one.
 final class LogWriter: @unchecked Sendable {
@@ -32,6 +32,8 @@ final class LogWriter: @unchecked Sendable {
     private var committedSlot: UInt64
     private var tailStart: UInt64
     private var tailBytes = 0
+    /// How many rows `drop` has deleted.
+    private(set) var dropped = 0
     /// Whether this transaction must leave the tail empty.
     private var endsTail = true
     private var unindexed: [PartitionID: Unindexed] = [:]
@@ -40,12 +42,12 @@ final class LogWriter: @unchecked Sendable {
 
     /// Every commit runs these, so they are not looked up in GRDB's cache each time.
     let transaction: Transaction
-    private var insert: BoundStatement
+    private var insertRow: BoundStatement
 
     /// - Parameter marked: the slot in `roost.mark`, used if the row of `commits` is damaged.
     init(_ db: Database, marked: UInt64?) throws {
         transaction = try Transaction(db, writing: true)
-        insert = try BoundStatement(db, "INSERT INTO log VALUES (?, ?, ?, ?, ?, ?, ?)")
+        insertRow = try BoundStatement(db, "INSERT INTO log VALUES (?, ?, ?, ?, ?, ?, ?)")
         let start = try LogRow.tailStart(db)
         let newest = try db.firstInteger("SELECT max(slot) FROM log") ?? 0
         tailStart = start ?? 0
@@ -60,12 +62,15 @@ final class LogWriter: @unchecked Sendable {
         func isIndexed(_ position: Int64) throws -> Bool {
             try db.firstInteger("SELECT 1 FROM log_index WHERE position = ?", position) != nil
         }
+        func followsBase(_ position: LogPosition) throws -> Bool {
+            try position.index > 1 && db.base(of: position.partition).index == position.index - 1
+        }
         let position = LogPosition(rowID: (try? row.integer(0)) ?? 0)
         let isTaken = try isIndexed(position.rowID)
         if (try? LogRow.read(row, position: position)) == nil {
             let before = position.rowID &- 1
             let last = unindexed[position.partition]?.rows.last?.position
-            guard !isTaken, try last.map({ $0 == before }) ?? isIndexed(before) else {
+            guard !isTaken, try last.map({ $0 == before }) ?? (isIndexed(before) || followsBase(position)) else {
                 throw StoreError.corrupt("a recent log row is damaged, and its partition and index are unknown")
             }
         }
@@ -89,15 +94,15 @@ final class LogWriter: @unchecked Sendable {
                 tailBytes += entry.payload.readableBytes
                 log.rows.append((position, lastSlot))
                 log.next = position &+ 1
-                insert.reset()
-                try insert.bind(bits: lastSlot)
-                try insert.bind(position)
-                try insert.bind(bits: entry.term)
-                try insert.bind(Int64(entry.kind.rawValue))
-                try insert.bind(Int64(EntryChecksum.of(entry, partition: partition)))
-                try insert.bind(time)
-                try insert.bind(entry.payload)
-                try insert.run()
+                insertRow.reset()
+                try insertRow.bind(bits: lastSlot)
+                try insertRow.bind(position)
+                try insertRow.bind(bits: entry.term)
+                try insertRow.bind(Int64(entry.kind.rawValue))
+                try insertRow.bind(Int64(EntryChecksum.of(entry, partition: partition)))
+                try insertRow.bind(time)
+                try insertRow.bind(entry.payload)
+                try insertRow.run()
             }
         }
         try append(to: &unindexed[partition, default: Unindexed()])
@@ -131,7 +136,12 @@ final class LogWriter: @unchecked Sendable {
     func replace(_ entry: RaftEntry, of partition: PartitionID, at time: Int64, _ db: Database) throws {
         try indexAll(db)
         try remove(entry.index...entry.index, of: partition, db)
-        try append([entry], to: partition, at: time)
+        try insert([entry], into: partition, at: time, db)
+    }
+
+    /// Writes entries at free positions anywhere in the log.
+    func insert(_ entries: [RaftEntry], into partition: PartitionID, at time: Int64, _ db: Database) throws {
+        try append(entries, to: partition, at: time)
         try index(partition, db)
         unindexed[partition] = nil
     }
@@ -139,14 +149,16 @@ final class LogWriter: @unchecked Sendable {
     /// Removes the entries from `index` on.
     func truncate(_ partition: PartitionID, from index: UInt64, _ db: Database) throws {
         try indexAll(db)
-        let (first, last) = (max(1, index), try LogRow.lastIndexed(partition, db))
+        let base = try db.base(of: partition).index
+        if index <= base { try drop(index...base, of: partition, db) }
+        let (first, last) = (max(base + 1, index), try LogRow.lastIndexed(partition, db))
         if first <= last { try remove(first...last, of: partition, db) }
     }
 
-    /// All rows must be indexed. A row that a damaged index has lost is deleted too, or its text could never be erased.
-    private func remove(_ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database) throws {
+    /// Deletes the indexed rows that there are in a range, and returns how many.
+    @discardableResult
+    func drop(_ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database) throws -> Int {
         endsTail = true
-        unindexed[partition] = nil
         let (first, last) = (LogPosition(partition, indexes.lowerBound), LogPosition(partition, indexes.upperBound))
         // A damaged index may point to the row of another entry, which must stay.
         try db.run(
@@ -155,11 +167,20 @@ final class LogWriter: @unchecked Sendable {
             AND (position BETWEEN ?1 AND ?2
                 OR slot IS NOT (SELECT x.slot FROM log_index x WHERE x.position = log.position))
             """, first, last)
-        let lost = indexes.count - db.changesCount
+        let count = db.changesCount
+        dropped += count
         // Configurations are also found without `log_index`.
         try db.run("DELETE FROM log WHERE kind = 2 AND position BETWEEN ? AND ?", first, last)
         try db.run("DELETE FROM log_index WHERE position BETWEEN ? AND ?", first, last)
+        return count
+    }
+
+    /// All rows must be indexed. A row that a damaged index has lost is deleted too, or its text could never be erased.
+    private func remove(_ indexes: ClosedRange<UInt64>, of partition: PartitionID, _ db: Database) throws {
+        unindexed[partition] = nil
+        let lost = indexes.count - (try drop(indexes, of: partition, db))
         guard lost > 0 else { return }
+        let (first, last) = (LogPosition(partition, indexes.lowerBound), LogPosition(partition, indexes.upperBound))
         let previous = try db.firstInteger("SELECT slot FROM log_index WHERE position = ?", first.rowID - 1) ?? 0
         try db.run(
             "DELETE FROM log WHERE slot BETWEEN ?1 AND ?1 + ?2 AND position BETWEEN ?3 AND ?4", previous,

@@ -71,12 +71,30 @@ struct MessageIDIndex {
         try add(items, to: level)
     }
 
-    /// Deletes the runs that end within these seqs.
+    /// Deletes the runs that end within these seqs. After every 64 seqs, it also trims the run that goes on.
     func forget(after: UInt64, through: UInt64) throws {
         guard let level = Self.levels.last(where: { $0.end(after + 1) <= through }) else { return }
         try db.run(
             "DELETE FROM message_ids WHERE conversation = ? AND bucket < ? AND last_seq <= ?", key, level.width * 2,
             through)
+        for level in Self.levels { try trim(level, through: through) }
+    }
+
+    private func trim(_ level: Level, through: UInt64) throws {
+        let end = level.end(through)
+        guard end > through, try db.firstInteger(Self.selectLevel, key, level.width) != nil else { return }
+        for bucket in level.width..<2 * level.width {
+            guard var ids = try stored(bucket, end), ids.readableBytes > 0 else { continue }
+            var kept = ByteBuffer()
+            while let word = ids.readInteger(endianness: .little, as: UInt64.self) {
+                if end &- (word & 0xffff) > through { kept.writeInteger(word, endianness: .little) }
+            }
+            if kept.readableBytes == 0 {
+                try db.run(CheckedTable.messageIDs.delete, key, bucket, end)
+            } else if kept.readableBytes < ids.writerIndex {
+                try db.insert(.messageIDs, key, bucket, end, kept)
+            }
+        }
     }
 
     private func add(_ items: [Item], to level: Level) throws {
@@ -115,6 +133,7 @@ struct MessageIDIndex {
 
     private static let select = "SELECT * FROM message_ids WHERE conversation = ?1"
     private static let selectRow = select + " AND bucket = ?2 AND last_seq = ?3"
+    private static let selectLevel = select + " AND bucket >= ?2 AND bucket < 2 * ?2"
     private static let selectBelow = select + " AND bucket < ?2 ORDER BY bucket, last_seq"
     private static let selectBuckets = levels.indices.map { select + " AND bucket = ?\($0 + 2)" }
         .joined(separator: " UNION ALL ")

@@ -10,7 +10,7 @@ package struct PartitionWrite: Sendable {
     package var clearsState: Bool
     /// Entries whose rows are damaged, from another replica.
     package var repairs: [RaftEntry]
-    /// Entries from this index on are removed first. From 1 on, the base goes with them.
+    /// Entries from this index on are removed first. From 1 on, the base goes with them, unless one is given.
     package var truncateFrom: UInt64?
     package var entries: [RaftEntry]
     package var install: InstallStep?

@@ -12,7 +12,7 @@ private struct Gathered {
 
     mutating func add(_ write: PartitionWrite) {
         if let state = write.hardState { hardState = state }
-        if write.clearsState {
+        if write.voidsState {
             changes = []
             appliedIndex = nil
             lastStamp = nil
@@ -24,6 +24,8 @@ private struct Gathered {
 }
 
 extension PartitionWrite {
+    fileprivate var voidsState: Bool { if case .begin = install { true } else { clearsState } }
+
     /// Whether conversations come or go without rows in `changes`.
     fileprivate var replacesTables: Bool {
         switch install {
@@ -34,7 +36,7 @@ extension PartitionWrite {
 
     /// Whether it writes anything but the log.
     fileprivate var hasState: Bool {
-        hardState != nil || clearsState || !changes.isEmpty || appliedIndex != nil || lastStamp != nil
+        hardState != nil || voidsState || !changes.isEmpty || appliedIndex != nil || lastStamp != nil
     }
 }
 
@@ -47,47 +49,66 @@ extension SQLiteStore {
     /// Also saves `facts` in the same transaction.
     package func commit(_ writes: [PartitionWrite], facts: NodeFacts?) throws(StoreError) {
         if let facts { mark?.begin(facts.store) }
-        let cleared = writes.filter(\.clearsState).map(\.partition)
+        let voided = writes.filter(\.voidsState).map(\.partition)
         // A reader may have cached a key with a stale fingerprint in the meantime.
-        defer { if !cleared.isEmpty { keys.removeAll() } }
+        defer { if !voided.isEmpty { keys.removeAll() } }
         var (rewritten, vacuumed) = (0, 0)
         var changed: [Int64] = []
         try writeTransaction { db, log in
             if let facts { try Self.write(facts, db) }
-            var order: [PartitionID] = []
-            var gathered: [PartitionID: Gathered] = [:]
             // Clear the key cache too, or deleted rows would count as already written.
-            for partition in cleared { try deleteState(of: partition, db) }
-            if !cleared.isEmpty { keys.removeAll() }
+            for write in writes where write.clearsState { try Self.deleteState(of: write.partition, db) }
+            if !voided.isEmpty { keys.removeAll() }
+            let droppedBefore = log.dropped
             try writeLog(writes, to: log, db)
             for write in writes where write.renewsNames { try SearchKey.renewNames(of: write.partition, db) }
-            for write in writes where write.hasState {
-                if gathered[write.partition] == nil { order.append(write.partition) }
-                gathered[write.partition, default: Gathered()].add(write)
-            }
-            guard !order.isEmpty else { return [] }
-            var rows = try StateRowWriter(db, keys: keys, log: log)
             let appended = log.lastSlot
-            for partition in order {
-                guard let part = gathered[partition] else { continue }
-                if let state = part.hardState { try Self.writeHardState(state, partition, db) }
-                try log.index(partition, db)
-                try rows.write(part.changes, partition: partition)
-                if part.appliedIndex != nil || part.lastStamp != nil {
-                    try writeApplied(part.appliedIndex, part.lastStamp, partition, db)
-                }
+            let rows = try writeState(writes, log, db)
+            var swept: Set<PartitionID> = []
+            for write in writes where write.base != nil && swept.insert(write.partition).inserted {
+                try sweep(write.partition, in: log, db)
             }
-            rewritten = Int(log.lastSlot - appended)
-            if rows.hasRemoved { vacuumed = try db.giveBack(pages: StateRowWriter.pagesACommit) }
-            changed = rows.changed
-            return rows.fresh
+            rewritten = Int(log.lastSlot - appended) + log.dropped - droppedBefore
+            if rows?.hasRemoved == true || !swept.isEmpty {
+                vacuumed = try db.giveBack(pages: StateRowWriter.pagesACommit)
+            }
+            if !swept.isEmpty { expireSnapshots() }
+            changed = rows?.changed ?? []
+            return rows?.fresh ?? []
         }
         count(rewritten: rewritten, givenBack: vacuumed)
         searchIndex.backlog.withLock { backlog in
             backlog.add(changed)
             if writes.contains(where: \.replacesTables) { backlog.addAll() }
         }
-        for partition in cleared { distrusted.trust(partition) }
+        for partition in voided { distrusted.trust(partition) }
+    }
+
+    /// Nil if the writes have nothing but log entries.
+    private func writeState(_ writes: [PartitionWrite], _ log: LogWriter, _ db: Database) throws -> StateRowWriter? {
+        var order: [PartitionID] = []
+        var gathered: [PartitionID: Gathered] = [:]
+        for write in writes where write.hasState {
+            if gathered[write.partition] == nil { order.append(write.partition) }
+            gathered[write.partition, default: Gathered()].add(write)
+        }
+        guard !order.isEmpty else { return nil }
+        var rows = try StateRowWriter(db, keys: keys, log: log)
+        for partition in order {
+            guard let part = gathered[partition] else { continue }
+            if let state = part.hardState { try Self.writeHardState(state, partition, db) }
+            try log.index(partition, db)
+            try rows.write(part.changes, partition: partition)
+            if let last = part.appliedIndex {
+                // A damaged row is about to be replaced.
+                let first = ((try? StateReader(db, partition).applied().index) ?? 0) + 1
+                if first <= last { try LogSweep(db, partition).note(applied: first...last, with: part.changes) }
+            }
+            if part.appliedIndex != nil || part.lastStamp != nil {
+                try writeApplied(part.appliedIndex, part.lastStamp, partition, db)
+            }
+        }
+        return rows
     }
 
     package func saveFacts(_ facts: NodeFacts) throws(StoreError) { try commit([], facts: facts) }
@@ -98,13 +119,13 @@ extension SQLiteStore {
             facts.ring?.encoded, GivenBack.encode(facts.givenBack), facts.joinsOnly ? 1 : 0)
     }
 
-    /// Deletes what is derived from a partition's log. The log stays, and replaying it makes the same rows again.
+    /// Deletes what is derived from a partition's log. The log stays.
     package func clearState(_ partition: PartitionID) throws(StoreError) {
         try commit([PartitionWrite(partition: partition, clearsState: true)])
     }
 
     /// Keeps undamaged conversation keys. Otherwise a cached key could be reused for another conversation.
-    private func deleteState(of partition: PartitionID, _ db: Database) throws {
+    static func deleteState(of partition: PartitionID, _ db: Database) throws {
         let own = [Int64(partition.value)] as StatementArguments
         var damaged: [Int64] = []
         let keys = CheckedTable.conversationKeys
@@ -162,11 +183,19 @@ extension SQLiteStore {
         let now = wall()
         for write in writes {
             let partition = write.partition
-            if let first = write.truncateFrom { try log.truncate(partition, from: first, db) }
+            // It comes first, because it may replace a damaged one.
+            if let base = write.base { try db.insert(.bases, partition, base.encoded) }
+            if let first = write.truncateFrom {
+                try log.truncate(partition, from: first, db)
+                if first <= 1, write.base == nil { try db.run(CheckedTable.bases.delete, partition) }
+            }
             for entry in write.repairs {
                 try LogRepair.write(try withoutRemoved(entry, partition, db), partition, to: log, at: now, db)
             }
             try log.append(write.entries, to: partition, at: now)
+            guard let step = write.install else { continue }
+            try SnapshotInstaller.write(step, partition, to: log, at: now, db)
+            if case .begin(let header) = step { try db.insert(.bases, partition, (write.base ?? header.base).encoded) }
         }
     }
 

@@ -90,8 +90,9 @@ extension SQLiteStore {
         return nil
     }
 
-    /// A row of `messages`, then one of `log`. Nil if retention has removed it.
+    /// A row of `messages`, then one of `log`. Nil if its id is forgotten.
     private static func row(_ seq: UInt64, _ key: Int64, _ partition: PartitionID, _ db: Database) throws -> Row? {
+        guard try seq > db.row(.conversations, of: partition, key: key)?.bits(8) ?? 0 else { return nil }
         let row = try db.rows(selectMessage, LogPosition(partition, 0), key, seq).next()
         try row?.check(.messages, of: partition)
         return row

@@ -25,7 +25,11 @@ extension SQLiteStore {
     ) throws -> Bool {
         let tables = StateReader(db, partition)
         guard distrusted.reason(partition) == nil, try index <= tables.applied().index else { return false }
-        if case .other(let command) = command { return try command.isStripped(at: index, in: tables) }
+        if case .other(let command) = command {
+            let entry = AppliedEntry(index: index, stamp: 0, hasSeq: false)
+            if case .nothing = try command.remains(of: entry, in: tables) { return true }
+            return false
+        }
         guard let send = command.sending else { return false }
         let conversation = ConversationKey(partition: partition, id: send.conversation)
         guard let key = try ConversationKeys.select(conversation, db) else { return true }
@@ -57,9 +61,16 @@ enum LogRepair {
     static func write(
         _ entry: RaftEntry, _ partition: PartitionID, to log: LogWriter, at time: Int64, _ db: Database
     ) throws {
+        let base = try db.base(of: partition)
+        // The sweep passes over damaged rows, and the other replica may not have swept this one.
+        try LogSweep(db, partition).note(entry.index...entry.index)
+        guard entry.index > base.index else {
+            guard try db.hasState(of: partition, at: base) else { return }
+            return try log.replace(entry, of: partition, at: time, db)
+        }
         func remove(from index: UInt64) throws { try log.truncate(partition, from: index, db) }
-        if let before = try term(entry.index - 1, partition, db), before > entry.term {
-            return try remove(from: try firstAbove(entry.term, entry.index - 1, partition, db))
+        if entry.index > base.index + 1, let before = try term(entry.index - 1, partition, db), before > entry.term {
+            return try remove(from: try max(base.index + 1, firstAbove(entry.term, entry.index - 1, partition, db)))
         }
         // An intact row with another term is on an abandoned branch, and so is everything after it.
         if let own = try term(entry.index, partition, db), own != entry.term { try remove(from: entry.index + 1) }

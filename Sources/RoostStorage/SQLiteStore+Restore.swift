@@ -22,21 +22,25 @@ extension SQLiteStore {
             let hardState = try Self.hardState(of: partition, db)
             var state = StateSnapshot()
             var stateDamage: String?
+            var installation: Installation?
             do {
                 if let reason = distrusted.reason(partition) {
                     stateDamage = reason
                 } else {
-                    state = try StateReader(db, partition).snapshot()
+                    installation = try SnapshotInstaller(db, partition)?.installation
+                    if installation == nil { state = try StateReader(db, partition).snapshot() }
                 }
             } catch StoreError.damagedState(_, let text) {
                 stateDamage = text
             }
-            var log = LogSurvey(db, partition)
+            let base = try db.base(of: partition)
+            var log = LogSurvey(db, partition, base: base.index)
             try log.survey(appliedIndex: state.appliedIndex)
             return RestoredPartition(
-                hardState: hardState, lastIndex: log.lastIndex, termRuns: log.termRuns,
+                hardState: hardState, base: base, lastIndex: log.lastIndex, termRuns: log.termRuns,
                 configurations: log.configurations, state: state, stateDamage: stateDamage,
-                missing: log.missing.sorted { $0.index < $1.index }, holes: log.holes.sorted { $0.index < $1.index })
+                missing: log.missing.sorted { $0.index < $1.index }, holes: log.holes.sorted { $0.index < $1.index },
+                installation: installation)
         }
     }
 

@@ -21,7 +21,7 @@ extension SQLiteStore {
         }
     }
 
-    /// Within a partition the indices follow one another without a gap, from 1 on.
+    /// Within a partition the indices follow one another without a gap, from its base on.
     private static func scrubLog(
         after place: ScrubPlace, _ limit: Int, _ maxBytes: Int, _ db: Database
     ) throws -> ScrubStep {
@@ -30,12 +30,17 @@ extension SQLiteStore {
         let rows = try db.rows(LogRow.selectIndexed, last + 1, Int64.max)
         var step = ScrubStep()
         var bytes = 0
+        var base: UInt64 = 0
         while step.rows < limit, bytes < maxBytes, let row = try rows.next() {
             let position = LogPosition(rowID: try row.integer(LogRow.columnCount))
             let before = LogPosition(rowID: last)
             let first = position.partition == before.partition ? before.index + 1 : 1
+            if step.rows == 0 || position.partition != before.partition {
+                // If it is damaged, gaps mean nothing. The scrub of its table reports that.
+                base = (try? db.base(of: position.partition).index) ?? LogPosition.maxIndex
+            }
             // Report only the start of a wide gap. The next pass finds the rest.
-            for index in (first..<max(first, position.index)).prefix(limit) {
+            for index in (first..<max(first, position.index)).clamped(to: base + 1..<UInt64.max).prefix(limit) {
                 step.entries.append(LogDamage(position.partition, index, .missing))
             }
             do throws(StoreError) {
@@ -92,12 +97,37 @@ extension SQLiteStore {
         while let row = try rows.next() {
             step.rows += 1
             last = (0..<table.keyCount).map { key(row[$0]) }
-            guard !row.isWhole(table) else { continue }
-            try note(row, of: table, in: &step, db)
+            if !row.isWhole(table) {
+                try note(row, of: table, in: &step, db)
+            } else if let lost = try lostEntry(of: row, in: table, db) {
+                step.entries.append(lost)
+            }
         }
         let following = CheckedTable.all.first { $0.number > table.number }.map { ScrubPlace(table: $0.number) }
         step.next = step.rows < limit ? following : ScrubPlace(table: table.number, key: last)
         return step
+    }
+
+    private static let keepingRows = Features.rows.compactMap { $0 as? any EntryKeepingRow.Type }
+
+    /// Up to the base, only the row that points to an entry shows that it must be there.
+    private static func lostEntry(of row: Row, in table: CheckedTable, _ db: Database) throws -> LogDamage? {
+        let owner: Int64?
+        let index: UInt64?
+        if table == .messages {
+            owner = try db.firstInteger("SELECT partition FROM conversation_keys WHERE key = ?", row.integer(0))
+            index = try row.bits(2)
+        } else if let kind = keepingRows.first(where: { $0.table == table }) {
+            (owner, index) = (try row.integer(0), try kind.init(columns: row).keptEntry)
+        } else {
+            return nil
+        }
+        guard let index, let partition = owner.flatMap({ UInt16(exactly: $0) }).map({ PartitionID($0) }),
+            try db.firstInteger("SELECT 1 FROM log_index WHERE position = ?", LogPosition(partition, index)) == nil,
+            let base = try? db.base(of: partition), index <= base.index,
+            (try? db.hasState(of: partition, at: base)) == true
+        else { return nil }
+        return LogDamage(partition, index, .missing)
     }
 
     private static func key(_ value: Row.Value) -> ScrubPlace.Key {
@@ -115,7 +145,7 @@ extension SQLiteStore {
         case .facts: step.isIdentityDamaged = true
         // It is soon written again.
         case .commits: break
-        case .hardState:
+        case .hardState, .bases:
             if let id = first.flatMap({ UInt16(exactly: $0) }) { step.hardStates.append(PartitionID(id)) }
         default:
             var partition: Int64?

@@ -10,6 +10,11 @@ extension SQLiteStore {
     private static let pagesAStep = 256
 
     package func tidy() throws(StoreError) -> Bool {
+        let hasSnapshots = expireSnapshots()
+        return try shrink() || hasSnapshots
+    }
+
+    private func shrink() throws(StoreError) -> Bool {
         guard let writeAheadLog else { return false }
         let free = try readSnapshot { try $0.pragma("freelist_count") }
         if free >= Self.worthTidying {

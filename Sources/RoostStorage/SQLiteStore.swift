@@ -45,6 +45,9 @@ package final class SQLiteStore: NodeStore {
     /// Once set, every commit fails with this error. See `knownMessage`.
     let poison = Mutex<StoreError?>(nil)
     let wall: @Sendable () -> Int64
+    let pieceBytes: Int
+    let sweptRows: Int
+    let snapshots = Mutex(OpenSnapshots())
     /// Nil before the first commit and after a failed one.
     let logWriter = Mutex<LogWriter?>(nil)
     let distrusted: Distrusted
@@ -55,7 +58,7 @@ package final class SQLiteStore: NodeStore {
     /// The last slot that is committed: see `LogWriter`.
     let lastSlot: Mutex<UInt64>
     let givenBack = Atomic<UInt64>(0)
-    /// Log rows rewritten and pages given back since `tidy` last emptied the write-ahead log.
+    /// Log rows rewritten or dropped and pages given back since `tidy` last emptied the write-ahead log.
     let untidy = Atomic(0)
     let searchIndex: SearchIndex
     private let isClosed = Atomic(false)
@@ -86,7 +89,7 @@ package final class SQLiteStore: NodeStore {
         self.lock = lock
         self.directory = directory
         self.lookupFailed = lookupFailed
-        wall = options.wall
+        (wall, pieceBytes, sweptRows) = (options.wall, options.pieceBytes, options.sweptRows)
         keys = ConversationKeys(capacity: options.cachedKeys)
         distrusted = Distrusted(directory: directory)
         let mark = CommitMark(directory: directory)
@@ -119,7 +122,7 @@ package final class SQLiteStore: NodeStore {
         writeAheadLog = nil
         directory = nil
         lookupFailed = { _ in }
-        wall = options.wall
+        (wall, pieceBytes, sweptRows) = (options.wall, options.pieceBytes, options.sweptRows)
         keys = ConversationKeys(capacity: options.cachedKeys)
         let queue = try mappingErrors(directory: nil) {
             let queue = try DatabaseQueue(configuration: Connections.configuration(options))
@@ -139,6 +142,7 @@ package final class SQLiteStore: NodeStore {
     /// Closes all connections; waits for calls under way. Calls after it fail.
     package func close() throws(StoreError) {
         isClosed.store(true, ordering: .releasing)
+        snapshots.withLock { $0 = OpenSnapshots() }
         try mappingErrors(directory: directory) {
             try readers.close()
             try lookups.close()

@@ -3,8 +3,8 @@ internal import RoostChat
 
 /// The tables of `roost.db`, shared by all partitions.
 ///
-/// `log` with `log_index`, `hard_state` and `facts` are the source of truth, and `commits` tells how much was written.
-/// All other tables are derived from the log up to the entry in `applied`: replaying the log recreates the same rows.
+/// `log` with `log_index` and `bases`, `hard_state` and `facts` belong to this node, and `commits` tells how much was
+/// written. The other tables are the state as of the entry in `applied`, and the same on every replica.
 /// Rows carry a CRC-32C (see `LogRow` and `CheckedTable`).
 ///
 /// Unsigned integers are stored by bit pattern, UUIDs as 16 bytes in network order. Each conversation has a small
@@ -169,5 +169,16 @@ enum Schema {
         -- The accounts above `user` are in `names` by the rules of 1.0. Needs no checksum: it only paces their renewal.
         CREATE TABLE stale_names (partition INTEGER PRIMARY KEY, user BLOB NOT NULL);
         INSERT INTO stale_names SELECT partition, zeroblob(16) FROM totals WHERE accounts > 0;
+        CREATE TABLE bases (partition INTEGER PRIMARY KEY, base BLOB NOT NULL, crc INTEGER NOT NULL);
+        CREATE TABLE installations (
+            partition INTEGER PRIMARY KEY, header BLOB NOT NULL, pieces INTEGER NOT NULL, crc INTEGER NOT NULL);
+        CREATE TABLE removals (
+            conversation INTEGER NOT NULL, seq INTEGER NOT NULL, removed_at INTEGER NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (conversation, seq)) WITHOUT ROWID;
+        -- Entries that may be dead: see LogSweep. Needs no checksum: it only says where to look.
+        CREATE TABLE unswept (
+            partition INTEGER NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL,
+            PRIMARY KEY (partition, first, last)) WITHOUT ROWID;
+        INSERT INTO unswept SELECT partition, 1, idx FROM applied WHERE idx > 0;
         """
 }

@@ -43,7 +43,7 @@ package struct ScrubStep: Sendable {
     package var entries: [LogDamage] = []
     /// Damaged state rows: the partition, if known, and a description.
     package var states: [(partition: PartitionID?, text: String)] = []
-    /// Partitions whose term and vote are damaged.
+    /// Partitions whose term and vote, or base, are damaged.
     package var hardStates: [PartitionID] = []
     /// The node's facts are damaged.
     package var isIdentityDamaged = false

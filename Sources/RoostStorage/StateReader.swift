@@ -1,7 +1,7 @@
 import GRDB
 package import RoostChat
 internal import RoostCore
-import RoostModel
+package import RoostModel
 
 /// Reads one partition's state tables in key order. Throws `.damagedState` for a wrong checksum, and `.internalError`
 /// for an intact row that cannot be decoded.
@@ -77,6 +77,16 @@ package struct StateReader {
 extension StateReader: RowLookup {
     package func row<Kind: PartitionRow>(_ kind: Kind.Type, key: [Cell]) throws -> Kind? {
         try db.row(Kind.table, of: partition, key: partition, key).map { try Kind(columns: $0) }
+    }
+
+    package func account(_ user: UserID) throws -> AccountRecord? {
+        try db.row(.accounts, of: partition, key: partition, user)?.decoded(2)
+    }
+
+    package func creationTime(of conversation: ConversationID) throws -> Int64? {
+        try ConversationKeys.select(ConversationKey(partition: partition, id: conversation), db).flatMap {
+            try db.row(.conversations, of: partition, key: $0)?.integer(4)
+        }
     }
 }
 

@@ -15,8 +15,9 @@ extension StateRowWriter {
         try strip(try entries(range, key, partition).map { ($0.entry, $0.contentHash) }, partition)
     }
 
-    /// Strips a single send that did not become a message.
+    /// Strips a single entry that no row points to, or none any more.
     mutating func strip(_ index: UInt64, hash: UInt64, _ partition: PartitionID) throws {
+        try LogSweep(db, partition).note(index...index)
         guard let entry = try LogRow.intact(index, of: partition, db) else { return }
         try strip([(entry, hash)], partition)
     }
@@ -28,13 +29,16 @@ extension StateRowWriter {
         }
     }
 
+    /// The last one keeps its row until more are forgotten: a feed that comes to it knows that it has missed messages.
     mutating func forgetIDs(_ range: SeqRange, of conversation: ConversationID, _ partition: PartitionID) throws {
         let key = try known(conversation, partition).key
+        let last = range.through ?? range.after
         hasRemoved = true
-        try writeIDs(of: key, partition).forget(after: range.after, through: range.through ?? range.after)
-        try db.run(
-            "DELETE FROM messages WHERE conversation = ? AND seq BETWEEN ? AND ?", key, range.after + 1,
-            range.through ?? range.after)
+        try writeIDs(of: key, partition).forget(after: range.after, through: last)
+        let rows = try db.rows(CheckedTable.messages.select("conversation = ? AND seq < ? ORDER BY seq"), key, last)
+        try LogSweep(db, partition).note(each: StateReader(db, partition).all(.messages, rows) { try $0.bits(2) })
+        try db.run("DELETE FROM messages WHERE conversation = ? AND seq < ?", key, last)
+        try db.run("DELETE FROM removals WHERE conversation = ? AND seq <= ?", key, last)
     }
 
     private func entries(

@@ -192,16 +192,7 @@ struct StateRowWriter {
             latest = (conversation, known)
             return known
         }
-        let key: Int64
-        if let found = try ConversationKeys.select(conversation, db) {
-            key = found
-        } else {
-            key =
-                try Int64.fetchOne(db.cachedStatement(sql: "SELECT max(key) FROM conversation_keys")).map { $0 + 1 }
-                ?? 1
-            try db.insert(.conversationKeys, key, partition, id)
-        }
-        let known = ConversationKeys.Known(key: key, fingerprint: 0)
+        let known = ConversationKeys.Known(key: try ConversationKeys.selectOrInsert(conversation, db), fingerprint: 0)
         remember(known, conversation)
         return known
     }

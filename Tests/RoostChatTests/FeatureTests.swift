@@ -12,16 +12,6 @@ import Testing
         #expect(numbers.allSatisfy { SendCommand.Tag(rawValue: $0) == nil })
     }
 
-    /// A new command with names, texts or tokens must say how it is stripped. This list may only get shorter.
-    @Test func noFurtherCommandKeepsPersonalDataInTheLog() {
-        let keeping = Features.commands.filter { $0 is any KeptCommand.Type && !($0 is any ImpersonalCommand.Type) }
-        #expect(
-            keeping.map { "\($0.tag.name)" }.sorted() == [
-                "changeAccount", "changeConversation", "createAccount", "createConversation", "importConversation",
-                "reportMessage", "subscribePush", "unsubscribePush",
-            ])
-    }
-
     /// `since` is 1 unless a type says otherwise, and a node of 1.0 stops at an entry that it cannot read.
     @Test func nothingNewClaimsTheFirstVersion() {
         #expect(Features.commands.count { $0.since == 1 } == 32)

@@ -14,7 +14,7 @@ import Testing
         store.knownMessage(partition: 1, conversation: conversation(1), sender: user(1), id: message(id))?.seq
     }
 
-    @Test func idsAreFoundAtEveryLevelUntilTheirRunIsForgotten() throws {
+    @Test func idsAreFoundAtEveryLevelUntilTheyAreForgotten() throws {
         try store.writer.inDatabase { db in
             let index = MessageIDIndex(db: db, partition: 1, key: 1)
             let last: UInt64 = 32_768 + 4_096 + 512 + 256
@@ -31,11 +31,11 @@ import Testing
             #expect(samples.allSatisfy { filter.mayContain(message($0).storedHash) })
 
             try index.forget(after: 0, through: 32_767)
-            #expect(try index.count() == last)
+            #expect(try index.count() == last - 32_767 && index.seqs(of: message(32_768)) == [32_768])
             try index.forget(after: 32_767, through: 32_768)
             #expect(try index.count() == last - 32_768)
             try index.forget(after: 32_768, through: last - 1)
-            #expect(try index.count() == 64)
+            #expect(try index.count() == 1)
         }
     }
 

@@ -115,11 +115,12 @@ import Testing
                 partition: Self.partition, conversation: conversation(1), sender: user(1), id: message(n))?.seq
         }
         #expect(known(9) == nil && known(10) == 10)
-        // The last seq is still told by the last row; a start before it is below all that is left.
+        // The last seq is still told by the last row; a start before it is below all that is left, which includes
+        // the last forgotten one.
         let state = try store.wholeState(Self.partition)
         #expect(state.conversations.first?.lastSeq == 10 && state.conversations.first?.retention == retention)
         #expect(
-            try store.lastSeq(partition: Self.partition, conversation: conversation(1), sentBefore: 5_000) == 9)
+            try store.lastSeq(partition: Self.partition, conversation: conversation(1), sentBefore: 5_000) == 8)
         #expect(try store.entries(partition: Self.partition, from: 1, through: 10, maxBytes: .max).count == 10)
     }
 

@@ -11,7 +11,8 @@ extension SQLiteStore {
     func stateDump(_ partition: PartitionID) throws(StoreError) -> [String] {
         try readSnapshot { db in
             var lines: [String] = []
-            for table in CheckedTable.ofPartitions {
+            // What waits for the sweep depends on the replica's base.
+            for table in CheckedTable.ofPartitions where table != "unswept" {
                 let sql = "SELECT * FROM \(table) WHERE partition = ?"
                 lines += try Self.lines(of: table, sql, partition, db)
             }

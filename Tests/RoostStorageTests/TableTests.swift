@@ -16,7 +16,7 @@ import Testing
             13: "message_changes", 14: "reactions", 15: "mentions", 16: "expiring", 17: "push_marks",
             18: "message_ids", 19: "calls", 20: "commits", 21: "feeds", 22: "ring", 23: "names", 24: "reports",
             25: "receipts_hidden", 26: "files", 27: "push_setup", 28: "send_orders", 29: "memberships",
-            30: "quotas", 31: "totals",
+            30: "quotas", 31: "totals", 32: "bases", 33: "installations", 34: "removals",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }

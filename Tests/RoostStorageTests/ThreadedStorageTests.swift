@@ -41,7 +41,7 @@ private final class GatedStore: NodeStore {
     func entry(partition: PartitionID, index: UInt64) throws(StoreError) -> RaftEntry? { nil }
     func base(of partition: PartitionID) throws(StoreError) -> RaftBase { RaftBase() }
     func needsSweep(_ partition: PartitionID) throws(StoreError) -> Bool { false }
-    func openSnapshot(of partition: PartitionID) throws(StoreError) -> SnapshotHeader? { nil }
+    func openSnapshot(of partition: PartitionID, from index: UInt64) throws(StoreError) -> SnapshotHeader? { nil }
     func snapshotPiece(_ number: UInt32, of snapshot: SnapshotHeader) throws(StoreError) -> ByteBuffer? { nil }
     func closeSnapshot(_ snapshot: SnapshotHeader) {}
     func syncedAt(partition: PartitionID, index: UInt64) throws(StoreError) -> Int64? { nil }
@@ -62,7 +62,8 @@ private final class GatedStore: NodeStore {
     func lastSeq(partition: PartitionID, conversation: ConversationID, throughIndex index: UInt64) throws(StoreError)
         -> UInt64
     { 0 }
-    func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
+    func events(partition: PartitionID, after: UInt64, through: UInt64, limit: Int, at time: Int64) throws(StoreError)
+        -> EventPage
     { EventPage(through: after) }
     func messageIDs(partition: PartitionID, conversation: ConversationID) throws(StoreError) -> BloomFilter { .init() }
     func appliedIndex(_ partition: PartitionID) throws(StoreError) -> UInt64 { 0 }

@@ -62,7 +62,7 @@ package enum AccountChange: Sendable, Equatable {
     case cleanedUp
 }
 
-package struct ChangeAccountCommand: Sendable, Equatable, KeptCommand, WireRecord {
+package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var change: AccountChange
     package init(_ user: UserID, _ change: AccountChange) { (self.user, self.change) = (user, change) }
@@ -137,6 +137,14 @@ package struct ChangeAccountCommand: Sendable, Equatable, KeptCommand, WireRecor
 
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
         state.account(user) == nil ? .rejected(.unknownUser) : nil
+    }
+
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) -> Remains {
+        switch change {
+        case .profile: .remnant(Command(Self(user, .profile(ProfileChange()))))
+        case .deleted: .remnant(Command(self))
+        default: .nothing
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-package struct AccountRecord: Sendable, Equatable, KeptCommand, WireRecord, BinaryCodable {
+package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
     package var user: UserID
     /// As written at registration.
     package var username: String
@@ -78,6 +78,11 @@ package struct AccountRecord: Sendable, Equatable, KeptCommand, WireRecord, Bina
             present.username == username && present.passwordHash == passwordHash
             && present.role == role && present.createdAt == createdAt
         return same ? .created(at: present.createdAt) : .rejected(.conflict)
+    }
+
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) throws -> Remains {
+        guard try tables.account(user)?.createdAt == createdAt else { return .nothing }
+        return .remnant(Command(Self(user: user, username: "", passwordHash: "", role: .user, createdAt: createdAt)))
     }
 }
 

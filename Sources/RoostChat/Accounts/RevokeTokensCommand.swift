@@ -1,6 +1,6 @@
 package import RoostCore
 
-package struct RevokeTokensCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct RevokeTokensCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var revocation: TokenRevocation
     package init(user: UserID, _ revocation: TokenRevocation) { (self.user, self.revocation) = (user, revocation) }

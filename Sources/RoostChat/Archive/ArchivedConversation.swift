@@ -4,7 +4,7 @@ package import RoostProtocol
 
 /// A conversation with some of its members, as it is exported. Proposing it imports it: the conversation and the members
 /// are added if they are unknown, and nothing that exists is changed.
-package struct ArchivedConversation: Sendable, Equatable, KeptCommand, WireRecord {
+package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRecord {
     package var id: ConversationID
     package var type: ConversationType
     package var name: String?

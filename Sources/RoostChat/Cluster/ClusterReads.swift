@@ -40,8 +40,8 @@ package struct ReplicaRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let partition = replica.partition
         // Everything in the database is synced.
         return .lookUp(for: nil, .asTheyAre) { store -> (term: UInt64, at: Int64?)? in
-            let entries = try store.entries(partition: partition, from: index, through: index, maxBytes: 4 << 20)
-            return try entries.first.map { ($0.term, try store.syncedAt(partition: partition, index: index)) }
+            let entry = try store.entry(partition: partition, index: index)
+            return try entry.map { ($0.term, try store.syncedAt(partition: partition, index: index)) }
         } then: { found, replica in
             .answer(
                 ReplicaStatus(

@@ -1,7 +1,7 @@
 package import RoostCore
 
 /// Sets how many copies each partition has. Leaders then move their groups, as after any change of the ring.
-package struct ReplicationChange: ImpersonalCommand, WireRecord {
+package struct ReplicationChange: StoredCommand, WireRecord {
     /// Of the ring that was checked. Refused if another change came first.
     package var version: UInt64
     package var copies: UInt32

@@ -15,7 +15,7 @@ package enum RingChange: Sendable, Equatable {
     case move(RingMember)
 }
 
-extension RingChange: ImpersonalCommand {
+extension RingChange: StoredCommand {
     private enum Tag: UInt8, WireTag {
         case join = 1
         case leaveAt = 2

@@ -7,7 +7,7 @@ extension PartitionState {
 
 /// The initial ring, or a newer one that the log has lost. It is in the log of partition 0: who belongs to the cluster
 /// is decided where its entry is applied.
-extension Ring: ImpersonalCommand {
+extension Ring: StoredCommand {
     package static let tag = CommandTag(16, "foundRing")
     package var home: HomePartition { .first }
 

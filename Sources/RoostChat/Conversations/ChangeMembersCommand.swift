@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-package struct ChangeMembersCommand: Sendable, Equatable, ImpersonalCommand, RevisedCommand, WireRecord {
+package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID
     package var users: [UserID]

@@ -1,7 +1,7 @@
 package import RoostCore
 package import RoostModel
 
-package struct CreateConversationCommand: Sendable, Equatable, KeptCommand, WireRecord {
+package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var id: ConversationID
     package var type: ConversationType
     package var name: String?
@@ -60,6 +60,11 @@ package struct CreateConversationCommand: Sendable, Equatable, KeptCommand, Wire
             return .rejected(.limitExceeded)
         }
         return nil
+    }
+
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) throws -> Remains {
+        guard try tables.creationTime(of: id) == entry.stamp else { return .nothing }
+        return .remnant(Command(Self(id: id, type: type, name: nil, creator: creator, members: members)))
     }
 
     /// The members, sorted and without duplicates, even if the proposer did not ensure that.

@@ -3,7 +3,7 @@ package import RoostModel
 internal import RoostProtocol
 
 /// A nil field is kept. An inner nil removes the value.
-package struct ChangeConversationCommand: Sendable, Equatable, KeptCommand, WireRecord {
+package struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID
     package var name: String??
@@ -58,10 +58,15 @@ package struct ChangeConversationCommand: Sendable, Equatable, KeptCommand, Wire
         }
         return .done
     }
+
+    /// The event is in the tables.
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) -> Remains {
+        entry.hasSeq ? .remnant(Command(Self(conversation, by: actor))) : .nothing
+    }
 }
 
 /// What a member sets for themselves; what is nil stays.
-package struct SetMemberSettingsCommand: Sendable, Equatable, ImpersonalCommand, RevisedCommand, WireRecord {
+package struct SetMemberSettingsCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
     package var mutedUntil: Int64?
@@ -119,7 +124,7 @@ package struct SetMemberSettingsCommand: Sendable, Equatable, ImpersonalCommand,
 }
 
 /// Blocks or unblocks the other member of a direct conversation. Messages sent during a block are never shown.
-package struct SetBlockedCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var other: UserID
     package var isBlocked: Bool
@@ -161,5 +166,9 @@ package struct SetBlockedCommand: Sendable, Equatable, ImpersonalCommand, WireRe
         }
         state.set(settings, of: user, at: position, into: &output)
         return .done
+    }
+
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) throws -> Remains {
+        try opening?.remains(of: entry, in: tables) ?? .nothing
     }
 }

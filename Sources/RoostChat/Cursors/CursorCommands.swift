@@ -29,7 +29,7 @@ extension CursorAdvance: WireValue {
 }
 
 /// Acknowledgements, coalesced; a cursor never goes back.
-package struct AdvanceCursorsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct AdvanceCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var cursors: [CursorAdvance]
     package init(_ cursors: [CursorAdvance]) { self.cursors = cursors }
 

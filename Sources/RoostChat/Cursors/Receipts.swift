@@ -3,7 +3,7 @@ package import RoostModel
 package import RoostProtocol
 
 /// Sent to every partition, because any may hold the user's conversations.
-package struct HideReceiptsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct HideReceiptsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var partition: PartitionID
     package var user: UserID
     package var isHidden: Bool

@@ -1,7 +1,7 @@
 package import RoostCore
 
 /// Records a new device, or a new token for a known one.
-package struct RegisterDeviceCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct RegisterDeviceCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var device: DeviceID
     /// Messages sent before (HLC microseconds) are not for it; 0 for all.
@@ -58,7 +58,7 @@ package struct RegisterDeviceCommand: Sendable, Equatable, ImpersonalCommand, Wi
 }
 
 /// Devices with a session: they have been seen at the time of the entry.
-package struct SeeDevicesCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct SeeDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var devices: [DeviceSighting]
     package init(_ devices: [DeviceSighting]) { self.devices = devices }
 
@@ -76,7 +76,7 @@ package struct SeeDevicesCommand: Sendable, Equatable, ImpersonalCommand, WireRe
 }
 
 /// Removes devices, unless they have been seen since.
-package struct ForgetDevicesCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct ForgetDevicesCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var devices: [DeviceSighting]
     package init(_ devices: [DeviceSighting]) { self.devices = devices }
 
@@ -96,7 +96,7 @@ package struct ForgetDevicesCommand: Sendable, Equatable, ImpersonalCommand, Wir
 }
 
 /// Drops the cursors of removed devices. Sent to every partition.
-package struct DropCursorsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct DropCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var devices: [DeviceSighting]
     package init(_ devices: [DeviceSighting]) { self.devices = devices }
 

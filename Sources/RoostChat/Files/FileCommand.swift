@@ -30,9 +30,9 @@ package struct FileCommand: Sendable, Equatable, StoredCommand, WireRecord {
         return FileCommand(file, .announce(Attachment(file: file, size: attachment.size), owner: owner, cost: cost))
     }
 
-    package func isStripped(at index: UInt64, in tables: some RowLookup) throws -> Bool {
-        let record = try tables.row(FileRecord.self, key: [.id(file)])
-        return record?.index != index || record?.stage == .removed
+    /// Name, type and preview are read from the announcement.
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) throws -> Remains {
+        try tables.row(FileRecord.self, key: [.id(file)])?.keptEntry == entry.index ? .everything : .nothing
     }
 
     package static let tag = CommandTag(45, "file")

@@ -35,10 +35,11 @@ package struct FileRecord: Sendable, Equatable, WireRecord, BinaryCodable {
     }
 }
 
-extension FileRecord: ResidentRow {
+extension FileRecord: ResidentRow, EntryKeepingRow {
     package typealias Contents = FileTable
     package static let table = CheckedTable(26, "files", key: ["partition", "id"], values: ["record"])
 
+    package var keptEntry: UInt64? { stage == .removed ? nil : index }
     package var keyCells: [Cell] { [.id(id)] }
     package var valueCells: [Cell] { [.blob(encoded)] }
     package init(columns row: some StoredColumns) throws { self = try row.decoded(2) }

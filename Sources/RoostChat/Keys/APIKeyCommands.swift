@@ -43,7 +43,7 @@ package struct APIKey: Sendable, Equatable, WireRecord {
 }
 
 /// Creates a key, revokes one, or does both at once, which is a rotation.
-package struct ChangeAPIKeysCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct ChangeAPIKeysCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var added: APIKey?
     package var ended: UUID128?
     /// For how long the ended key still works.

@@ -43,7 +43,7 @@ extension PartitionState {
 }
 
 /// Proposing a key adds it. A later command activates it.
-extension SigningKey: ImpersonalCommand, WireRecord {
+extension SigningKey: StoredCommand, WireRecord {
     package static let tag = CommandTag(8, "addSigningKey")
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .first }
@@ -71,7 +71,7 @@ extension SigningKey: ImpersonalCommand, WireRecord {
 }
 
 /// Every node alive has the key, so it may sign.
-package struct ActivateSigningKeyCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct ActivateSigningKeyCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var id: String
     package init(id: String) { self.id = id }
 
@@ -91,7 +91,7 @@ package struct ActivateSigningKeyCommand: Sendable, Equatable, ImpersonalCommand
 }
 
 /// What it has signed is refused from now on.
-package struct RemoveSigningKeyCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct RemoveSigningKeyCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var id: String
     package init(id: String) { self.id = id }
 

@@ -1,7 +1,7 @@
 internal import RoostCore
 
 /// A command from a future version, with which simulations test the version gate.
-package struct LaterCommand: Sendable, Equatable, ImpersonalCommand, WireEmpty {
+package struct LaterCommand: Sendable, Equatable, StoredCommand, WireEmpty {
     package init() {}
 
     package static let tag = CommandTag(255, "later")

@@ -25,10 +25,11 @@ package struct SnapshotHeader: Sendable, Equatable, WireRecord, BinaryCodable {
 
 /// Copies of a partition, for other replicas and for backups.
 package protocol SnapshotSource {
-    /// Takes as long as copying the partition. Nil if it lacks state or too many snapshots are open: ask again later.
-    func openSnapshot(of partition: PartitionID) throws(StoreError) -> SnapshotHeader?
+    /// One whose base is at least `index`. Unless such a one is open, this takes as long as copying the partition. Nil if
+    /// the tables are not that far or too many snapshots are open: ask again later.
+    func openSnapshot(of partition: PartitionID, from index: UInt64) throws(StoreError) -> SnapshotHeader?
     /// An encoded `SnapshotPiece`. Nil if the snapshot is not open, as after a minute without use, or has no such piece.
     func snapshotPiece(_ number: UInt32, of snapshot: SnapshotHeader) throws(StoreError) -> ByteBuffer?
-    /// Call it once for each time the snapshot was opened.
+    /// It ends within seconds, unless another reader uses it.
     func closeSnapshot(_ snapshot: SnapshotHeader)
 }

@@ -26,10 +26,7 @@ package struct OpenSnapshotRead: Sendable, Equatable, SnapshotRead, WireRecord {
         let (partition, isStale) = (replica.partition, replica.state.limits.planted.contains(.staleSnapshots))
         guard replica.state.appliedIndex >= index else { return .answer(nil) }
         return .lookUp(for: .everybody, isStale ? .asTheyAre : .everything) { store in
-            guard let header = try store.openSnapshot(of: partition) else { return nil }
-            if header.base.index >= index || isStale { return header }
-            store.closeSnapshot(header)
-            return nil
+            try store.openSnapshot(of: partition, from: isStale ? 0 : index)
         }
     }
 }

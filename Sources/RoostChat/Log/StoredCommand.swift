@@ -1,8 +1,8 @@
 package import RoostCore
 package import RoostModel
 
-/// One kind of command: its fields and their encoding, where it goes, how it is applied and how it is erased. Its
-/// feature lists it. One that has nothing to erase says so by being an `ImpersonalCommand`.
+/// One kind of command: its fields and their encoding, where it goes, and how it is applied. Its feature lists it.
+/// Its entry is erased soon after it is applied, unless it says what `remains`.
 package protocol StoredCommand: WireValue, Sendable, Equatable {
     static var tag: CommandTag { get }
     /// The protocol version that introduced it. It is proposed only once every node speaks that version.
@@ -26,11 +26,12 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     /// The answer, if the leader can tell it without an entry. `now` is the entry's would-be stamp.
     func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult?
 
-    /// The command without what must not stay in the log. It replays with the same result. Nil if there is nothing to
-    /// remove. `StateChange.entryStripped` puts it in the entry's place.
+    /// What stays of its entry at or below the log's base. Replicas ask at different times, so what is dead
+    /// once must stay dead, and a remnant must remain as it is.
+    func remains(of entry: AppliedEntry, in tables: some RowLookup) throws -> Remains
+    /// For a command that remains: the same without what must go when `StateChange.entryStripped` says so. It replays
+    /// with the same result. Nil if there is nothing to remove.
     var stripped: Self? { get }
-    /// Whether its entry at `index` has been stripped, so that a copy from a replica that lags must be too.
-    func isStripped(at index: UInt64, in tables: some RowLookup) throws -> Bool
 }
 
 extension StoredCommand {
@@ -41,17 +42,11 @@ extension StoredCommand {
     package var conversations: [ConversationID] { loads.map { [$0.conversation] } ?? [] }
     package var extendedConversation: ConversationID? { nil }
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
-}
-
-/// A command whose entry is never stripped, and stays on every disk after its user's account is deleted.
-package protocol KeptCommand: StoredCommand {}
-
-/// It holds only ids, numbers and what operators write. The `KeptCommand`s that hold more are listed in `FeatureTests`.
-package protocol ImpersonalCommand: KeptCommand {}
-
-extension KeptCommand {
     package var stripped: Self? { nil }
-    package func isStripped(at index: UInt64, in tables: some RowLookup) -> Bool { false }
+
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) throws -> Remains {
+        entry.hasSeq ? .everything : .nothing
+    }
 }
 
 /// The first byte of an encoded command, and its name in the protocol's documents and vectors. It is stored on disk:

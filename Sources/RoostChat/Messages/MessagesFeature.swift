@@ -1,4 +1,5 @@
 enum MessagesFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [ExpireSendOrdersCommand.self]
     static let reads: [any DeclaredRead.Type] = [
         BacklogRead.self, HistoryRead.self, MessageRead.self, OutlinesRead.self,
     ]

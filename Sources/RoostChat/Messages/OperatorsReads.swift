@@ -20,9 +20,8 @@ package struct MessageRead: Sendable, Equatable, DeclaredRead, WireRecord {
             let stored = try store.messages(
                 partition: partition, conversation: row.conversation, after: row.seq - 1, before: row.seq + 1,
                 descending: false, skip: 0, limit: 1, maxBytes: 4 << 20)
-            let entries = try store.entries(
-                partition: partition, from: row.index, through: row.index, maxBytes: 4 << 20)
-            guard let stored = stored.first, let entry = entries.first else { return nil }
+            let entry = try store.entry(partition: partition, index: row.index)
+            guard let stored = stored.first, let entry else { return nil }
             return (row, stored.message.originDevice, entry.term)
         } then: { found, replica in
             guard let (row, device, term) = found else { return .answer(nil) }

@@ -23,6 +23,7 @@ struct SendOrderTable: Sendable {
     private var newest = SendOrderTable.none
 
     var count: Int { positions.count }
+    var oldestIndex: UInt64? { oldest == Self.none ? nil : slots[Int(oldest)].row.index }
 
     /// From the oldest to the newest.
     var rows: [SendOrderRow] {

@@ -58,7 +58,7 @@ extension PushMark: DeviceRow {
     }
 }
 
-package struct AdvancePushMarksCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct AdvancePushMarksCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var marks: [PushMark]
     package init(_ marks: [PushMark]) { self.marks = marks }
 

@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostCore
 
 /// What a partition needs in order to push. Partition 0 settles the key, and the first subscription copies it to all.
-package struct PushSetup: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct PushSetup: Sendable, Equatable, StoredCommand, WireRecord {
     package var partition: PartitionID
     /// The cluster's private VAPID key (RFC 8292). The first one stays, since browsers bind subscriptions to it.
     package var key: ByteBuffer

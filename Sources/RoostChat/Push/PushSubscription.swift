@@ -29,7 +29,7 @@ package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable 
 }
 
 /// Replaces a device's subscription. It also registers the device and the caller's token, so that signing out ends it.
-package struct SubscribePushCommand: Sendable, Equatable, KeptCommand, WireRecord {
+package struct SubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var registration: RegisterDeviceCommand
     package var subscription: PushSubscription
     package init(_ registration: RegisterDeviceCommand, _ subscription: PushSubscription) {
@@ -60,7 +60,7 @@ package struct SubscribePushCommand: Sendable, Equatable, KeptCommand, WireRecor
     }
 }
 
-package struct UnsubscribePushCommand: Sendable, Equatable, KeptCommand, WireRecord {
+package struct UnsubscribePushCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     package var device: DeviceID
     /// Only if the subscription still has this token: a rejection of an old one must not end its successor.

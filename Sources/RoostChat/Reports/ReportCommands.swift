@@ -2,7 +2,7 @@ package import RoostCore
 package import RoostModel
 
 /// A user's report of a message to the operators.
-package struct MessageReport: Sendable, Equatable, KeptCommand, WireRecord {
+package struct MessageReport: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
     package var reporter: UserID
@@ -46,6 +46,11 @@ package struct MessageReport: Sendable, Equatable, KeptCommand, WireRecord {
         state.resident[MessageReport.self].write(report, into: &output)
         return .done
     }
+
+    /// Also of a closed report, so that it does not matter when a replica asks.
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) -> Remains {
+        .remnant(Command(Self(conversation: conversation, seq: seq, reporter: reporter, reason: "")))
+    }
 }
 
 extension MessageReport: SortedRow {
@@ -73,7 +78,7 @@ extension PartitionState {
 }
 
 /// An operator has looked at all reports of a message.
-package struct CloseReportsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct CloseReportsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
     package init(of seq: UInt64, in conversation: ConversationID) {

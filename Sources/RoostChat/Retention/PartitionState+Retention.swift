@@ -1,7 +1,7 @@
 package import RoostModel
 
 /// Retention removes the content of old messages first, and their ids later. Both steps are log entries. No decision
-/// depends on removed data, so replaying a stripped log gives the same state.
+/// depends on removed data, so applying a stripped entry gives the same state.
 extension PartitionState {
     /// Nothing up to this seq is known by its id any more.
     func idFloor(of conversation: ConversationID) -> UInt64 {

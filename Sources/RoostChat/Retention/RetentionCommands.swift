@@ -10,7 +10,7 @@ package struct FloorRaise: Sendable, Equatable, WireRecord {
 }
 
 /// The content of messages up to a seq is removed.
-package struct RaiseFloorsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct RaiseFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
 
@@ -31,6 +31,7 @@ package struct RaiseFloorsCommand: Sendable, Equatable, ImpersonalCommand, WireR
                 state.conversations[position].retention.markAt = stamp
             }
             output.changes.append(.conversation(state.conversations[position].row))
+            output.changes.append(.write(Removal(conversation: raise.conversation, seq: seq, time: state.lastStamp)))
             output.changes.append(.stripped(conversation: raise.conversation, SeqRange(after: floor, through: seq)))
         }
         return .done
@@ -38,7 +39,7 @@ package struct RaiseFloorsCommand: Sendable, Equatable, ImpersonalCommand, WireR
 }
 
 /// The ids of messages up to a seq are forgotten; only of messages whose content is removed.
-package struct RaiseIDFloorsCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct RaiseIDFloorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var raises: [FloorRaise]
     package init(_ raises: [FloorRaise]) { self.raises = raises }
 

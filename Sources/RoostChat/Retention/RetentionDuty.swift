@@ -13,7 +13,7 @@ package protocol RetentionHolder: Sendable {
 }
 
 /// The leader's side of retention. A few conversations at a time, it finds messages older than `retention_seconds` that
-/// every reader's devices have acknowledged, and proposes a new floor. `PartitionState.raiseFloors` applies it.
+/// every reader's devices have acknowledged, and proposes a new floor. While it is behind, it does not wait for its turn.
 package struct RetentionDuty: Duty {
     package enum Answer: Sendable {
         case page([ConversationRow], next: ConversationID?, now: Int64)
@@ -21,6 +21,9 @@ package struct RetentionDuty: Duty {
         case old([FloorRaise])
         case unreadable
         case devices(Result<[DeviceRecord], Rejection>, sweep: UInt64)
+        /// An entry that was full is applied, or has failed.
+        case proposed
+        case woken(after: Int)
     }
 
     /// It asks the users' leaders for their devices before it proposes new floors.
@@ -39,13 +42,24 @@ package struct RetentionDuty: Duty {
     /// Users asked about in one read.
     private static let usersARead = 256
 
+    /// Between full entries, in milliseconds. It leaves the disk to messages.
+    private static let pause = 20
+    /// All conversations are looked at in this many milliseconds, unless sweeps would follow each other more closely
+    /// than `shortestWait`.
+    private static let round = 20_000
+    private static let shortestWait = 250
+
     /// How long contents are kept, and their ids after that, in microseconds.
     private let retention: Int64
     private let idRetention: Int64
     private let holders: [any RetentionHolder]
     /// Where the next sweep goes on; nil at the beginning.
     private var place: ConversationID?
+    /// Where the last sweep began.
+    private var start: ConversationID?
     private var sweep: Sweep?
+    /// The wait of the wake that is under way, in milliseconds.
+    private var waking: Int?
     /// Tells the answers of this sweep from those of one that was given up.
     private var sweeps: UInt64 = 0
 
@@ -62,22 +76,27 @@ package struct RetentionDuty: Duty {
     package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
         switch event {
         case .elected, .applied: break
-        case .tick:
-            guard sweep == nil, let now = state.limits.planted.contains(.floorByLocalClock) ? now.wall : now.removal
-            else { return }
-            (sweep, sweeps) = (Sweep(), sweeps + 1)
-            effects.append(
-                .lookUp(.asTheyAre, failed: .unreadable) { [place, partition = state.partition] store in
-                    let page = try store.conversations(
-                        partition: partition, after: place, limit: Self.conversationsASweep)
-                    return .page(page.rows, next: page.next, now: now)
-                })
+        case .tick: begin(.asTheyAre, state, now: now, into: &effects)
+        case .answered(.woken(let wait)) where wait != waking: break
+        case .answered(.woken(let wait)):
+            waking = nil
+            // The tables must show a full entry, or it would be proposed again.
+            begin(wait == Self.pause ? .everything : .asTheyAre, state, now: now, into: &effects)
+        case .answered(.proposed): wake(after: Self.pause, into: &effects)
         case .answered(.page(let rows, let next, let now)):
             place = next
             let ids = PartitionState.forgettableIDs(
                 in: rows, removedBefore: now - idRetention, limit: Self.messagesAnEntry)
-            if !ids.isEmpty { effects.append(.propose(Command(RaiseIDFloorsCommand(ids)), to: state.partition)) }
+            if !ids.isEmpty {
+                let floors = Dictionary(rows.map { ($0.id, $0.retention.idFloor) }, uniquingKeysWith: max)
+                let count = ids.reduce(0) { $0 + $1.seq - (floors[$1.conversation] ?? 0) }
+                propose(Command(RaiseIDFloorsCommand(ids)), for: count, state, into: &effects)
+            }
             findOld(in: rows, state, now: now, into: &effects)
+            if next != nil, place == next {
+                let wait = Self.round * Self.conversationsASweep / max(1, state.conversationCount)
+                wake(after: max(wait, Self.shortestWait), into: &effects)
+            }
         case .answered(.old(let found)):
             if let load = load(found.first, state, then: .old(found)) { return effects.append(load) }
             choose(among: found, state, into: &effects)
@@ -93,6 +112,36 @@ package struct RetentionDuty: Duty {
             sweep?.missing -= 1
             if sweep?.missing == 0 { goOn(state, into: &effects) }
         }
+    }
+
+    private mutating func begin(
+        _ freshness: Freshness, _ state: PartitionState, now: DutyTime, into effects: inout Effects
+    ) {
+        guard sweep == nil, let now = state.limits.planted.contains(.floorByLocalClock) ? now.wall : now.removal
+        else { return }
+        (sweep, sweeps, start) = (Sweep(), sweeps + 1, place)
+        effects.append(
+            .lookUp(freshness, failed: .unreadable) { [place, idRetention, partition = state.partition] store in
+                let page = try store.conversations(partition: partition, after: place, limit: Self.conversationsASweep)
+                let rows = try page.rows.map { try $0.marked(at: now - idRetention, of: partition, in: store) }
+                return .page(rows, next: page.next, now: now)
+            })
+    }
+
+    /// After an entry for so many messages that there may be more, the same conversations come again.
+    private mutating func propose(
+        _ command: Command, for messages: UInt64, _ state: PartitionState, into effects: inout Effects
+    ) {
+        let isFull = messages >= Self.messagesAnEntry
+        if isFull { place = start }
+        effects.append(.propose(command, to: state.partition, then: isFull ? .proposed : nil))
+    }
+
+    /// Only the shortest wake counts, so that sweeps do not multiply.
+    private mutating func wake(after milliseconds: Int, into effects: inout Effects) {
+        guard milliseconds < waking ?? .max else { return }
+        waking = milliseconds
+        effects.append(.wake(afterMilliseconds: milliseconds, .woken(after: milliseconds)))
     }
 
     private mutating func findOld(
@@ -134,9 +183,9 @@ package struct RetentionDuty: Duty {
         var chosen = Sweep()
         var users: Set<UserID> = []
         let rowsRead = state.rowsRead
-        for (number, item) in found.enumerated() where left > 0 {
+        for (number, item) in found.enumerated() {
             let id = item.conversation
-            let hasRoom = max(state.rowsRead - rowsRead, users.count) < state.limits.rowsAtOnce
+            let hasRoom = left > 0 && max(state.rowsRead - rowsRead, users.count) < state.limits.rowsAtOnce
             guard number == 0 || hasRoom && chosen.rest == nil && state.loadIfLight(id) else {
                 place = found[number - 1].conversation
                 break
@@ -175,7 +224,8 @@ package struct RetentionDuty: Duty {
         guard let raises = sweep?.raises, let first = raises.first else { return sweep = nil }
         guard let (id, after) = sweep?.rest, id == first.conversation else {
             sweep = nil
-            return effects.append(.propose(Command(RaiseFloorsCommand(raises)), to: state.partition))
+            let count = raises.reduce(0) { $0 + $1.seq - min($1.seq, state.retention(of: $1.conversation).floor) }
+            return propose(Command(RaiseFloorsCommand(raises)), for: count, state, into: &effects)
         }
         let readers = state.readers(of: id, aboveFloorThrough: first.seq, after: after)
         sweep?.rest = readers.last.map { (id, $0) }

@@ -40,8 +40,10 @@ package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
     func expiring(
         partition: PartitionID, by time: Int64, newestFirst: Bool, limit: Int
     ) throws(StoreError) -> ExpiringMessages
-    /// The first page of events in a range of applied entries. `time` is as in `MessageQuery`.
-    func events(partition: PartitionID, after: UInt64, through: UInt64, at time: Int64) throws(StoreError) -> EventPage
+    /// The events of up to `limit` rows of the log, in a range of applied entries. `time` is as in `MessageQuery`.
+    func events(
+        partition: PartitionID, after: UInt64, through: UInt64, limit: Int, at time: Int64
+    ) throws(StoreError) -> EventPage
     /// Users in whose username or name these words begin, those with them in a row first. May lag the state.
     func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID]
     /// Messages with certain words, as far as they are indexed.

@@ -22,7 +22,7 @@ package enum StateChange: Sendable, Equatable {
     /// Replaces an entry with `Command.stripped(hash:)`, where retention would never reach it: that of a send that
     /// never became a message, for one.
     case entryStripped(index: UInt64, hash: UInt64)
-    /// Deletes these messages' rows. Their log entries stay.
+    /// These messages' ids are no longer known. Their rows go, except the last, which tells feeds what they missed.
     case idsForgotten(conversation: ConversationID, SeqRange)
     case sendOrder(SendOrderRow)
     case sendOrderExpired(session: SessionID, conversation: ConversationID)

@@ -56,9 +56,9 @@ package protocol StoredColumns {
     func decodedIfPresent<Value: BinaryCodable>(_ index: Int) throws -> Value?
 }
 
-/// Finds rows in the tables of one partition.
-package protocol RowLookup {
-    func row<Row: PartitionRow>(_ kind: Row.Type, key: [Cell]) throws -> Row?
+/// A row that needs an entry of the log, whose command `remains` as long. The scrub checks that it is there.
+package protocol EntryKeepingRow: PartitionRow {
+    var keptEntry: UInt64? { get }
 }
 
 /// A row to write or to delete.

@@ -1,7 +1,7 @@
 package import RoostCore
 
 /// Moves the cursor of a feed: a named reader of a partition's log, such as a webhook. A cursor never goes back.
-package struct AdvanceFeedCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct AdvanceFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var name: String
     /// The feed is done with all entries up to here. Nil starts a new feed at this very entry.
     package var index: UInt64?
@@ -24,7 +24,7 @@ package struct AdvanceFeedCommand: Sendable, Equatable, ImpersonalCommand, WireR
 }
 
 /// Pauses or resumes a feed. Its cursor stays where it is.
-package struct PauseFeedCommand: Sendable, Equatable, ImpersonalCommand, WireRecord {
+package struct PauseFeedCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var name: String
     /// Why it is paused, for operators. Nil resumes it.
     package var reason: String?

@@ -60,7 +60,8 @@ package struct FeedDuty: Duty {
         case .answered(.proven(let range)):
             let (partition, last) = (state.partition, min(range.upperBound, state.appliedIndex))
             let read = ReadStep<Answer>.lookUp(for: nil, .everything) {
-                try $0.events(partition: partition, after: range.lowerBound - 1, through: last, at: now.cluster)
+                try $0.events(
+                    partition: partition, after: range.lowerBound - 1, through: last, limit: .max, at: now.cluster)
             } then: { page, _ in
                 range.contains(page.through) ? .load(page.needs) { _ in .answer(.page(page)) } : .answer(.unreadable)
             }

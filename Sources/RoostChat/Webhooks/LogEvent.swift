@@ -8,7 +8,8 @@ package struct LogEvent: Sendable, Equatable {
         /// Retention removed messages of the conversation before the feed read them.
         case removed(ConversationID)
 
-        // The log does not say whether these commands were accepted. The partition's state does.
+        // The log does not say whether these commands were accepted. The partition's state does, and has the names
+        // and reasons that their remnants lack.
         case createConversation(CreateConversationCommand)
         case createAccount(UserID, createdAt: Int64)
         case changeProfile(UserID)
@@ -55,10 +56,8 @@ extension Command {
     var mayBeEvent: Bool { extendedConversation != nil || eventWithoutSeq != nil }
 
     package var eventWithoutSeq: LogEvent.Kind? {
-        if let send = sending { return send.peer.map { Self.opening(send.conversation, by: send.sender, with: $0) } }
-        if let command = self.as(SetBlockedCommand.self), command.opens {
-            return Self.opening(command.conversation, by: command.other, with: command.user)
-        }
+        if let send = sending { return send.opening.map(LogEvent.Kind.createConversation) }
+        if let opening = self.as(SetBlockedCommand.self)?.opening { return .createConversation(opening) }
         if let command = self.as(CreateConversationCommand.self) { return .createConversation(command) }
         if let record = self.as(AccountRecord.self) { return .createAccount(record.user, createdAt: record.createdAt) }
         if let command = self.as(ChangeAccountCommand.self) {
@@ -67,10 +66,19 @@ extension Command {
         }
         return self.as(MessageReport.self).map(LogEvent.Kind.report)
     }
+}
 
-    private static func opening(_ id: ConversationID, by user: UserID, with peer: UserID) -> LogEvent.Kind {
-        .createConversation(
-            CreateConversationCommand(
-                id: id, type: peer == user ? .self : .direct, name: nil, creator: user, members: [peer]))
+extension SendCommand {
+    /// How feeds see the direct conversation that it may create.
+    var opening: CreateConversationCommand? { peer.map { .init(opening: conversation, by: sender, with: $0) } }
+}
+
+extension SetBlockedCommand {
+    var opening: CreateConversationCommand? { opens ? .init(opening: conversation, by: other, with: user) : nil }
+}
+
+extension CreateConversationCommand {
+    fileprivate init(opening id: ConversationID, by user: UserID, with peer: UserID) {
+        self.init(id: id, type: peer == user ? .self : .direct, name: nil, creator: user, members: [peer])
     }
 }

@@ -42,11 +42,13 @@ extension PartitionState {
                 $0.field("through_seq", retention(of: conversation).floor)
             }
         case .createConversation(let command):
-            guard position(of: command.id).map({ conversations[$0].createdAt }) == event.time else { return nil }
+            guard let row = position(of: command.id).map({ conversations[$0].row }), row.createdAt == event.time else {
+                return nil
+            }
             return Self.event(.conversationCreated) {
                 $0.field("conversation_id", command.id.description)
                 $0.field("type", command.type.name)
-                $0.field("name", command.id.isDerived ? nil : command.name)
+                $0.field("name", row.name)
                 $0.field("creator_id", command.creator.description)
                 $0.field("member_ids", Set(command.members + [command.creator]).sorted())
             }
@@ -54,9 +56,9 @@ extension PartitionState {
             return account(user)?.createdAt == createdAt ? describe(user, as: .userCreated) : nil
         case .changeProfile(let user): return describe(user, as: .userUpdated)
         case .deleteAccount(let user): return describe(user, as: .userDeleted)
-        case .report(var report):
-            report.reportedAt = event.time
-            guard reports.contains(report) else { return nil }
+        case .report(let proposed):
+            guard let report = reports.first(where: { $0.reportedAt == event.time && $0.keyCells == proposed.keyCells })
+            else { return nil }
             return Self.event(.reportCreated) {
                 $0.field("conversation_id", report.conversation.description)
                 $0.field("seq", report.seq)

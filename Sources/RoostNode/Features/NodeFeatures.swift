@@ -23,8 +23,11 @@ struct NodeFeatures {
         let configuration = context.configuration
         var seeds = SeededGenerator(seed: seed)
         let ofFeatures = all.flatMap { $0.duties(seeds: &seeds) }
+        let (seconds, idSeconds) = (
+            configuration.durability.retentionSeconds, configuration.durability.idRetentionSeconds
+        )
         let retention = RetentionDuty(
-            seconds: configuration.durability.retentionSeconds, idSeconds: configuration.durability.idRetentionSeconds,
+            seconds: seconds, idSeconds: idSeconds,
             holders: ofFeatures.compactMap { $0.duty as? any RetentionHolder })
         let timeout = configuration.timing.proposalTimeoutMilliseconds
         return ofFeatures + [
@@ -32,6 +35,7 @@ struct NodeFeatures {
             Assignment(ExpiryDuty(seed: seeds.next())),
             Assignment(CleanupDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
             Assignment(retention),
+            Assignment(SendOrderDuty(idSeconds: seconds > 0 ? seconds + idSeconds : nil)),
         ]
     }
 }

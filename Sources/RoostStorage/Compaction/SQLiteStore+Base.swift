@@ -1,0 +1,45 @@
+import GRDB
+package import RoostChat
+package import RoostCore
+
+extension SQLiteStore {
+    package func base(of partition: PartitionID) throws(StoreError) -> RaftBase {
+        try read { try $0.base(of: partition) }
+    }
+
+    package func needsSweep(_ partition: PartitionID) throws(StoreError) -> Bool {
+        try readSnapshot { db in
+            if let installer = try SnapshotInstaller(db, partition) { return try installer.needsClearing() }
+            return try distrusted.reason(partition) == nil && LogSweep(db, partition).isDue()
+        }
+    }
+
+    /// One step. Damaged tables cannot say what is dead, so they stop it.
+    func sweep(_ partition: PartitionID, in log: LogWriter, _ db: Database) throws {
+        do {
+            if let installer = try SnapshotInstaller(db, partition) {
+                try installer.clear(rows: sweptRows, in: log)
+            } else if distrusted.reason(partition) == nil {
+                try LogSweep(db, partition).step(rows: sweptRows, in: log)
+            }
+        } catch StoreError.damagedState(_, let text) {
+            distrusted.distrust(partition, because: text)
+        }
+    }
+}
+
+extension Database {
+    /// Like term and vote, it exists nowhere else.
+    func base(of partition: PartitionID) throws -> RaftBase {
+        guard let row = try rows(CheckedTable.bases.lookup, partition).next() else { return RaftBase() }
+        guard row.isWhole(.bases) else {
+            throw StoreError.corrupt("partition \(partition): the base of its log is damaged")
+        }
+        return try row.decoded(1)
+    }
+
+    /// Whether the tables have reached the base. If not, the log's rows up to there may be of an abandoned branch.
+    func hasState(of partition: PartitionID, at base: RaftBase) throws -> Bool {
+        try base.index == 0 || StateReader(self, partition).applied().index >= base.index
+    }
+}
