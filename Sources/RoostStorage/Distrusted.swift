@@ -2,7 +2,7 @@ import Foundation
 internal import RoostCore
 import Synchronization
 
-/// Partitions whose state tables are damaged and must be rebuilt from the log at the next load. A marker file for each
+/// Partitions whose state tables are damaged and must be replaced at the next load. A marker file for each
 /// keeps this across restarts.
 final class Distrusted: Sendable {
     private let directory: String?
