@@ -32,7 +32,6 @@ let crypto: Target.Dependency = .product(name: "Crypto", package: "swift-crypto"
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let ordered: Target.Dependency = .product(name: "OrderedCollections", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
-let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl")
 let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
@@ -47,7 +46,6 @@ let package = Package(
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
         .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
         .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
@@ -78,13 +76,15 @@ let package = Package(
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", nioCore, deque, ordered,
                 logging,
             ], swiftSettings: hot),
-        .target(name: "RoostHTTP", dependencies: [nioCore, nioPosix, nioHTTP1, nioSSL], swiftSettings: settings),
+        .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
+        .target(name: "RoostTLS", dependencies: ["COpenSSL", nioCore, nioPosix, nioTLS], swiftSettings: settings),
+        .target(name: "RoostHTTP", dependencies: ["RoostTLS", nioCore, nioPosix, nioHTTP1], swiftSettings: settings),
         .target(name: "WebFiles", linkerSettings: [.linkedLibrary("z")]),
         .target(
             name: "RoostServer",
             dependencies: [
                 "WebFiles", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
-                "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto, nioTLS,
+                "RoostTLS", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto, nioTLS,
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),
                 .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "JWTKit", package: "jwt-kit"),
@@ -98,7 +98,7 @@ let package = Package(
         .target(
             name: "RoostClient",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket, nioSSL, nioTLS,
+                "RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
             ], swiftSettings: settings),
         .target(
             name: "RoostCLI",
@@ -150,7 +150,7 @@ let package = Package(
             name: "RoostServerTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostHTTP", "RoostServer",
-                "RoostTesting", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioSSL, logging, crypto,
+                "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioTLS, logging, crypto,
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ], swiftSettings: settings),
         .testTarget(

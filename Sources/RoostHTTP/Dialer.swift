@@ -1,7 +1,7 @@
 internal import Foundation
 internal import NIOCore
 internal import NIOPosix
-internal import NIOSSL
+internal import RoostTLS
 
 /// Opens connections, directly or through a proxy, up to the point where HTTP begins. Confined to its event loop.
 final class Dialer {
@@ -9,13 +9,13 @@ final class Dialer {
 
     private let eventLoop: any EventLoop
     private let options: HTTPClient.Options
-    /// Made when they are first needed, since that reads the system's CAs.
-    private var contexts: [CertificateVerification: NIOSSLContext] = [:]
+    /// Made when it is first needed, since that reads the system's CAs.
+    private var tls: TLSContext?
 
     init(on eventLoop: any EventLoop, options: HTTPClient.Options) {
         self.eventLoop = eventLoop
         self.options = options
-        contexts[.fullVerification] = options.tls
+        tls = options.tls
     }
 
     func connect(for call: Call) -> EventLoopFuture<any Channel> {
@@ -38,8 +38,8 @@ final class Dialer {
 
     private func open(_ origin: HTTPURL.Origin, for call: Call, check: @escaping Check) -> EventLoopFuture<any Channel>
     {
-        let tls: NIOSSLContext?
-        do { tls = origin.isSecure ? try context(.fullVerification) : nil } catch {
+        let tls: TLSContext?
+        do { tls = origin.isSecure ? try context() : nil } catch {
             return eventLoop.makeFailedFuture(error)
         }
         var bootstrap = ClientBootstrap(group: eventLoop).connectTimeout(options.connectTimeout)
@@ -48,7 +48,7 @@ final class Dialer {
             channel.eventLoop.makeCompletedFuture {
                 let pipeline = channel.pipeline.syncOperations
                 try pipeline.addHandler(OverheadLimit())
-                if let tls { try pipeline.addHandler(tls.clientHandler(for: origin.host)) }
+                if let tls { try pipeline.addHandler(tls.dialling(host: origin.host)) }
             }
         }
         if let local = options.localAddress { bootstrap = bootstrap.bind(to: local) }
@@ -67,12 +67,9 @@ final class Dialer {
         return lookup
     }
 
-    private func context(_ verification: CertificateVerification) throws -> NIOSSLContext {
-        if let context = contexts[verification] { return context }
-        var configuration = options.authorities.configuration
-        configuration.certificateVerification = verification
-        let context = try NIOSSLContext(configuration: configuration)
-        contexts[verification] = context
+    private func context() throws -> TLSContext {
+        let context = try tls ?? options.authorities.makeContext()
+        tls = context
         return context
     }
 
@@ -128,13 +125,7 @@ final class Dialer {
     /// Begins TLS inside a tunnel, if the URL asks for it.
     private func secure(_ channel: any Channel, for origin: HTTPURL.Origin) throws {
         guard origin.isSecure else { return }
-        let handler =
-            if let address = origin.address {
-                try context(.noHostnameVerification).clientHandler(inTunnelTo: address)
-            } else {
-                try context(.fullVerification).clientHandler(for: origin.host)
-            }
-        try channel.pipeline.syncOperations.addHandler(handler)
+        try channel.pipeline.syncOperations.addHandler(context().dialling(host: origin.host))
     }
 
     private static func failure(_ error: any Error, of proxy: Proxy) -> HTTPClient.Failure {
@@ -147,8 +138,7 @@ extension HTTPClient {
     package static func describe(_ error: any Error) -> String {
         let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
         if let cause = cause as? IOError { return String(cString: strerror(cause.errnoCode)).lowercased() }
-        if (cause as? NIOSSLExtraError) == .failedToValidateHostname { return "its certificate is for another host" }
-        guard "\(cause)".contains("CERTIFICATE_VERIFY_FAILED") else { return "\(cause)" }
-        return "its certificate is not valid now, or is from an unknown CA: name the CA's file in SSL_CERT_FILE"
+        guard cause as? TLSError == .refused(.unknownAuthority) else { return "\(cause)" }
+        return "\(cause): name the CA's file in SSL_CERT_FILE"
     }
 }

@@ -1,6 +1,6 @@
 package import NIOCore
 package import NIOHTTP1
-package import NIOSSL
+package import RoostTLS
 
 /// Makes HTTP/1.1 calls with whole bodies, and keeps connections for the next call. It follows no redirects.
 package struct HTTPClient: Sendable {
@@ -11,7 +11,7 @@ package struct HTTPClient: Sendable {
         /// Of all origins together. Beyond it, the connection that has been idle longest is closed.
         package var maxIdleConnections = 256
         /// Nil trusts `authorities`.
-        package var tls: NIOSSLContext?
+        package var tls: TLSContext?
         package var authorities = TrustedCAs()
         package var proxies = ProxySettings()
         package var localAddress: SocketAddress?

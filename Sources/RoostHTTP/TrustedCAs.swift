@@ -1,13 +1,13 @@
 internal import Foundation
-package import NIOSSL
+package import RoostTLS
 
 /// The CAs that a client trusts: the system's, and those that are added.
 package struct TrustedCAs: Sendable {
     private static let maxFileBytes = 4 << 20
-    /// NIOSSL reads these by itself, when they are first needed.
-    private static let systemPaths = ["/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/certs"]
+    /// These are trusted anyway, and read when they are first needed.
+    private static let systemPaths = TLSContext.systemBundles + [TLSContext.systemDirectory]
 
-    private var added: [NIOSSLCertificate] = []
+    private(set) var added: [TLSCertificate] = []
 
     package init() {}
 
@@ -33,20 +33,11 @@ package struct TrustedCAs: Sendable {
             throw EnvironmentError("\(path) \(error.reason)")
         }
         guard let bytes else { throw EnvironmentError("\(path) is larger than 4 MiB") }
-        // PEM is ASCII. This drops byte order marks and the zeros of UTF-16, which would hide a certificate.
-        let ascii = String(decoding: bytes.filter { (1..<0x80).contains($0) }, as: UTF8.self)
-        let text = Array(ascii.split(whereSeparator: \.isNewline).joined(separator: "\n").utf8)
-        guard !text.isEmpty, let certificates = try? NIOSSLCertificate.fromPEMBytes(text) else {
+        guard let certificates = try? TLSCertificate.all(inPEM: bytes) else {
             throw EnvironmentError("\(path): no CA certificates in PEM, or a damaged one")
         }
         added += certificates
     }
 
-    /// For TLS 1.2 and 1.3.
-    package var configuration: TLSConfiguration {
-        var configuration = TLSConfiguration.makeClientConfiguration()
-        configuration.minimumTLSVersion = .tlsv12
-        configuration.additionalTrustRoots = [.certificates(added)]
-        return configuration
-    }
+    package func makeContext() throws(TLSError) -> TLSContext { try TLSContext(trust: .system(and: added)) }
 }

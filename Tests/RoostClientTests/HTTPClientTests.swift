@@ -216,11 +216,6 @@ import Testing
         if wasAsked.load(ordering: .relaxed) { Issue.record("a lookup that nobody waits for was made") }
     }
 
-    @Test func aWildcardCoversOneLabel() {
-        let hosts = ["A.shop.example.", "shop.example", "a.b.shop.example", "a.shop.example.evil"]
-        #expect(hosts.map { certificateName("*.shop.example", covers: $0) } == [true, false, false, false])
-    }
-
     @Test func aHeaderCannotSmuggleAnother() async {
         await #expect(throws: HTTPParserError.invalidHeaderToken) { try await get(headers: ["a": "b\r\nc: d"]) }
     }

@@ -1,5 +1,5 @@
 import Foundation
-import NIOSSL
+import RoostTLS
 import Testing
 
 @testable import RoostHTTP
@@ -75,13 +75,13 @@ import Testing
         let ca = try TestAuthority()
         let pem = try String(contentsOfFile: ca.local.certificate, encoding: .utf8)
         let windows = "\u{feff}" + pem.replacingOccurrences(of: "\n", with: "\r\n")
-        let certificates = try NIOSSLCertificate.fromPEMBytes(Array((pem + pem).utf8))
+        let certificates = try TLSCertificate.all(inPEM: Array((pem + pem).utf8)).map(\.der)
         let utf16 = try #require((windows + windows).data(using: .utf16LittleEndian))
         let mac = Data((pem + pem).replacingOccurrences(of: "\n", with: "\r").utf8)
         for bytes in [Data((windows + windows).utf8), utf16, mac, Data("# Büro\n\(pem)\n\(pem.dropLast())".utf8)] {
             try bytes.write(to: URL(fileURLWithPath: ca.directory + "/saved"))
             let trusted = try TrustedCAs(environment: ["SSL_CERT_FILE": ca.directory + "/saved"])
-            #expect(trusted.configuration.additionalTrustRoots == [.certificates(certificates)])
+            #expect(trusted.added.map(\.der) == certificates && certificates.count == 2)
         }
     }
 

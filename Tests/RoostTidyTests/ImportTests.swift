@@ -19,21 +19,22 @@ import Testing
         ("RoostStorage", chat, ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]),
         ("RoostNode", chat.union(["RoostStorage"]), collections.union(["Logging", "Synchronization"])),
         ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
-        ("RoostHTTP", [], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
+        ("RoostTLS", [], ["COpenSSL", "NIOCore", "NIOPosix", "NIOTLS", "Foundation", "Synchronization"]),
+        ("RoostHTTP", ["RoostTLS"], ["NIOCore", "NIOPosix", "NIOHTTP1", "Foundation", "Synchronization"]),
         (
-            "RoostServer", node.union(["RoostHTTP"]),
+            "RoostServer", node.union(["RoostTLS", "RoostHTTP"]),
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
-                "FoundationEssentials", "Dispatch", "Synchronization", "NIOSSL", "NIOTLS", "X509", "SwiftASN1",
+                "FoundationEssentials", "Dispatch", "Synchronization", "NIOTLS", "X509", "SwiftASN1",
                 "WebFiles",
             ]
         ),
         // Logs, peers and reads are in `RoostCore` and `RoostChat`, so an app sees none of them.
         (
-            "RoostClient", ["RoostModel", "RoostProtocol", "RoostHTTP"],
+            "RoostClient", ["RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTP"],
             [
-                "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "NIOSSL", "NIOTLS", "Logging",
+                "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging",
                 "Foundation", "Dispatch", "Synchronization",
             ]
         ),

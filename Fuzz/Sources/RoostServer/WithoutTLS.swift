@@ -1,11 +1,11 @@
 internal import NIOCore
 
-// In place of Sources/RoostServer/TLS: TLS itself is BoringSSL's, which has fuzzers of its own.
+// In place of Sources/RoostServer/TLS: TLS itself is OpenSSL's, which has fuzzers of its own.
 
 package final class PeerTLS: Sendable {
     func admits(_ name: String) -> Bool { false }
     func accepting() -> any ChannelHandler { NoTLS() }
-    func dialling() throws -> any ChannelHandler { NoTLS() }
+    func dialling() -> any ChannelHandler { NoTLS() }
     static func names(of channel: any Channel) throws(CertificateError) -> [String] { throw CertificateError("no TLS") }
 }
 

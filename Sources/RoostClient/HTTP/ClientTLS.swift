@@ -1,12 +1,11 @@
 internal import Foundation
-internal import NIOCore
-package import NIOSSL
 internal import RoostHTTP
+package import RoostTLS
 
 /// Which `https://` servers a client trusts: those with a certificate for the requested host from a system CA, one
 /// in `SSL_CERT_FILE` or `SSL_CERT_DIR`, or a given CA. Uses TLS 1.2 or 1.3.
 public final class ClientTLS: Sendable {
-    package let context: NIOSSLContext
+    package let context: TLSContext
 
     /// - Parameter caFile: a PEM file of CAs to trust in addition to the system's.
     /// - Throws: `invalid_field` if a file cannot be used.
@@ -14,22 +13,24 @@ public final class ClientTLS: Sendable {
         do {
             var authorities = try TrustedCAs(environment: ProcessInfo.processInfo.environment)
             if let caFile { try authorities.add(file: caFile) }
-            var configuration = authorities.configuration
-            configuration.shutdownTimeout = .seconds(1)
-            context = try NIOSSLContext(configuration: configuration)
+            context = try authorities.makeContext()
         } catch let error as EnvironmentError {
             throw RoostError(.invalidField, error.description)
         } catch {
-            throw RoostError(.invalidField, "the system's CAs can't be read: \(error)")
+            throw RoostError(.invalidField, "TLS can't be set up: \(error)")
         }
     }
 
-    func handler(for server: ServerAddress) throws -> NIOSSLClientHandler {
-        try context.clientHandler(for: server.host)
+    /// Why TLS with a server fails, in a line that says what to do about it. Nil for what is no error of TLS.
+    static func trouble(_ error: any Error, host: String) -> String? {
+        guard let error = error as? TLSError else { return nil }
+        return switch error {
+        case .refused(.otherHost(let hosts)):
+            "its certificate is not for \(host)" + (hosts.isEmpty ? "" : ", but for \(hosts.joined(separator: ", "))")
+        case .refused(.unknownAuthority): "\(error): name the CA's file with --ca-file or ROOST_CA_FILE"
+        case .notTLS: "\(error): try http:// instead of https://"
+        case .failed(let reason): "TLS: \(reason)"
+        default: error.description
+        }
     }
-}
-
-extension ServerAddress {
-    /// An IP address cannot be sent as a server name, but the certificate must still contain it.
-    var serverName: String? { (try? SocketAddress(ipAddress: host, port: 0)) == nil ? host : nil }
 }

@@ -3,6 +3,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 package import RoostHTTP
+internal import RoostTLS
 
 /// An HTTP response, whatever its status.
 public struct APIResponse: Sendable {
@@ -60,7 +61,7 @@ package struct HTTPTransport: Sendable {
                 // After a 503 the outcome is unknown, so retry only idempotent requests.
                 guard repeatable else { return answer }
             } catch {
-                failure = RoostError(.unreachable, "\(server): \(await describe(error, of: server))", retryable: true)
+                failure = RoostError(.unreachable, "\(server): \(Self.describe(error, of: server))", retryable: true)
                 guard repeatable || Self.neverSent(error), !Task.isCancelled else { throw failure }
             }
         }
@@ -83,20 +84,15 @@ package struct HTTPTransport: Sendable {
     }
 
     private static func neverSent(_ error: any Error) -> Bool {
-        if error is NIOConnectionError { return true }
+        if error is NIOConnectionError || error as? TLSError == .busy { return true }
         if let error = error as? IOError { return error.errnoCode == ECONNREFUSED }
         if case HTTPClient.Failure.unknownHost = error { return true }
         if case ChannelError.connectTimeout = error { return true }
         return false
     }
 
-    private func describe(_ error: any Error, of server: ServerAddress) async -> String {
-        let isCertificate = TLSTrouble.isCertificate(error)
-        let shown = isCertificate ? await ClientTLS.certificate(of: server, on: client.eventLoop) : nil
-        return TLSTrouble.text(error, host: server.host, leaf: shown) ?? Self.describe(error)
-    }
-
-    private static func describe(_ error: any Error) -> String {
+    private static func describe(_ error: any Error, of server: ServerAddress) -> String {
+        if let trouble = ClientTLS.trouble(error, host: server.host) { return trouble }
         if error is NIOConnectionError || error is IOError { return WebSocketDialer.describe(error) }
         return String(describing: error)
     }

@@ -32,6 +32,7 @@ final class HTTPListener: Sendable {
         let pace = AnonymousPace(limits: limits, proxies: proxies, usesTLS: port.tls != nil, loop: group.any())
         setup = ConnectionSetup(
             gate: ConnectionGate(limits: limits, proxies: proxies), pace: pace, port: port, service: service)
+        let sizes = AdaptiveRecvByteBufferAllocator(minimum: 64, initial: 1_024, maximum: 16_384)
         let bootstrap = ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -43,9 +44,7 @@ final class HTTPListener: Sendable {
             )
             // One small read at a time, so that a busy connection cannot starve the others.
             .childChannelOption(.maxMessagesPerRead, value: 1)
-            .childChannelOption(
-                .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 64, initial: 1_024, maximum: 16_384)
-            )
+            .childChannelOption(.recvAllocator, value: port.tls == nil ? sizes : PassingReadBuffers(sizes: sizes))
             .childChannelInitializer { [setup] in setup.admit($0) }
         channel = try await bootstrap.bind(host: port.host, port: port.number).get()
     }

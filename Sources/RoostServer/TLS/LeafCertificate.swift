@@ -1,4 +1,5 @@
 package import Foundation
+internal import RoostTLS
 internal import SwiftASN1
 internal import X509
 
@@ -45,13 +46,11 @@ package struct LeafCertificate: Sendable, Equatable {
 
     /// All of a file in PEM.
     static func readAll(_ path: String) throws(CertificateError) -> [Certificate] {
-        let text = String(decoding: try PrivateFile.read(path), as: UTF8.self)
+        let all = try TLSCertificate.readAll(path)
         do {
-            let all = try PEMDocument.parseMultiple(pemString: text)
-            return try all.filter { $0.discriminator == Certificate.defaultPEMDiscriminator }
-                .map { try Certificate(pemDocument: $0) }
+            return try all.map { try Certificate(derEncoded: $0.der) }
         } catch {
-            throw CertificateError("\(path) holds no certificate in PEM: \(error)")
+            throw CertificateError("\(path) holds a certificate that can't be read: \(error)")
         }
     }
 }

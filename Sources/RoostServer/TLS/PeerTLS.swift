@@ -2,14 +2,13 @@ internal import Crypto
 internal import Foundation
 internal import Logging
 internal import NIOCore
-internal import NIOSSL
+internal import RoostTLS
 internal import X509
 
 /// TLS between nodes: 1.3, with a certificate of the cluster's CA at both ends, whose name is the node's id.
 final class PeerTLS: Sendable {
-    private struct Contexts {
-        var server: NIOSSLContext
-        var client: NIOSSLContext
+    private struct Loaded {
+        var context: TLSContext
         var leaf: LeafCertificate
         var authority: LeafCertificate
         /// The watchword that this node sends, and those that it accepts.
@@ -18,7 +17,7 @@ final class PeerTLS: Sendable {
     }
 
     private let node: String
-    private let files: ReloadedFiles<Contexts>
+    private let files: ReloadedFiles<Loaded>
 
     init(_ paths: CertificateFiles) throws(CertificateError) {
         node = paths.name
@@ -32,7 +31,7 @@ final class PeerTLS: Sendable {
     var authority: LeafCertificate { files.value.authority }
     func look(_ logger: Logger) -> Bool { files.look(logger) }
 
-    private static func load(_ paths: CertificateFiles) throws(CertificateError) -> Contexts {
+    private static func load(_ paths: CertificateFiles) throws(CertificateError) -> Loaded {
         let chain = try LeafCertificate.readAll(paths.certificate)
         guard let own = chain.first, let last = chain.last else {
             throw CertificateError("\(paths.certificate) holds no certificate")
@@ -47,43 +46,23 @@ final class PeerTLS: Sendable {
         else {
             throw CertificateError("\(paths.certificate) is not signed by the CA of \(paths.authority)")
         }
-        let identity = try TLSFiles.read(certificate: paths.certificate, key: paths.key)
-        do {
-            let roots = NIOSSLTrustRoots.certificates(
-                try NIOSSLCertificate.fromPEMBytes(try PrivateFile.read(paths.authority)))
-            var server = TLSConfiguration.makeServerConfigurationWithMTLS(
-                certificateChain: identity.chain, privateKey: identity.key, trustRoots: roots)
-            var client = TLSConfiguration.makeClientConfiguration()
-            client.certificateChain = identity.chain
-            client.privateKey = identity.key
-            client.trustRoots = roots
-            // The certificate is matched against the node id in the hello instead, because addresses can change.
-            client.certificateVerification = .noHostnameVerification
-            restrict(&server)
-            restrict(&client)
-            return Contexts(
-                server: try NIOSSLContext(configuration: server), client: try NIOSSLContext(configuration: client),
-                leaf: leaf, authority: LeafCertificate(authority), watchword: watchword(of: authority),
-                watchwords: Set(authorities.map(watchword)))
-        } catch {
-            throw CertificateError("\(paths.certificate): \(error)")
-        }
-    }
-
-    private static func restrict(_ configuration: inout TLSConfiguration) {
-        configuration.minimumTLSVersion = .tlsv13
-        configuration.applicationProtocols = ["roost-peer"]
-        // A refusal frame has already given the reason, so do not wait for close_notify.
-        configuration.shutdownTimeout = .milliseconds(100)
+        let context = try TLSContext.read(
+            certificate: paths.certificate, key: paths.key, trust: .only(TLSCertificate.readAll(paths.authority)),
+            versions: .only13, protocols: ["roost-peer"])
+        return Loaded(
+            context: context, leaf: leaf, authority: LeafCertificate(authority), watchword: watchword(of: authority),
+            watchwords: Set(authorities.map(watchword)))
     }
 
     // MARK: Connections
 
-    func accepting() -> NIOSSLServerHandler { NIOSSLServerHandler(context: files.value.server) }
+    /// On the event loop: these handshakes are few, and must not wait behind those of clients.
+    func accepting() -> TLSHandler { files.value.context.accepting() }
 
-    func dialling() throws -> NIOSSLClientHandler {
+    /// The certificate is matched against the node id in the hello, because addresses can change.
+    func dialling() -> TLSHandler {
         let own = files.value
-        return try NIOSSLClientHandler(context: own.client, serverHostname: own.watchword)
+        return own.context.diallingAnyone(serverName: own.watchword)
     }
 
     /// The server name that a dialling node sends: a hash of the CA's public key, which strangers never see. An
@@ -94,31 +73,10 @@ final class PeerTLS: Sendable {
 
     func admits(_ word: String) -> Bool { files.value.watchwords.contains(word) }
 
-    /// The names in the peer's certificate. Checks its dates again, because the TLS session may be a resumed one.
-    static func names(of channel: any Channel, now: Date = Date()) throws(CertificateError) -> [String] {
-        guard let handler = try? channel.pipeline.syncOperations.handler(type: NIOSSLHandler.self),
-            let der = try? handler.peerCertificate?.toDERBytes()
+    /// The names in the peer's certificate.
+    static func names(of channel: any Channel) throws(CertificateError) -> [String] {
+        guard let certificate = try? channel.pipeline.syncOperations.handler(type: TLSHandler.self).peerCertificate
         else { throw CertificateError("the other end shows no certificate") }
-        let leaf = try LeafCertificate(der: der)
-        if let trouble = leaf.trouble(at: now) { throw CertificateError("the other end's certificate is \(trouble)") }
-        return leaf.names
-    }
-}
-
-/// A certificate chain and its key.
-enum TLSFiles {
-    static func read(
-        certificate: String, key: String
-    ) throws(CertificateError) -> (chain: [NIOSSLCertificateSource], key: NIOSSLPrivateKeySource) {
-        let chain = try PrivateFile.read(certificate)
-        let secret = try PrivateFile.read(key)
-        do {
-            let certificates = try NIOSSLCertificate.fromPEMBytes(chain)
-            return (
-                certificates.map { .certificate($0) }, .privateKey(try NIOSSLPrivateKey(bytes: secret, format: .pem))
-            )
-        } catch {
-            throw CertificateError("\(certificate) and \(key) can't be used: \(error)")
-        }
+        return try LeafCertificate(der: certificate.der).names
     }
 }

@@ -1,7 +1,8 @@
 import Foundation
 import Logging
 import NIOCore
-import NIOSSL
+import RoostTLS
+import Testing
 
 @testable import RoostServer
 
@@ -37,23 +38,22 @@ final class TestAuthority: Sendable {
         try PeerTLS(issue(node, named: named, daysAgo: daysAgo))
     }
 
+    var trust: TLSContext.Trust { get throws { .only(try TLSCertificate.readAll(local.certificate)) } }
+
+    static func identity(_ files: CertificateFiles) throws -> TLSIdentity {
+        try TLSIdentity(chain: TLSCertificate.readAll(files.certificate), keyPEM: PrivateFile.read(files.key))
+    }
+
     /// As whoever dials, with this certificate or with none; who does not know the CA gets no TLS.
     func dialler(
         _ files: CertificateFiles?, knowsAuthority: Bool = true
     ) throws -> @Sendable (any Channel) throws -> Void {
-        var configuration = TLSConfiguration.makeClientConfiguration()
-        configuration.certificateVerification = .none
-        if let files {
-            configuration.certificateChain = try NIOSSLCertificate.fromPEMFile(files.certificate).map {
-                .certificate($0)
-            }
-            configuration.privateKey = .privateKey(try NIOSSLPrivateKey(file: files.key, format: .pem))
-        }
-        let context = try NIOSSLContext(configuration: configuration)
-        let authority = try LeafCertificate.readAll(local.certificate).first
-        let name = knowsAuthority ? authority.map { PeerTLS.watchword(of: $0) } : "roost"
+        let context = try TLSContext(
+            identity: files.map(Self.identity), trust: trust)
+        let authority = try #require(LeafCertificate.readAll(local.certificate).first)
+        let name = knowsAuthority ? PeerTLS.watchword(of: authority) : "roost"
         return { channel in
-            try channel.pipeline.syncOperations.addHandler(NIOSSLClientHandler(context: context, serverHostname: name))
+            try channel.pipeline.syncOperations.addHandler(context.diallingAnyone(serverName: name))
         }
     }
 }

@@ -2,7 +2,7 @@ import Foundation
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
-import NIOSSL
+import RoostTLS
 
 @testable import RoostServer
 
@@ -24,7 +24,7 @@ final class TestProxy: Sendable {
             .childChannelInitializer { [seen] channel in
                 channel.eventLoop.makeCompletedFuture {
                     let pipeline = channel.pipeline.syncOperations
-                    if let outer { try pipeline.addHandler(NIOSSLServerHandler(context: outer)) }
+                    if let outer { try pipeline.addHandler(outer.accepting()) }
                     try pipeline.addHandler(Answerer(first: answer, tls: inner, seen: seen))
                 }
             }.bind(host: "127.0.0.1", port: 0).get()
@@ -42,11 +42,8 @@ final class TestProxy: Sendable {
         heads.map { $0.first { $0.lowercased().hasPrefix(name + ": ") }.map { String($0.dropFirst(name.count + 2)) } }
     }
 
-    private static func context(_ files: CertificateFiles) throws -> NIOSSLContext {
-        try NIOSSLContext(
-            configuration: .makeServerConfiguration(
-                certificateChain: NIOSSLCertificate.fromPEMFile(files.certificate).map { .certificate($0) },
-                privateKey: .privateKey(NIOSSLPrivateKey(file: files.key, format: .pem))))
+    private static func context(_ files: CertificateFiles) throws -> TLSContext {
+        try TLSContext(identity: TestAuthority.identity(files), trust: .nobody)
     }
 
     /// Closes a connection that has served a call when it is asked for `/stale`.
@@ -54,12 +51,12 @@ final class TestProxy: Sendable {
         typealias InboundIn = ByteBuffer
 
         private var first: String?
-        private let tls: NIOSSLContext?
+        private let tls: TLSContext?
         private let seen: NIOLockedValueBox<[[String]]>
         private var text = ""
         private var hasServed = false
 
-        init(first: String, tls: NIOSSLContext?, seen: NIOLockedValueBox<[[String]]>) {
+        init(first: String, tls: TLSContext?, seen: NIOLockedValueBox<[[String]]>) {
             self.first = first
             self.tls = tls
             self.seen = seen
@@ -76,7 +73,7 @@ final class TestProxy: Sendable {
             context.writeAndFlush(NIOAny(ByteBuffer(string: answer)), promise: nil)
             hasServed = !head[0].hasPrefix("CONNECT")
             guard !hasServed, let tls else { return }
-            try? context.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls), position: .before(self))
+            try? context.pipeline.syncOperations.addHandler(tls.accepting(), position: .before(self))
         }
 
         func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }

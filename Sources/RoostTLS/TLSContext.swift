@@ -1,0 +1,126 @@
+internal import COpenSSL
+internal import Foundation
+
+/// What the connections of a port or a client share: who we are, whom we trust, and what we speak. It makes their
+/// handlers. OpenSSL lets threads share a context that no longer changes.
+package final class TLSContext: @unchecked Sendable {
+    package enum Trust {
+        /// For a server that asks for no certificates.
+        case nobody
+        case only([TLSCertificate])
+        case system(and: [TLSCertificate])
+    }
+
+    package enum Versions {
+        case from12, only13
+    }
+
+    /// The first bundle that exists is read, and the directory is searched by hash.
+    package static let systemBundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"]
+    package static let systemDirectory = "/etc/ssl/certs"
+
+    let native: OpaquePointer
+    /// Whether clients must show a certificate.
+    let verifiesClients: Bool
+    /// Each with its length in front.
+    let protocols: [[UInt8]]
+
+    /// - Parameter protocols: for ALPN, the preferred one first. A connection goes on without one if none is shared.
+    package init(
+        identity: TLSIdentity? = nil, trust: Trust, versions: Versions = .from12, protocols: [String] = []
+    ) throws(TLSError) {
+        try Library.start()
+        guard let native = SSL_CTX_new(TLS_method()) else { throw Library.takeError() }
+        self.native = native
+        self.protocols = protocols.map { [UInt8(clamping: $0.utf8.count)] + $0.utf8 }
+        verifiesClients = if case .nobody = trust { false } else { true }
+        try restrict(to: versions)
+        limitResumption()
+        try identity.map(show)
+        try believe(trust)
+        // An idle connection gives back 33 kB of buffers. We send the chain as it is in the file.
+        roost_SSL_CTX_set_mode(native, Int(SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN))
+        SSL_CTX_set_alpn_select_cb(native, Self.selectProtocol, Unmanaged.passUnretained(self).toOpaque())
+    }
+
+    deinit { SSL_CTX_free(native) }
+
+    // MARK: Connections
+
+    /// - Parameter queue: where the handshake is computed; nil: on the event loop.
+    package func accepting(on queue: HandshakeQueue? = nil) -> TLSHandler {
+        TLSHandler(TLSConnection(self, as: .server), queue: queue)
+    }
+
+    /// Accepts only a certificate for `host`, which is a name or an IP address.
+    package func dialling(host: String) -> TLSHandler { TLSHandler(TLSConnection(self, as: .client(host: host))) }
+
+    /// Accepts any certificate from a trusted CA. The caller checks whose it is.
+    package func diallingAnyone(serverName: String) -> TLSHandler {
+        TLSHandler(TLSConnection(self, as: .clientOfAnyone(serverName: serverName)))
+    }
+
+    // MARK: Settings
+
+    /// A new context has the settings of the system's `openssl.cnf`. These replace them.
+    private func restrict(to versions: Versions) throws(TLSError) {
+        SSL_CTX_clear_options(native, .max)
+        SSL_CTX_set_options(native, ROOST_SSL_OPTIONS)
+        SSL_CTX_set_security_level(native, 2)
+        let oldest = versions == .only13 ? TLS1_3_VERSION : TLS1_2_VERSION
+        try Library.check(roost_SSL_CTX_set_versions(native, oldest, TLS1_3_VERSION))
+        try Library.check(SSL_CTX_set_cipher_list(native, "ECDHE+AESGCM:ECDHE+CHACHA20"))
+        try Library.check(
+            SSL_CTX_set_ciphersuites(
+                native, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256"))
+        // No finite fields, whose cost the client would choose. ML-KEM came with OpenSSL 3.5.
+        if roost_SSL_CTX_set_groups(native, "*X25519MLKEM768:*X25519:P-256:P-384") != 1 {
+            ERR_clear_error()
+            try Library.check(roost_SSL_CTX_set_groups(native, "X25519:P-256:P-384"))
+        }
+    }
+
+    /// Only by a ticket of TLS 1.3, and not with a client certificate. The tickets' key lasts as long as the context,
+    /// and in TLS 1.2 it would decrypt recorded traffic.
+    private func limitResumption() {
+        roost_SSL_CTX_cache_no_sessions(native)
+        SSL_CTX_set_num_tickets(native, verifiesClients ? 0 : 1)
+        SSL_CTX_set_not_resumable_session_callback(native) { ssl, _ in SSL_version(ssl) < TLS1_3_VERSION ? 1 : 0 }
+    }
+
+    private func show(_ identity: TLSIdentity) throws(TLSError) {
+        try Library.check(SSL_CTX_use_certificate(native, identity.chain.first?.x509))
+        try Library.check(SSL_CTX_use_PrivateKey(native, identity.key))
+        for issuer in identity.chain.dropFirst() { try Library.check(roost_SSL_CTX_add_to_chain(native, issuer.x509)) }
+    }
+
+    private func believe(_ trust: Trust) throws(TLSError) {
+        let store = SSL_CTX_get_cert_store(native)
+        switch trust {
+        case .nobody: break
+        case .system(let authorities):
+            // Not OpenSSL's default paths: there SSL_CERT_FILE replaces the system's CAs, and in Roost it adds to them.
+            if let bundle = Self.systemBundles.first(where: { access($0, R_OK) == 0 }) {
+                X509_STORE_load_file(store, bundle)
+            }
+            X509_STORE_load_path(store, Self.systemDirectory)
+            ERR_clear_error()
+            try believe(.only(authorities))
+        case .only(let authorities):
+            for authority in authorities { try Library.check(X509_STORE_add_cert(store, authority.x509)) }
+        }
+    }
+
+    private static let selectProtocol: SSL_CTX_alpn_select_cb_func = { _, chosen, length, offered, count, context in
+        guard let context else { return SSL_TLSEXT_ERR_NOACK }
+        for own in Unmanaged<TLSContext>.fromOpaque(context).takeUnretainedValue().protocols {
+            // The match points into the first list, which outlives this call.
+            var match: UnsafeMutablePointer<UInt8>?
+            if SSL_select_next_proto(&match, length, offered, count, own, UInt32(own.count)) == OPENSSL_NPN_NEGOTIATED {
+                chosen?.pointee = UnsafePointer(match)
+                return SSL_TLSEXT_ERR_OK
+            }
+        }
+        return SSL_TLSEXT_ERR_NOACK
+    }
+}

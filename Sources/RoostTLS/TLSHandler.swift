@@ -1,0 +1,256 @@
+package import NIOCore
+internal import NIOTLS
+
+/// TLS in a channel. It tells the handlers behind it of `TLSUserEvent.handshakeCompleted`, and of failure with a
+/// `TLSError`. It keeps no buffer while the connection is idle.
+///
+/// A flush goes straight to the socket, so the channel's writability holds. Only writes before the end of the handshake
+/// wait here.
+package final class TLSHandler: ChannelDuplexHandler {
+    package typealias InboundIn = ByteBuffer
+    package typealias InboundOut = ByteBuffer
+    package typealias OutboundIn = ByteBuffer
+    package typealias OutboundOut = ByteBuffer
+
+    private enum State {
+        case shaking
+        /// The queue has the connection. The socket's next read, and its end, wait until it is back.
+        case computing(HandshakeQueue.Step, wantsRead: Bool, sawEnd: Bool)
+        case open
+        /// `close_notify` is on its way to the socket.
+        case closing
+        case closed
+    }
+
+    /// For the socket to take what is left at the end.
+    private static let closeTimeout = TimeAmount.seconds(1)
+
+    private let connection: TLSConnection
+    private let queue: HandshakeQueue?
+    private var state = State.shaking
+    /// Less than a record, except during the handshake.
+    private var input = ByteBuffer()
+    private var unflushed = ByteBuffer()
+    private var unflushedPromise: EventLoopPromise<Void>?
+    private var hasInputEnded = false
+    private var hasOutputEnded = false
+
+    init(_ connection: TLSConnection, queue: HandshakeQueue? = nil) {
+        self.connection = connection
+        self.queue = queue
+    }
+
+    /// Nil until the handshake is complete.
+    package var peerCertificate: TLSCertificate? { if case .open = state { connection.peerCertificate } else { nil } }
+
+    // MARK: The handshake
+
+    package func handlerAdded(context: ChannelHandlerContext) {
+        if context.channel.isActive { sayHello(context) }
+    }
+
+    package func channelActive(context: ChannelHandlerContext) {
+        context.fireChannelActive()
+        sayHello(context)
+    }
+
+    private func sayHello(_ context: ChannelHandlerContext) {
+        if case .server = connection.role { return }
+        if case .shaking = state, !connection.hasBegun { computeStep(context) }
+    }
+
+    private func continueHandshake(_ context: ChannelHandlerContext) {
+        do {
+            guard try TLSRecord.length(in: input) != nil else { return }
+        } catch {
+            return fail(error, context)
+        }
+        if queue?.isFull == true, !connection.hasBegun {
+            context.writeAndFlush(wrapOutboundOut(TLSRecord.fatal(.internalError)), promise: nil)
+            return fail(.busy, context)
+        }
+        computeStep(context)
+    }
+
+    private func computeStep(_ context: ChannelHandlerContext) {
+        let compute = { @Sendable [connection, records = exchange(&input, with: ByteBuffer())] in
+            var rest = records
+            let isComplete = Result { () throws(TLSError) in try connection.shakeHands(&rest) }
+            return (isComplete, rest)
+        }
+        guard let queue else { return finishStep(compute(), context) }
+        let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
+        let step = queue.submit { [loop = context.eventLoop] in
+            let outcome = compute()
+            loop.execute { bound.value.handler.resume(with: outcome, bound.value.context) }
+        }
+        state = .computing(step, wantsRead: false, sawEnd: false)
+    }
+
+    private func resume(with outcome: (Result<Bool, TLSError>, ByteBuffer), _ context: ChannelHandlerContext) {
+        guard case .computing(_, let wantsRead, let sawEnd) = state else { return }
+        state = .shaking
+        finishStep(outcome, context)
+        if sawEnd { userInboundEventTriggered(context: context, event: ChannelEvent.inputClosed) }
+        if wantsRead { read(context: context) }
+    }
+
+    private func finishStep(
+        _ outcome: (isComplete: Result<Bool, TLSError>, rest: ByteBuffer), _ context: ChannelHandlerContext
+    ) {
+        append(exchange(&input, with: outcome.rest), to: &input)
+        switch outcome.isComplete {
+        case .failure(let error): fail(error, context)
+        case .success(false):
+            sendOutput(context)
+            if case .shaking = state { continueHandshake(context) }
+        case .success(true):
+            state = .open
+            flush(context: context)
+            guard case .open = state else { return }
+            context.fireUserInboundEventTriggered(
+                TLSUserEvent.handshakeCompleted(negotiatedProtocol: connection.negotiatedProtocol))
+            if deliver(context), queue != nil { context.fireChannelReadComplete() }
+        }
+    }
+
+    // MARK: Reading
+
+    package func read(context: ChannelHandlerContext) {
+        guard case .computing(let step, _, let sawEnd) = state else { return context.read() }
+        state = .computing(step, wantsRead: true, sawEnd: sawEnd)
+    }
+
+    package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        guard !hasInputEnded else { return }
+        append(unwrapInboundIn(data), to: &input)
+        switch state {
+        case .shaking: continueHandshake(context)
+        case .open: deliver(context)
+        case .computing, .closing, .closed: break
+        }
+    }
+
+    /// Returns whether it has passed something on, and more may follow.
+    @discardableResult
+    private func deliver(_ context: ChannelHandlerContext) -> Bool {
+        guard case .open = state else { return false }
+        var content = ByteBuffer()
+        let goesOn = Result { () throws(TLSError) in try connection.decrypt(&input, into: &content) }
+        if input.readableBytes == 0 { input = ByteBuffer() }
+        if content.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(content)) }
+        if case .success(true) = goesOn {
+            sendOutput(context)
+            return content.readableBytes > 0
+        }
+        // Handlers act on what they have read only now, and that comes before the end.
+        context.fireChannelReadComplete()
+        guard case .open = state else { return false }
+        hasInputEnded = true
+        if case .failure(let error) = goesOn {
+            fail(error, context)
+        } else if (try? context.channel.syncOptions?.getOption(.allowRemoteHalfClosure)) == true {
+            context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
+        } else {
+            close(context: context, mode: .all, promise: nil)
+        }
+        return false
+    }
+
+    package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        guard event as? ChannelEvent == .inputClosed else { return context.fireUserInboundEventTriggered(event) }
+        switch state {
+        case .computing(let step, let wantsRead, _): state = .computing(step, wantsRead: wantsRead, sawEnd: true)
+        case .shaking: fail(.closedInHandshake, context)
+        case .open where !hasInputEnded:
+            hasInputEnded = true
+            context.fireErrorCaught(TLSError.truncated)
+            context.fireUserInboundEventTriggered(event)
+        case .open, .closing, .closed: break
+        }
+    }
+
+    package func channelInactive(context: ChannelHandlerContext) {
+        let error: TLSError? =
+            switch state {
+            case .shaking, .computing: .closedInHandshake
+            case .open: hasInputEnded ? nil : .truncated
+            case .closing, .closed: nil
+            }
+        abandon()
+        if let error { context.fireErrorCaught(error) }
+        context.fireChannelInactive()
+    }
+
+    // MARK: Writing
+
+    package func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+        guard !hasOutputEnded else { return promise?.fail(ChannelError.ioOnClosedChannel) ?? () }
+        append(unwrapOutboundIn(data), to: &unflushed)
+        unflushedPromise.setOrCascade(to: promise)
+    }
+
+    /// The writes since the last flush share their records.
+    package func flush(context: ChannelHandlerContext) {
+        guard case .open = state else { return }
+        do {
+            try connection.encrypt(exchange(&unflushed, with: ByteBuffer()))
+        } catch {
+            return fail(error, context)
+        }
+        sendOutput(context, promise: unflushedPromise.take())
+    }
+
+    private func sendOutput(_ context: ChannelHandlerContext, promise: EventLoopPromise<Void>? = nil) {
+        let output = connection.takeOutput()
+        if output.readableBytes > 0 || promise != nil { context.writeAndFlush(wrapOutboundOut(output), promise: promise) }
+    }
+
+    /// Copies nothing if `buffer` is empty, as it mostly is.
+    private func append(_ bytes: ByteBuffer, to buffer: inout ByteBuffer) {
+        guard buffer.readableBytes > 0 else { return buffer = bytes }
+        buffer.discardReadBytes()
+        buffer.writeImmutableBuffer(bytes)
+    }
+
+    // MARK: Closing
+
+    package func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+        guard mode != .input else { return promise?.fail(ChannelError.operationUnsupported) ?? () }
+        flush(context: context)
+        switch state {
+        case .closing: context.channel.closeFuture.cascade(to: promise)
+        case .shaking, .computing, .closed:
+            abandon()
+            context.close(promise: promise)
+        case .open:
+            if mode == .all { (state, hasInputEnded) = (.closing, true) }
+            hasOutputEnded = true
+            connection.endOutput()
+            let written = context.eventLoop.makePromise(of: Void.self)
+            let timeout = mode == .all ? context.eventLoop.scheduleTask(in: Self.closeTimeout) { written.succeed() } : nil
+            written.futureResult.assumeIsolated().whenComplete { _ in
+                timeout?.cancel()
+                context.close(mode: mode, promise: promise)
+            }
+            sendOutput(context, promise: written)
+        }
+    }
+
+    package func handlerRemoved(context: ChannelHandlerContext) { abandon() }
+
+    /// Sends OpenSSL's alert, if it has one.
+    private func fail(_ error: TLSError, _ context: ChannelHandlerContext) {
+        abandon()
+        sendOutput(context)
+        context.fireErrorCaught(error)
+        context.close(promise: nil)
+    }
+
+    private func abandon() {
+        if case .computing(let step, _, _) = state { step.cancel() }
+        (state, hasInputEnded, hasOutputEnded) = (.closed, true, true)
+        (input, unflushed) = (ByteBuffer(), ByteBuffer())
+        unflushedPromise.take()?.fail(ChannelError.ioOnClosedChannel)
+    }
+}
