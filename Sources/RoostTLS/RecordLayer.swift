@@ -25,7 +25,9 @@ final class RecordLayer {
     static let recordsPerKey: UInt64 = 1 << 24
     private static let keyUpdate: [UInt8] = [24, 0, 0, 1, 0]
     private static let keyUpdateRequest: [UInt8] = [24, 0, 0, 1, 1]
-    private static let (closeNotify, unexpectedMessage, badRecord, userCanceled): (UInt8, UInt8, UInt8, UInt8) = (0, 10, 20, 90)
+    private static let (closeNotify, unexpectedMessage, badRecord, userCanceled): (UInt8, UInt8, UInt8, UInt8) = (
+        0, 10, 20, 90
+    )
 
     private let incoming: TrafficKey
     private let outgoing: TrafficKey
@@ -53,7 +55,9 @@ final class RecordLayer {
             if message == Self.keyUpdateRequest { owesKeyUpdate = true }
             return true
         case (TLSRecord.alert, _) where message.count == 2:
-            if message[1] == Self.closeNotify || message[1] == Self.userCanceled { return message[1] != Self.closeNotify }
+            if message[1] == Self.closeNotify || message[1] == Self.userCanceled {
+                return message[1] != Self.closeNotify
+            }
             throw TLSError.Alert(rawValue: message[1]).map { .alert($0) } ?? .failed("it sends TLS alert \(message[1])")
         default:
             end(with: Self.unexpectedMessage, into: &output)

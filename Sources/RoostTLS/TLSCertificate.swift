@@ -106,9 +106,10 @@ package final class TLSIdentity: @unchecked Sendable {
 /// The text of a PEM file, however an editor has saved it.
 private struct PEM {
     /// Without it, OpenSSL would ask at the terminal.
-    static let noPassword: @convention(c) (UnsafeMutablePointer<CChar>?, Int32, Int32, UnsafeMutableRawPointer?) -> Int32 = {
-        _, _, _, _ in -1
-    }
+    static let noPassword:
+        @convention(c) (UnsafeMutablePointer<CChar>?, Int32, Int32, UnsafeMutableRawPointer?) -> Int32 = {
+            _, _, _, _ in -1
+        }
 
     let text: String
 

@@ -67,7 +67,9 @@ final class TLSConnection: @unchecked Sendable {
     private func finish(afterWriting tickets: ByteBuffer) throws(TLSError) {
         var (name, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
         SSL_get0_alpn_selected(ssl, &name, &count)
-        negotiatedProtocol = name.map { String(decoding: UnsafeBufferPointer(start: $0, count: Int(count)), as: UTF8.self) }
+        negotiatedProtocol = name.map {
+            String(decoding: UnsafeBufferPointer(start: $0, count: Int(count)), as: UTF8.self)
+        }
 
         let secrets = exchange(&secrets, with: RecordLayer.Secrets())
         let wantsSmallRecords = (1...4).contains(SSL_SESSION_get_max_fragment_length(SSL_get_session(ssl)))
@@ -127,7 +129,9 @@ final class TLSConnection: @unchecked Sendable {
             content.reserveCapacity(minimumWritableBytes: next.readableBytes + input.readableBytes)
             guard try read(next, into: &content) else { return false }
             emptyRecords = content.readableBytes > before ? 0 : emptyRecords + 1
-            guard emptyRecords <= Self.maxEmptyRecords else { throw .failed("it sends too many TLS records without data") }
+            guard emptyRecords <= Self.maxEmptyRecords else {
+                throw .failed("it sends too many TLS records without data")
+            }
         }
         return true
     }

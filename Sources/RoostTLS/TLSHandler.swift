@@ -203,7 +203,9 @@ package final class TLSHandler: ChannelDuplexHandler {
 
     private func sendOutput(_ context: ChannelHandlerContext, promise: EventLoopPromise<Void>? = nil) {
         let output = connection.takeOutput()
-        if output.readableBytes > 0 || promise != nil { context.writeAndFlush(wrapOutboundOut(output), promise: promise) }
+        if output.readableBytes > 0 || promise != nil {
+            context.writeAndFlush(wrapOutboundOut(output), promise: promise)
+        }
     }
 
     /// Copies nothing if `buffer` is empty, as it mostly is.
@@ -228,7 +230,8 @@ package final class TLSHandler: ChannelDuplexHandler {
             hasOutputEnded = true
             connection.endOutput()
             let written = context.eventLoop.makePromise(of: Void.self)
-            let timeout = mode == .all ? context.eventLoop.scheduleTask(in: Self.closeTimeout) { written.succeed() } : nil
+            let timeout =
+                mode == .all ? context.eventLoop.scheduleTask(in: Self.closeTimeout) { written.succeed() } : nil
             written.futureResult.assumeIsolated().whenComplete { _ in
                 timeout?.cancel()
                 context.close(mode: mode, promise: promise)

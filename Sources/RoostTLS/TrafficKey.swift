@@ -90,7 +90,8 @@ final class TrafficKey {
         let isSealed = output.withUnsafeMutableReadableBytes { bytes in
             let record = UnsafeMutableRawBufferPointer(rebasing: bytes[start...])
             let tag = record.baseAddress?.advanced(by: record.count - Int(Self.tagBytes))
-            return run(on: UnsafeRawBufferPointer(record), into: record.baseAddress?.advanced(by: TLSRecord.headerBytes))
+            return run(
+                on: UnsafeRawBufferPointer(record), into: record.baseAddress?.advanced(by: TLSRecord.headerBytes))
                 && finish() && EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_AEAD_GET_TAG, Self.tagBytes, tag) == 1
         }
         guard isSealed else {
@@ -106,7 +107,8 @@ final class TrafficKey {
         var opened: Content?
         content.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { target in
             let isAuthentic = record.withUnsafeReadableBytes { bytes in
-                let tag = UnsafeMutableRawPointer(mutating: bytes.baseAddress?.advanced(by: TLSRecord.headerBytes + count))
+                let tag = UnsafeMutableRawPointer(
+                    mutating: bytes.baseAddress?.advanced(by: TLSRecord.headerBytes + count))
                 return run(on: bytes, into: target.baseAddress)
                     && EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_AEAD_SET_TAG, Self.tagBytes, tag) == 1 && finish()
             }

@@ -99,6 +99,7 @@ class PackageTest(DeployTest):
         self.wait_for("curl -f localhost:9001/readyz")
         process = self.shell("systemctl show -P MainPID roost").strip()
         self.assertEqual(self.shell(f"stat -c %U /proc/{process}"), "roost\n")
+        self.shell("dpkg-query -W -f '${Depends}' roost | grep 'libssl3 (>= 3'; ldd /usr/bin/roost | grep libssl.so.3")
         self.send_a_message()
         self.use_the_lab()
 

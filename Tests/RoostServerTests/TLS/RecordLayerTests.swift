@@ -36,7 +36,8 @@ import Testing
         let (server, client) = try (RecordLayer(Self.suite, secrets, sent: 0), client())
         var (content, output) = (ByteBuffer(), ByteBuffer())
         for _ in 1...3 {
-            #expect(try server.read(sealed([24, 0, 0, 1, isRequest], as: 22, by: client), into: &content, output: &output))
+            #expect(
+                try server.read(sealed([24, 0, 0, 1, isRequest], as: 22, by: client), into: &content, output: &output))
             try client.update()
         }
         #expect(try server.read(sealed([7, 0], as: 23, by: client), into: &content, output: &output))

@@ -148,7 +148,8 @@ import Testing
     @Test(arguments: [
         ("a/a.pem", "b/b.key", "b.key is the key of another certificate"),
         ("a/a.pem", "a/a.pem", "a.pem holds no private key in PEM"),
-        ("a/a.key", "a/a.key", "a.key holds no certificate in PEM"), ("cut", "a/a.key", "cut holds a damaged certificate"),
+        ("a/a.key", "a/a.key", "a.key holds no certificate in PEM"),
+        ("cut", "a/a.key", "cut holds a damaged certificate"),
         ("reversed", "a/a.key", "put its certificate before those of the CAs"),
     ])
     func filesThatCannotBeUsedAreNamed(certificate: String, key: String, reason: String) throws {
@@ -156,7 +157,8 @@ import Testing
         try ca.issue("b")
         let own = try PrivateFile.read(ca.issue("a").certificate)
         try Data(own.dropLast(100)).write(to: URL(fileURLWithPath: ca.directory + "/cut"))
-        try Data(PrivateFile.read(ca.local.certificate) + own).write(to: URL(fileURLWithPath: ca.directory + "/reversed"))
+        try Data(PrivateFile.read(ca.local.certificate) + own).write(
+            to: URL(fileURLWithPath: ca.directory + "/reversed"))
         let error = try #require(throws: CertificateError.self) {
             try ListenerTLS(certificate: "\(ca.directory)/\(certificate)", key: "\(ca.directory)/\(key)")
         }

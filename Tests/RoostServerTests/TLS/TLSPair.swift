@@ -44,7 +44,9 @@ struct TLSPair {
             if event as? ChannelEvent == .inputClosed { events.append(.inputClosed) }
         }
 
-        func errorCaught(context: ChannelHandlerContext, error: any Error) { events.append(.failed(error as? TLSError)) }
+        func errorCaught(context: ChannelHandlerContext, error: any Error) {
+            events.append(.failed(error as? TLSError))
+        }
         func channelInactive(context: ChannelHandlerContext) { events.append(.closed) }
     }
 
