@@ -1,3 +1,5 @@
+internal import RoostModel
+
 /// A part of the chat. It lives in the folder of its name, and lists there what it adds to a partition.
 protocol Feature: SendableMetatype {
     static var commands: [any StoredCommand.Type] { get }
@@ -5,6 +7,9 @@ protocol Feature: SendableMetatype {
     static var rows: [any TableRow.Type] { get }
     /// The tables of other rows, which RoostStorage writes by hand.
     static var tables: [CheckedTable] { get }
+    /// Removes a deleted account's names, texts and secrets from the feature's tables. Every partition calls it, perhaps
+    /// more than once. `ErasureTests` lists what may stay.
+    static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput)
 }
 
 extension Feature {
@@ -12,10 +17,11 @@ extension Feature {
     static var reads: [any DeclaredRead.Type] { [] }
     static var rows: [any TableRow.Type] { [] }
     static var tables: [CheckedTable] { [] }
+    static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {}
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
-package protocol FeatureStores: PushStore, RetentionStore {}
+package protocol FeatureStores: ErasureStore, PushStore, RetentionStore {}
 
 package enum Features {
     static let all: [any Feature.Type] = [

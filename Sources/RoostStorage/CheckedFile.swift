@@ -14,6 +14,8 @@ enum CheckedFile {
         var checked: sqlite3_io_methods
         let plain: sqlite3_io_methods
         let check: PageCheck?
+        /// With other reserved bytes, pointer maps are not where `PageGap` expects them.
+        let clearsGaps: Bool
     }
 
     /// What SQLite leaves unused at the end of each page. Not 8, which one flipped bit in the header would turn into 0.
@@ -35,15 +37,12 @@ enum CheckedFile {
         guard reserved > 0 else { return }
 
         let methods = UnsafeMutablePointer<Methods>.allocate(capacity: 1)
-        methods.initialize(to: Methods(checked: plain, plain: plain, check: check))
+        methods.initialize(
+            to: Methods(checked: plain, plain: plain, check: check, clearsGaps: reserved == reservedBytes))
         // Version 3 can map the file into memory, which would bypass `xRead`.
         methods.pointee.checked.iVersion = min(plain.iVersion, 2)
         methods.pointee.checked.xRead = { CheckedFile.read($0, $1, $2, at: $3) }
-        if reserved == reservedBytes {
-            methods.pointee.checked.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: true) }
-        } else {
-            methods.pointee.checked.xWrite = { CheckedFile.write($0, $1, $2, at: $3, clearsGap: false) }
-        }
+        methods.pointee.checked.xWrite = { CheckedFile.write($0, $1, $2, at: $3) }
         methods.pointee.checked.xClose = { file in
             guard let methods = CheckedFile.methods(of: file) else { return SQLITE_MISUSE }
             defer { methods.deinitialize(count: 1).deallocate() }
@@ -71,14 +70,14 @@ enum CheckedFile {
     }
 
     private static func write(
-        _ file: File?, _ bytes: UnsafeRawPointer?, _ count: CInt, at offset: Int64, clearsGap: Bool
+        _ file: File?, _ bytes: UnsafeRawPointer?, _ count: CInt, at offset: Int64
     ) -> CInt {
         guard let methods = methods(of: file), let bytes else { return SQLITE_MISUSE }
         guard count == PageChecksum.pageBytes else { return methods.pointee.plain.xWrite(file, bytes, count, offset) }
         let page = UnsafeMutableRawPointer.allocate(byteCount: PageChecksum.pageBytes, alignment: 8)
         defer { page.deallocate() }
         page.copyMemory(from: bytes, byteCount: PageChecksum.pageBytes)
-        if clearsGap {
+        if methods.pointee.clearsGaps {
             PageGap.clear(in: page, at: offset) {
                 var size: sqlite3_int64 = 0
                 return methods.pointee.plain.xFileSize(file, &size) == SQLITE_OK ? size : nil

@@ -108,9 +108,7 @@ struct MessageReader {
         let (seq, index) = (try row.bits(1), try row.bits(2))
         if query.hidden.contains(seq) { return nil }
         if try row.bits(6) == seq {
-            let message = try announcement(row)
-            if message == nil, case .everything = query.wanted { isBehind = true }
-            return message.map { .init(index: index, message: $0) }
+            return try announcement(row, query, isBehind: &isBehind).map { .init(index: index, message: $0) }
         }
         let send = try SendCommand(row, position: LogPosition(partition, index), first: Self.logColumn)
         guard send.conversation == conversation else {
@@ -140,10 +138,14 @@ struct MessageReader {
         return LoggedMessage(index: index, message: message)
     }
 
-    /// A change of the conversation itself; nil once retention has removed it.
-    private func announcement(_ row: Row) throws -> Message? {
+    /// A change of the conversation itself; nil once retention has removed it, or a later name has replaced it.
+    private func announcement(_ row: Row, _ query: MessageQuery, isBehind: inout Bool) throws -> Message? {
         // Its target is the event itself, which has no other changes.
-        guard let stored = try changes(of: row.bits(1)).values.first else { return nil }
+        guard let stored = try changes(of: row.bits(1)).values.first else {
+            if case .everything = query.wanted { isBehind = true }
+            return nil
+        }
+        guard stored.value.readableBytes > 0 else { return nil }
         return try Message(decode(stored.value), of: conversation, number: row.bits(5), sentAt: row.integer(3))
     }
 

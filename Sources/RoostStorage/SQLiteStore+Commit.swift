@@ -28,10 +28,7 @@ extension PartitionWrite {
 
     /// Whether conversations come or go without rows in `changes`.
     fileprivate var replacesTables: Bool {
-        switch install {
-        case .begin, .finish: true
-        case .piece, nil: clearsState
-        }
+        if case .finish = install { true } else { voidsState }
     }
 
     /// Whether it writes anything but the log.

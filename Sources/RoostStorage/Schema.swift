@@ -33,7 +33,10 @@ enum Schema {
         migrator.registerMigration("1.0") { db in
             for part in [log, state, messages] { try db.execute(sql: part) }
         }
-        migrator.registerMigration("1.1") { try $0.execute(sql: additions) }
+        migrator.registerMigration("1.1") { db in
+            try db.execute(sql: additions)
+            try StateRowWriter.eraseFormerNames(db)
+        }
         return migrator
     }
 
@@ -163,7 +166,14 @@ enum Schema {
             crc INTEGER NOT NULL, PRIMARY KEY (conversation, bucket, last_seq)) WITHOUT ROWID;
         """
 
+    /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.
+    static let isToErase = "NOT needs_cleanup AND substr(record, -1) = x'01' AND substr(record, 17, 1) != x'00'"
+    /// Of `message_changes`: it holds a conversation's name and avatar.
+    static let isNaming = "kind = 8 AND value IS NOT NULL"
+
     private static let additions = """
+        CREATE INDEX accounts_to_erase ON accounts (partition) WHERE \(isToErase);
+        CREATE INDEX namings ON message_changes (conversation, target) WHERE \(isNaming);
         -- Deleted messages are not unread.
         CREATE INDEX deleted_messages ON message_changes (conversation, target) WHERE kind = 2;
         -- The accounts above `user` are in `names` by the rules of 1.0. Needs no checksum: it only paces their renewal.

@@ -1,4 +1,5 @@
 import GRDB
+import NIOCore
 internal import RoostChat
 internal import RoostCore
 import RoostModel
@@ -22,9 +23,39 @@ extension StateRowWriter {
             stored.kind = .reactions(ReactionChange(users: [], counts: change.counts))
         // Stored in the member's settings.
         case .hide: return
+        case .conversation: try Self.eraseNames(before: target, key, db)
         default: break
         }
         try db.insert(.messageChanges, key, target, Int64(stored.kind.traits.tag.rawValue), row.seq, stored.encoded)
+    }
+
+    /// Empties the earlier changes of a conversation's name and avatar. Readers skip them, as they do replaced edits.
+    static func eraseNames(before seq: UInt64, _ key: Int64, _ db: Database) throws {
+        let rows = try db.rows(
+            """
+            SELECT target FROM message_changes INDEXED BY namings
+            WHERE \(Schema.isNaming) AND conversation = ? AND target < ?
+            """, key, seq)
+        var seqs: [UInt64] = []
+        while let row = try rows.next() { if let seq = try? row.bits(0) { seqs.append(seq) } }
+        for seq in seqs {
+            try db.insert(.messageChanges, key, seq, Int64(ChangeKind.conversation.rawValue), seq, ByteBuffer())
+        }
+    }
+
+    /// Version 1.0 kept all names of a conversation.
+    static func eraseFormerNames(_ db: Database) throws {
+        let rows = try db.rows(
+            """
+            SELECT conversation, max(target) FROM message_changes WHERE \(Schema.isNaming)
+            GROUP BY conversation HAVING count(*) > 1
+            """)
+        var newest: [(key: Int64, seq: UInt64)] = []
+        while let row = try rows.next() {
+            // A damaged row must not keep the database from opening.
+            if let key = try? row.integer(0), let seq = try? row.bits(1) { newest.append((key, seq)) }
+        }
+        for (key, seq) in newest { try eraseNames(before: seq, key, db) }
     }
 
     /// Strips the original message and its latest edit.

@@ -73,6 +73,10 @@ struct StateRowWriter {
             try forgetChanges(through: range.through ?? range.after, from: range.after + 1, key)
         case .entryStripped(let index, let hash): try strip(index, hash: hash, partition)
         case .idsForgotten(let conversation, let range): try forgetIDs(range, of: conversation, partition)
+        case .unsigned(let command):
+            for event in try SignedEvents(command, partition, db).unsigned {
+                try log.rewrite(event.entry, of: partition, db)
+            }
         case .sendOrderExpired(let session, let conversation):
             try db.run(CheckedTable.sendOrders.delete, partition, conversation, session.value)
         case .cursor(let cursor):
@@ -165,15 +169,16 @@ struct StateRowWriter {
         try SearchKey.write(record, partition, db)
     }
 
-    private func dropCursors(of devices: [UserID: [DeviceID]], _ partition: PartitionID) throws {
+    private func dropCursors(of devices: DroppedDevices, _ partition: PartitionID) throws {
         for table in [.cursors] + StateReader.deviceRows.map({ $0.kind.table }) {
             let sql = """
-                DELETE FROM \(table.name) WHERE user = ?2 AND device = ?3 AND conversation IN (
+                DELETE FROM \(table.name) WHERE user = ?2 AND conversation IN (
                     SELECT k.key FROM memberships m CROSS JOIN conversation_keys k USING (partition, id)
                     WHERE m.partition = ?1 AND m.user = ?2)
                 """
             for (user, own) in devices {
-                for device in own { try db.run(sql, partition, user, device.text) }
+                if own.isEmpty { try db.run(sql + " AND device != ?3", partition, user, DeviceID.reader.text) }
+                for device in own { try db.run(sql + " AND device = ?3", partition, user, device.text) }
             }
         }
     }

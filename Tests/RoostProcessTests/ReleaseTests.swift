@@ -20,6 +20,8 @@ extension ProcessSuite {
             var answers = try String(contentsOf: folder.appending(path: "answers.json"), encoding: .utf8)
             // A wrong result of 1.0: it counted the deleted message among Bob's unread ones.
             if release == "1.0" { answers = answers.replacingOccurrences(of: #""unread":4"#, with: #""unread":3"#) }
+            // It also kept the username of a deleted account.
+            answers = answers.replacingOccurrences(of: #""username":"dan""#, with: #""username":"deleted user""#)
             let kept = try JSON(Array(answers.utf8))
             let cluster = try ProcessCluster(nodes: 1, settings: KeptNode.settings)
             defer { cluster.remove() }
@@ -36,6 +38,9 @@ extension ProcessSuite {
             try await cluster.startAll()
             let node = KeptNode(cluster: cluster, key: try #require(kept["api_key"].string))
             try #require(kept["answers"].array.count > 15)
+            try await eventually("the deleted account is erased") {
+                try await !String(decoding: node.call("GET", "/admin/users").body, as: UTF8.self).contains(#""dan""#)
+            }
             for old in kept["answers"].array {
                 let path = try #require(old["path"].string)
                 let now = try await node.call("GET", path, as: old["as"].string).json

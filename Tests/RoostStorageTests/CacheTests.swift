@@ -76,6 +76,7 @@ import Testing
         case 8...10:
             return Command(
                 AdvanceCursorsCommand([CursorAdvance(user: actor, device: phone, conversation: id, seq: pick(4))]))
+        case 11 where pick(3) == 0: return Command(EraseAccountCommand(actor, in: 1))
         case 11: return Command(DropCursorsCommand([DeviceSighting(user: actor, device: phone, seenAt: 0)]))
         case 12:
             return Command(

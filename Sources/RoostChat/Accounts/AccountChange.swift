@@ -128,6 +128,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, StoredCommand, WireRec
             state.changeDevices(of: user, into: &output) { $0.signOut() }
         }
         guard record != former else { return .done }
+        if change == .cleanedUp { output.hasAccountsToErase = true }
         state[user: user].record = record
         state.cleanups[user] = record.cleanup
         if Person(record) != Person(former) { output.profiles.append(Person(record)) }

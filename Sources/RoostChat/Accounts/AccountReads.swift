@@ -130,7 +130,8 @@ package struct ContactsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 extension Person: WireRecord {
     package init(_ account: AccountRecord) {
         self.init(
-            user: account.user, username: account.username, name: account.profile.name, avatar: account.profile.avatar,
+            user: account.user, username: account.shownUsername, name: account.profile.name,
+            avatar: account.profile.avatar,
             isDeleted: account.isDeleted)
     }
 

@@ -3,7 +3,7 @@ package import RoostModel
 
 package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
     package var user: UserID
-    /// As written at registration.
+    /// As written at registration. Empty once the account is erased.
     package var username: String
     /// Parameters, salt and scrypt hash, in one text.
     package var passwordHash: String
@@ -23,7 +23,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
     package var revocations: TokenRevocations
     /// Set from the deletion of the account until its conversations are cleaned up.
     package var cleanup: AccountCleanup?
-    /// A deleted account stays disabled and never changes again.
+    /// A deleted account stays disabled, and changes only when it is erased.
     package var isDeleted: Bool
     package init(
         user: UserID, username: String, passwordHash: String, role: AccountRole, disabled: Bool = false,
@@ -65,6 +65,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
         if let answer = earlyAnswer(in: state, at: stamp) { return answer }
         state[user: user].record = self
         state.accountCount += 1
+        if isDeleted { output.hasAccountsToErase = true }
         output.changes.append(.account(self))
         return .created(at: createdAt)
     }
@@ -95,6 +96,9 @@ extension AccountRecord {
     package mutating func dateRevocations(_ stamp: Int64) {
         if Self.isExternal(username) { revocations.skip(to: UInt64(clamping: stamp)) }
     }
+
+    /// For answers. Apps show it where there is no name, and nobody can register it.
+    package var shownUsername: String { username.isEmpty ? "deleted user" : username }
 
     /// Whether the user appears in `viewer`'s searches by name.
     package func isFound(by viewer: UserID) -> Bool {

@@ -1,10 +1,23 @@
+internal import RoostModel
+
 enum AccountsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
-        ChangeAccountCommand.self, AccountRecord.self, RevokeTokensCommand.self,
+        ChangeAccountCommand.self, AccountRecord.self, RevokeTokensCommand.self, EraseAccountCommand.self,
+        UnsignCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [
         AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, ContactsRead.self,
-        LeftoversRead.self,
+        LeftoversRead.self, SignaturesRead.self,
     ]
     static let tables: [CheckedTable] = [.accounts, .names]
+
+    /// The deletion has removed profile and password. The username stays taken, because the id follows from it.
+    static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
+        guard var record = state.account(user), !record.username.isEmpty else { return }
+        record.username = ""
+        // It forgets the names of removed devices.
+        record.revocations.revokeAll()
+        state[user: user].record = record
+        output.changes.append(.account(record))
+    }
 }

@@ -46,19 +46,19 @@ package struct ConversationState: Sendable, Cacheable {
     package mutating func restore(_ row: any DeviceRow) { deviceRows.set(row) }
 
     /// Former members count too.
-    func hasMember(among devices: [UserID: [DeviceID]]) -> Bool {
+    func hasMember(among devices: DroppedDevices) -> Bool {
         members.everCount < devices.count
             ? members.everyone.contains { devices[$0] != nil } : devices.keys.contains(where: members.isCurrentOrFormer)
     }
 
     /// Removes their `DeviceRow`s too.
-    mutating func dropCursors(of devices: [UserID: [DeviceID]]) {
+    mutating func dropCursors(of devices: DroppedDevices) {
         guard hasMember(among: devices) else { return }
-        for (user, own) in devices {
-            for device in own {
+        for user in devices.keys {
+            for device in cursors.slots(of: user).map(\.device) where devices.contains(device, of: user) {
                 _ = cursors.remove(user: user, device: device)
-                deviceRows.remove(user: user, device: device)
             }
+            deviceRows.remove(of: user) { devices.contains($0, of: user) }
         }
     }
 

@@ -105,20 +105,8 @@ package struct DropCursorsCommand: Sendable, Equatable, StoredCommand, WireRecor
     package var home: HomePartition { .given }
     package static var fields: some WireFields<Self> { FieldList({ $0.devices }, Self.init) }
 
-    /// Loads nothing. The writer finds the rows, and until it has, they are left out of whatever is loaded.
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        let devices = Dictionary(devices.map { ($0.user, [$0.device]) }, uniquingKeysWith: +)
-        for position in state.conversations.values.indices where state.conversations[position].hasMember(among: devices)
-        {
-            state.conversations.refresh(position) { $0.dropCursors(of: devices) }
-        }
-        for list in devices.keys.compactMap(state.memberships.peek) {
-            state.memberships.refresh(list) {
-                for place in $0.views.indices { $0.views[place].dropCursors(of: devices) }
-            }
-        }
-        state.unwrittenDrops.append((state.appliedIndex, devices))
-        output.changes.append(.cursorsDropped(devices))
+        state.dropCursors(of: Dictionary(devices.map { ($0.user, [$0.device]) }, uniquingKeysWith: +), into: &output)
         return .done
     }
 }

@@ -1,3 +1,5 @@
+internal import RoostModel
+
 enum DevicesFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         RegisterDeviceCommand.self, SeeDevicesCommand.self, ForgetDevicesCommand.self, DropCursorsCommand.self,
@@ -6,4 +8,11 @@ enum DevicesFeature: Feature {
         DevicesRead.self, KnownDevicesRead.self, LastSeenRead.self, SessionRead.self,
     ]
     static let rows: [any TableRow.Type] = [DeviceRecord.self]
+
+    static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
+        // Not by `forget`, which would write their names into every log.
+        output.changes += state.devices(of: user).map { .delete($0) }
+        if !state.devices(of: user).isEmpty { state[user: user].devices = [] }
+        if !state.limits.planted.contains(.cursorsOutliveAccount) { state.dropCursors(of: [user: []], into: &output) }
+    }
 }

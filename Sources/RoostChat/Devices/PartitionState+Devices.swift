@@ -1,4 +1,13 @@
-internal import RoostModel
+package import RoostModel
+
+/// Devices whose cursors are dropped. An empty list stands for all of the user's; their read marks stay.
+package typealias DroppedDevices = [UserID: [DeviceID]]
+
+extension DroppedDevices {
+    package func contains(_ device: DeviceID, of user: UserID) -> Bool {
+        self[user].map { $0.isEmpty ? device != .reader : $0.contains(device) } ?? false
+    }
+}
 
 /// A user's devices. A device keeps its backlog until it has been away for `deviceExpiry`, and may be removed after
 /// that. It is evicted earlier only by `Entrance.makeRoom`.
@@ -29,6 +38,20 @@ extension PartitionState {
         let record = self[user: user].devices.remove(at: position)
         output.changes.append(.delete(record))
         output.forgotten.append(DeviceSighting(user: user, device: record.device, seenAt: record.seenAt))
+    }
+
+    /// Loads nothing. The writer finds the rows, and until it has, they are left out of whatever is loaded.
+    mutating func dropCursors(of devices: DroppedDevices, into output: inout ApplyOutput) {
+        for position in conversations.values.indices where conversations[position].hasMember(among: devices) {
+            conversations.refresh(position) { $0.dropCursors(of: devices) }
+        }
+        for list in devices.keys.compactMap(memberships.peek) {
+            memberships.refresh(list) {
+                for place in $0.views.indices { $0.views[place].dropCursors(of: devices) }
+            }
+        }
+        unwrittenDrops.append((appliedIndex, devices))
+        output.changes.append(.cursorsDropped(devices))
     }
 
     func place(of device: DeviceID, of user: UserID) -> Int? {

@@ -40,8 +40,8 @@ package enum DutyEvent<Answer: Sendable> {
 }
 
 package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
-    /// Answered whatever the outcome. Without a partition, it goes to that of the command.
-    case propose(Command, to: PartitionID? = nil, then: Answer? = nil)
+    /// Without a partition, it goes to that of the command.
+    case decide(Command, in: PartitionID? = nil, then: @Sendable (CommandResult) -> Answer?)
     /// Into this leader's log, ahead of all that is proposed later. Ignored while the duty's last one is under way.
     case append(Command)
     /// See `ask`.
@@ -54,6 +54,11 @@ package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
     case findOnline([DeviceSighting], then: @Sendable ([Bool]) -> Answer)
     case wake(afterMilliseconds: Int, Answer)
     case hand(Errand)
+
+    /// Answered whatever the outcome.
+    static func propose(_ command: Command, to partition: PartitionID? = nil, then answer: Answer? = nil) -> Self {
+        .decide(command, in: partition) { _ in answer }
+    }
 
     /// Asks a partition's leader; without a partition, that of the read.
     static func ask<Read: PartitionRead>(

@@ -1,7 +1,16 @@
+internal import RoostModel
+
 enum FilesFeature: Feature {
     static let commands: [any StoredCommand.Type] = [FileCommand.self]
     static let reads: [any DeclaredRead.Type] = [
         FileRead.self, FilesRead.self, FileUsesRead.self, FileCopyRead.self, FileBlockRead.self, AnnouncementRead.self,
     ]
     static let rows: [any TableRow.Type] = [FileRecord.self]
+
+    /// Removes the uploads that were never sent. The others go with their messages.
+    static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
+        for record in state.files.rows where record.owner == user && record.uses.isEmpty {
+            _ = FileCommand(record.id, .release([])).apply(to: &state, stamp: state.lastStamp, into: &output)
+        }
+    }
 }

@@ -66,7 +66,7 @@ extension MessageReport: SortedRow {
             reason: row.text(4), reportedAt: row.integer(5))
     }
 
-    /// A report never changes, so its time may come first.
+    /// Its time never changes, so it may come first.
     package func precedes(_ other: Self) -> Bool {
         (reportedAt, conversation, seq, reporter) < (other.reportedAt, other.conversation, other.seq, other.reporter)
     }

@@ -20,6 +20,8 @@ package struct ApplyOutput: Sendable {
     package var revoked: [UserID] = []
     /// Users with newly revoked tokens.
     package var tokensRevoked: [UserRevocations] = []
+    /// A deleted account is ready for `ErasureDuty`.
+    var hasAccountsToErase = false
     package var signingKeysChanged = false
     /// The ring, where it changed.
     package var ring: Ring?
@@ -40,6 +42,7 @@ package struct ApplyOutput: Sendable {
         profiles = []
         revoked = []
         tokensRevoked = []
+        hasAccountsToErase = false
         signingKeysChanged = false
         ring = nil
         forgotten = []

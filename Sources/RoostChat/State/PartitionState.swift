@@ -41,7 +41,7 @@ package struct PartitionState {
     /// Conversations with new members whom the tables lack, and the entry that added the last one.
     var unwrittenJoins: [ConversationID: UInt64] = [:]
     /// Removed devices whose cursors the tables still have, ascending by index.
-    var unwrittenDrops: [(index: UInt64, devices: [UserID: [DeviceID]])] = []
+    var unwrittenDrops: [(index: UInt64, devices: DroppedDevices)] = []
 
     package internal(set) var accountCount = 0
     package internal(set) var conversationCount = 0

@@ -15,7 +15,7 @@ package enum StateChange: Sendable, Equatable {
     indirect case changed(ChangeRow)
     case cursor(CursorAdvance)
     /// Deletes these devices' cursors and `DeviceRow`s in all conversations.
-    case cursorsDropped([UserID: [DeviceID]])
+    case cursorsDropped(DroppedDevices)
     case quota(UserID, Quota)
     /// Strips type and content of these messages from the log.
     case stripped(conversation: ConversationID, SeqRange)
@@ -24,6 +24,8 @@ package enum StateChange: Sendable, Equatable {
     case entryStripped(index: UInt64, hash: UInt64)
     /// These messages' ids are no longer known. Their rows go, except the last, which tells feeds what they missed.
     case idsForgotten(conversation: ConversationID, SeqRange)
+    /// Rewrites these events' log entries without the name of their device.
+    indirect case unsigned(UnsignCommand)
     case sendOrder(SendOrderRow)
     case sendOrderExpired(session: SessionID, conversation: ConversationID)
 }
@@ -77,7 +79,7 @@ extension StateChange {
         case .sendOrderExpired(let session, let conversation): .sendOrder(conversation, session)
         case .quota(let user, _): .quota(user)
         case .row(let change): .row(table: change.table.number, change.row.keyCells)
-        case .message, .changed, .cursorsDropped, .stripped, .entryStripped, .idsForgotten: nil
+        case .message, .changed, .cursorsDropped, .stripped, .entryStripped, .idsForgotten, .unsigned: nil
         }
     }
 }

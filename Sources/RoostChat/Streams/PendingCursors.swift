@@ -81,8 +81,8 @@ package struct PendingCursors: Sendable {
     }
 
     /// A new device with the same name must not inherit a pending acknowledgement.
-    package mutating func drop(_ devices: [UserID: [DeviceID]]) {
-        cursors.removeAll { devices[$0.key.user]?.contains($0.key.device) == true }
+    package mutating func drop(_ devices: DroppedDevices) {
+        cursors.removeAll { devices.contains($0.key.device, of: $0.key.user) }
     }
 
     // MARK: Committing

@@ -27,5 +27,7 @@ struct DeviceRows: Sendable {
         byUser[row.user, default: []].append(row)
     }
 
-    mutating func remove(user: UserID, device: DeviceID) { byUser[user]?.removeAll { $0.device == device } }
+    mutating func remove(of user: UserID, where isGone: (DeviceID) -> Bool) {
+        byUser[user]?.removeAll { isGone($0.device) }
+    }
 }

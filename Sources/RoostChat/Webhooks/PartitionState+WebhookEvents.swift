@@ -72,7 +72,7 @@ extension PartitionState {
         guard let account = account(user) else { return nil }
         return Self.event(type) {
             $0.field("user_id", user.description)
-            $0.field("username", account.username)
+            $0.field("username", account.shownUsername)
             $0.field("name", account.profile.name)
             $0.field("avatar", account.profile.avatar)
         }

@@ -34,6 +34,7 @@ struct NodeFeatures {
             Assignment(DeviceDuty(expirySeconds: configuration.limits.deviceExpirySeconds)),
             Assignment(ExpiryDuty(seed: seeds.next())),
             Assignment(CleanupDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
+            Assignment(ErasureDuty()),
             Assignment(retention),
             Assignment(SendOrderDuty(idSeconds: seconds > 0 ? seconds + idSeconds : nil)),
         ]

@@ -51,8 +51,8 @@ extension Partition {
         _ answer: @escaping @Sendable (Told.Work.Answer?) -> Void
     ) {
         switch effect {
-        case .propose(let command, let partition, let then):
-            node.onCore { _ = $0.leaders.call(.propose(command), partition: partition) { _ in answer(then) } }
+        case .decide(let command, let partition, let then):
+            node.onCore { _ = $0.leaders.call(.propose(command), partition: partition) { answer(then($0.result)) } }
         case .append(let command):
             // No call has such an id: nobody waits for the answer.
             let origin = ProposalOrigin(node: context.id, id: .max - UInt64(place))

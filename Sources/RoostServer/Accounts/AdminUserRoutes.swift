@@ -120,7 +120,7 @@ struct AdminUserRoutes: FeaturePart {
 extension JSONText {
     mutating func fields(of account: AccountRecord) {
         field("user_id", account.user.description)
-        field("username", account.username)
+        field("username", account.shownUsername)
         field("role", account.role.name)
         field("disabled", account.disabled)
         field("created_at", Timestamps.rfc3339(account.createdAt))

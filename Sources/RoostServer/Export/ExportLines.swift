@@ -43,7 +43,9 @@ struct UserLine: ExportLine, Equatable {
     }
 
     func account() throws -> AccountRecord {
-        guard let user = UsernameRules.userID(of: username) else {
+        // An erased account has only its id.
+        let erased = deleted == true && username.isEmpty ? userId.flatMap { UserID($0) } : nil
+        guard let user = erased ?? UsernameRules.userID(of: username) else {
             throw Problem.invalid(
                 "username \(ImportReport.quoted(username)) is not allowed: see \"Usernames\" in docs/client-protocol.md"
             )

@@ -74,15 +74,15 @@ struct DutyDriver<Work: Duty> {
 
     /// Answers the proposals among `effects`, without applying them.
     @discardableResult
-    mutating func answerProposals(_ effects: Work.Effects) -> Work.Effects {
-        answer(effects.compactMap { if case .propose(_, _, let then) = $0 { then } else { nil } })
+    mutating func answerProposals(_ effects: Work.Effects, with result: CommandResult = .done) -> Work.Effects {
+        answer(effects.compactMap { if case .decide(_, _, let then) = $0 { then(result) } else { nil } })
     }
 }
 
 extension DutyEffect {
     var kind: String {
         switch self {
-        case .propose: "propose"
+        case .decide: "propose"
         case .append: "append"
         case .call: "call"
         case .proveLeadership: "prove"
@@ -95,14 +95,14 @@ extension DutyEffect {
 
     var command: Command? {
         switch self {
-        case .propose(let command, _, _), .append(let command): command
+        case .decide(let command, _, _), .append(let command): command
         default: nil
         }
     }
 
     var partition: PartitionID? {
         switch self {
-        case .propose(_, let partition, _), .call(_, let partition, _): partition
+        case .decide(_, let partition, _), .call(_, let partition, _): partition
         default: nil
         }
     }

@@ -19,13 +19,13 @@ struct StateTables {
                 rows[[.text(change.table.name)] + change.row.keyCells] = change.isDeletion ? nil : change.row
             case .account(let row): accounts[row.user] = row
             case .cursorsDropped(let dropped):
-                cursors = cursors.filter { dropped[$1.user]?.contains($1.device) != true }
+                cursors = cursors.filter { !dropped.contains($1.device, of: $1.user) }
                 rows = rows.filter { _, row in
-                    (row as? any DeviceRow).flatMap { dropped[$0.user]?.contains($0.device) } != true
+                    (row as? any DeviceRow).map { dropped.contains($0.device, of: $0.user) } != true
                 }
             case .conversation(let row): conversations[row.id] = row
             case .member(let conversation, let row): members["\(conversation) \(row.user)"] = (conversation, row)
-            case .message, .changed, .stripped, .entryStripped, .idsForgotten, .quota: break
+            case .message, .changed, .stripped, .entryStripped, .idsForgotten, .unsigned, .quota: break
             case .cursor(let row): cursors["\(row.conversation) \(row.user) \(row.device)"] = row
             case .sendOrder(let row): sendOrders["\(row.session) \(row.conversation)"] = row
             case .sendOrderExpired(let session, let conversation): sendOrders["\(session) \(conversation)"] = nil

@@ -224,6 +224,7 @@ final class FakeNode: NodeService {
                 state.conversations[read.conversation].map { ConversationCursors(conversation: $0, cursors: []) })
         case let read as HistoryRead: return read.answer(state.messages)
         case let read as LeftoversRead: return read.answer(nil)
+        case let read as SignaturesRead: return read.answer(nil)
         case let read as FormerMemberRead: return read.answer(nil)
         case let read as SearchRead: return read.answer(SearchPage())
         case let read as SyncRequest: return read.answer(SyncReply(messages: [], through: read.after, next: nil))

@@ -1,0 +1,49 @@
+package import RoostCore
+package import RoostModel
+
+/// Erases what the features keep about a deleted account in one partition: see `Feature.erase`.
+package struct EraseAccountCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var user: UserID
+    package var partition: PartitionID
+    package init(_ user: UserID, in partition: PartitionID) { (self.user, self.partition) = (user, partition) }
+
+    package static let tag = CommandTag(80, "eraseAccount")
+    package static var since: UInt16 { 2 }
+    package var home: HomePartition { .at(partition) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partition) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard state.account(user)?.isDeleted != false else { return .rejected(.invalid) }
+        for feature in Features.all { feature.erase(user, from: &state, into: &output) }
+        return .done
+    }
+}
+
+/// The events that a user sent are *signed* with the name of their device. This replaces it with `DeviceID.erased`.
+package struct UnsignCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var user: UserID
+    package var conversation: ConversationID
+    /// The events are above this seq, and up to `through`.
+    package var after: UInt64
+    package var through: UInt64
+    package init(_ user: UserID, in conversation: ConversationID, after: UInt64, through: UInt64) {
+        (self.user, self.conversation, self.after, self.through) = (user, conversation, after, through)
+    }
+
+    package static let tag = CommandTag(81, "unsign")
+    package static var since: UInt16 { 2 }
+    package var home: HomePartition { .of(conversation) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.conversation, $0.after, $0.through) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if !state.limits.planted.contains(.signaturesKept) { output.changes.append(.unsigned(self)) }
+        return .done
+    }
+}
+
+extension DeviceID {
+    /// The origin of what a deleted account has sent.
+    package static let erased = DeviceID(validated: "erased")
+}

@@ -1,0 +1,99 @@
+internal import RoostCore
+package import RoostModel
+
+/// Erases deleted accounts once they are cleaned up ([0032](../../../docs/decisions/0032-erasing.md)). The account's
+/// leader goes through all partitions, and ends with its own, where the username goes. Until then the tables list the
+/// account, also if version 1.0 deleted it. Every step can be repeated, so a new leader simply starts over.
+package struct ErasureDuty: Duty {
+    package enum Answer: Sendable {
+        /// Nil if the lookup failed.
+        case accounts([UserID]?)
+        case signatures(of: UserID, Result<Signatures?, Rejection>)
+        /// `next` is the place that the command has reached, and nil at the end of a partition.
+        case decided(of: UserID, CommandResult, next: SyncRequest.Place?)
+    }
+
+    private struct Job {
+        /// Partitions that are done.
+        var done = 0
+        var place: SyncRequest.Place?
+        /// It goes on with the next tick.
+        var isPaused = false
+    }
+
+    private static let concurrentJobs = 8
+
+    private var jobs: [UserID: Job] = [:]
+    /// The tables may list accounts that have no job.
+    private var mustLook = true
+    private var isLooking = false
+
+    package init() {}
+
+    package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { output.hasAccountsToErase }
+
+    package mutating func takeOver(from former: Self) {
+        jobs = former.jobs
+        // Those that were running get no answer.
+        for user in jobs.keys { jobs[user]?.isPaused = true }
+    }
+
+    package mutating func receive(_ event: Event, _ state: PartitionState, now: DutyTime, into effects: inout Effects) {
+        switch event {
+        case .elected: break
+        case .applied: mustLook = true
+        case .tick:
+            for user in jobs.filter(\.value.isPaused).keys.sorted() { search(for: user, state, into: &effects) }
+            look(state, into: &effects)
+        case .answered(.accounts(let users)):
+            isLooking = false
+            if users?.isEmpty != true { mustLook = true }
+            for user in users ?? [] where jobs[user] == nil && jobs.count < Self.concurrentJobs {
+                jobs[user] = Job()
+                search(for: user, state, into: &effects)
+            }
+        case .answered(.signatures(let user, .success(let found))):
+            guard let job = jobs[user] else { return }
+            if let found, found.unsign == nil { return advance(user, to: found.place, state, into: &effects) }
+            let erase = EraseAccountCommand(user, in: partition(of: job, state))
+            effects.append(
+                .decide(found?.unsign.map(Command.init) ?? Command(erase)) {
+                    .decided(of: user, $0, next: found?.place)
+                })
+        case .answered(.decided(let user, .done, let next)): advance(user, to: next, state, into: &effects)
+        case .answered(.decided(let user, _, _)), .answered(.signatures(let user, .failure)):
+            jobs[user]?.isPaused = true
+        }
+    }
+
+    private mutating func look(_ state: PartitionState, into effects: inout Effects) {
+        guard mustLook, !isLooking, jobs.count < Self.concurrentJobs, state.accountCount > 0 else { return }
+        (mustLook, isLooking) = (false, true)
+        effects.append(
+            .lookUp(.everything, failed: .accounts(nil)) { [partition = state.partition] in
+                .accounts(try $0.accountsToErase(partition: partition, limit: Self.concurrentJobs))
+            })
+    }
+
+    private mutating func advance(
+        _ user: UserID, to place: SyncRequest.Place?, _ state: PartitionState, into effects: inout Effects
+    ) {
+        jobs[user]?.place = place
+        if place == nil { jobs[user]?.done += 1 }
+        if jobs[user]?.done == state.limits.partitions { jobs[user] = nil }
+        search(for: user, state, into: &effects)
+    }
+
+    private mutating func search(for user: UserID, _ state: PartitionState, into effects: inout Effects) {
+        guard let job = jobs[user] else { return }
+        jobs[user]?.isPaused = false
+        effects.append(
+            .ask(SignaturesRead(of: user, after: job.place), of: partition(of: job, state)) {
+                .signatures(of: user, $0)
+            })
+    }
+
+    private func partition(of job: Job, _ state: PartitionState) -> PartitionID {
+        PartitionID(UInt16((Int(state.partition.value) + 1 + job.done) % state.limits.partitions))
+    }
+}

@@ -1,0 +1,8 @@
+package import RoostCore
+
+extension PlantedFaults {
+    /// What a deleted account has sent keeps the name of its device.
+    package static let signaturesKept = Self(bit: 82)
+    /// The cursors of a deleted account's devices stay.
+    package static let cursorsOutliveAccount = Self(bit: 83)
+}
