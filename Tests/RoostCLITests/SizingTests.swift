@@ -28,7 +28,25 @@ import Testing
         #expect(plan({ $0.sessions = 1e9 }) == nil)
     }
 
-    @Test(arguments: ["--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12"])
+    @Test func theLimitIsNamed() {
+        let costs: [UnitCost: Double] = [.messageMicroseconds: 1_000, .visitMicroseconds: 2_000]
+        #expect(plan({ $0.peak = 2_000 }, costs)?.limit == .messages)
+        let visited = plan({ $0.visitsADay = 86_400 * 900 }, costs)
+        #expect(visited?.limit == .visits && visited?.nodes == 5)
+        #expect(plan({ $0.sessions = 300_000 }, costs)?.limit == .sessions)
+        #expect(plan({ $0.days = 100_000 }, costs)?.limit == .disk)
+    }
+
+    @Test func theLargeExampleIsWhatThePlanSays() throws {
+        let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/scaling.md").standardized
+        let page = try String(contentsOf: path, encoding: .utf8)
+        let report = try PlanCommand.parse(["--users=10000000", "--messages-a-day=200000000", "--sessions=1000000"])
+            .report()
+        let lines = report.split(separator: "\n").dropLast()
+        if !lines.allSatisfy(page.contains) { Issue.record("docs/scaling.md lacks:\n\(report)") }
+    }
+
+    @Test(arguments: ["--visits-a-day=0", "--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12"])
     func absurdLoadsAreRefused(option: String) throws {
         let command = try PlanCommand.parse(["--users=10", "--messages-a-day=1000", option])
         #expect(throws: Failure.self) { try command.report() }

@@ -1,3 +1,4 @@
+internal import CoreFoundation
 internal import Foundation
 
 /// What the kernel says of a process.
@@ -27,8 +28,15 @@ package struct ProcessStats: Sendable, Equatable {
         let memory = number("RssAnon:", in: status)
         let io = (try? String(contentsOfFile: "/proc/\(pid)/io", encoding: .utf8)) ?? ""
         return ProcessStats(
-            pid: pid, cpuSeconds: (user + system) / Double(sysconf(Int32(_SC_CLK_TCK))),
+            pid: pid, cpuSeconds: exactCPUSeconds(pid) ?? (user + system) / Double(sysconf(Int32(_SC_CLK_TCK))),
             memoryBytes: memory * 1_024, startTicks: start, writtenBytes: number("write_bytes:", in: io))
+    }
+
+    /// `/proc` counts in steps of 10 ms, which is too coarse for a light load.
+    private static func exactCPUSeconds(_ pid: Int32) -> Double? {
+        var (clock, time) = (clockid_t(), timespec())
+        guard clock_getcpuclockid(pid, &clock) == 0, clock_gettime(clock, &time) == 0 else { return nil }
+        return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
     }
 
     /// The number after `name` at the start of a line, or 0.

@@ -17,6 +17,10 @@ struct BenchCommand: AsyncParsableCommand {
             loads twice, and prints a table. Ratios are relative to the first program. Of the other options, only \
             --duration applies (default: 8).
 
+            --phones creates users with conversations, who come for short visits: --rate of them a second (default: \
+            100, for 30 s). It needs the admin port for a temporary API key. Without the step connect, sessions stay \
+            open. With --compare it measures each step alone, on 3 nodes and on 9 (default: 40 a second, for 3 s).
+
             --reacting shows what a message costs when everybody in its group reads it and reacts to it.
 
             --storm connects that many idle sessions to one node and kills it (kill -9) while users chat on the \
@@ -25,7 +29,8 @@ struct BenchCommand: AsyncParsableCommand {
 
     @Option(help: "Nodes as http://host:port, separated by commas (default: the nodes in the cluster file).")
     var servers: String?
-    @OptionGroup var config: ConfigOptions
+    @OptionGroup var access: AdminAccess
+    @OptionGroup var phone: PhoneOptions
     @Option(help: "Pairs of a sender and a receiver.")
     var pairs: Int?
     @Option(help: "Groups with one sender each. All groups share their receivers.")
@@ -68,25 +73,33 @@ struct BenchCommand: AsyncParsableCommand {
     var json = false
 
     func run() async throws {
-        if let compare { return try await runComparison(compare.split(separator: ",").map(String.init)) }
+        let programs = try programs()
+        if phone.isGiven { return try await runPhones(comparing: programs) }
+        if let programs { return try await runComparison(programs) }
         if let storm { return try await runStorm(storm) }
         let report = try await measure()
         if json { Console.out(Console.json(report, isPretty: true)) } else { report.lines.forEach { Console.out($0) } }
         if !report.isClean { throw ExitCode.failure }
     }
 
-    private func runComparison(_ programs: [String]) async throws {
+    /// Those of `--compare`.
+    private func programs() throws -> [String]? {
+        guard let programs = compare?.split(separator: ",").map(String.init) else { return nil }
         if let missing = programs.first(where: { !FileManager.default.isExecutableFile(atPath: $0) }) {
             throw Failure("--compare: \(missing) is not a program", .usage)
         }
+        return programs
+    }
+
+    private func runComparison(_ programs: [String]) async throws {
         guard try await BenchComparison(programs: programs, seconds: duration ?? 8).run() else {
             throw ExitCode.failure
         }
     }
 
     /// The servers, and their ids if they come from the cluster's file.
-    private func cluster() throws -> (addresses: [ServerAddress], names: [String]) {
-        let file = servers == nil ? try config.load(for: .caller) : nil
+    func cluster() throws -> (addresses: [ServerAddress], names: [String]) {
+        let file = servers == nil ? try access.config.load(for: .caller) : nil
         let urls = try servers.map { try ServerAddress.urls(in: [$0], of: "--servers") } ?? file?.clientURLs ?? []
         let addresses = urls.compactMap { ServerAddress($0) }
         try check(addresses)
@@ -145,11 +158,15 @@ struct BenchCommand: AsyncParsableCommand {
             "--storm cannot be combined with --idle, --messages or --reacting")
         try require("--size", size, in: 64...1_000_000)
         try require("--window", window, in: 1...10_000)
+        try require(messages.map { $0 > 0 && $0 < 1 << 31 } ?? true, "--messages must be above 0")
+        try checkPace()
+    }
+
+    func checkPace() throws {
         try require(rate.map { $0 > 0 && $0.isFinite } ?? true, "--rate must be above 0")
         try require(duration.map { $0 > 0 && $0 <= 86_400 } ?? true, "--duration must be above 0, at most a day")
         try require(warmup.map { $0 >= 0 && $0 <= 3_600 } ?? true, "--warmup must be 0 to 3600")
         try require((0...3_600).contains(drainTimeout), "--drain-timeout must be 0 to 3600")
-        try require(messages.map { $0 > 0 && $0 < 1 << 31 } ?? true, "--messages must be above 0")
     }
 
     private func pick(_ option: String, _ text: String?, _ names: [String], _ all: [Int]) throws -> [Int] {
@@ -165,7 +182,7 @@ struct BenchCommand: AsyncParsableCommand {
 
     private func prepare(_ plan: BenchPlan, _ addresses: [ServerAddress]) async throws -> BenchLoad {
         ProcessSetup.raiseFileLimit()
-        let tls = addresses.contains(where: \.isSecure) ? try config.tls() ?? ClientTLS() : nil
+        let tls = addresses.contains(where: \.isSecure) ? try access.config.tls() ?? ClientTLS() : nil
         var settings = try await BenchSettings.prepare(
             plan, on: addresses, tls: tls, run: .random(in: 1...0x7fff_ffff), usersFile: usersFile
         ) { Console.progress("creating \($0)") }
@@ -178,7 +195,7 @@ struct BenchCommand: AsyncParsableCommand {
         return BenchLoad(settings: settings)
     }
 
-    private func processes(_ addresses: [ServerAddress], _ names: [String]) throws -> [ProcessMeters.Server] {
+    func processes(_ addresses: [ServerAddress], _ names: [String]) throws -> [ProcessMeters.Server] {
         if let serverPids {
             return try serverPids.split(separator: ",").map { word in
                 guard let pid = Int32(word) else { throw Failure("--server-pids: \"\(word)\" is not a number", .usage) }

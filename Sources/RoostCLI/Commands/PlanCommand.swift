@@ -14,6 +14,12 @@ struct PlanCommand: ParsableCommand {
     @Option(name: .customLong("messages-a-day"), help: "Messages, edits and reactions of all users together.")
     var messagesADay: Int
 
+    @Option(
+        name: .customLong("visits-a-day"),
+        help: "How often all users together open the app: a session, a list and a page of history (default: 20 a user)."
+    )
+    var visitsADay: Int?
+
     @Option(help: "Devices that are connected at the peak (default: a fifth of the users).")
     var sessions: Int?
 
@@ -26,7 +32,7 @@ struct PlanCommand: ParsableCommand {
     @Option(help: "Days of messages that the disks must hold.")
     var days = Int(usual.days)
 
-    @Option(help: "The peak rate of messages, as a multiple of the day's average.")
+    @Option(help: "The peak rate of messages and visits, as a multiple of the day's average.")
     var peak = usual.peak
 
     @Flag(help: "Clients' TLS ends at a proxy, not at the nodes.")
@@ -42,6 +48,7 @@ struct PlanCommand: ParsableCommand {
         let users = Int(try checked("--users", Double(users)))
         return try Sizing.Load(
             users: Double(users), messagesADay: checked("--messages-a-day", Double(messagesADay)),
+            visitsADay: visitsADay.map { try checked("--visits-a-day", Double($0)) } ?? Double(users) * 20,
             sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
             receivers: checked("--receivers", receivers), contentBytes: checked("--size", Double(size)),
             days: checked("--days", Double(days)), peak: checked("--peak", peak), hasTLS: !behindProxy)
@@ -50,7 +57,10 @@ struct PlanCommand: ParsableCommand {
     func report() throws -> String {
         let load = try load()
         guard let plan = Sizing.smallest(for: load) else {
-            throw Failure("this needs more than \(Sizing.maxNodes) nodes: divide the users among several clusters")
+            let limit = Sizing(load, nodes: Sizing.maxNodes).limit.rawValue
+            throw Failure(
+                "this needs more than \(Sizing.maxNodes) nodes, limited by \(limit): divide the users among several clusters"
+            )
         }
         func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
         let (memory, disk) = (whole(plan.memoryBytes / 1e9), max(10, whole(plan.diskBytes / 1e9)))
@@ -58,11 +68,13 @@ struct PlanCommand: ParsableCommand {
             \(plan.nodes) machines, each with 2 cores, \(memory) GB of memory and \(disk) GB of SSD
 
             cluster.json   "replication": 3, "partitions": \(plan.partitions)
-            peak           \(whole(load.messagesASecond)) messages and \
-            \(whole(load.messagesASecond * load.receivers)) deliveries a second, \(whole(load.sessions)) sessions
+            peak           \(whole(load.messagesASecond)) messages, \
+            \(whole(load.messagesASecond * load.receivers)) deliveries and \(whole(load.visitsASecond)) visits a second, \
+            \(whole(load.sessions)) sessions
             one node down  each of the others has \(whole(plan.sessions)) sessions and uses \
             \(whole(plan.busyCores * 100)) % of a core
             disk           at most half full after \(days) days; attachments come on top
+            limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows
 
             This is an estimate. Check it on your machines with roost bench.
             """

@@ -5,6 +5,8 @@ struct Sizing {
     struct Load {
         var users = 0.0
         var messagesADay: Double
+        /// A device connects, lists its conversations and reads a page of history.
+        var visitsADay = 0.0
         /// At the peak.
         var sessions: Double
         /// Devices that get each message.
@@ -16,6 +18,14 @@ struct Sizing {
         var hasTLS = true
 
         var messagesASecond: Double { messagesADay / 86_400 * peak }
+        var visitsASecond: Double { visitsADay / 86_400 * peak }
+    }
+
+    enum Limit: String {
+        case messages = "CPU for messages"
+        case visits = "CPU for visits"
+        case sessions
+        case disk
     }
 
     static let maxNodes = Ring.maxMembers
@@ -33,30 +43,37 @@ struct Sizing {
     let busyCores: Double
     let memoryBytes: Double
     let diskBytes: Double
+    /// What runs out first, and the share of it that is used. Above 1, the cluster is too small.
+    let limit: Limit
+    let share: Double
 
     /// Nil if one cluster is not enough.
     static func smallest(for load: Load, cost: (UnitCost) -> Double = { $0.value }) -> Sizing? {
-        (Int(replicas)...maxNodes).map { Sizing(load, nodes: $0, cost: cost) }.first(where: \.fits)
+        (Int(replicas)...maxNodes).map { Sizing(load, nodes: $0, cost: cost) }.first { $0.share <= 1 }
     }
 
-    private init(_ load: Load, nodes: Int, cost: (UnitCost) -> Double) {
+    init(_ load: Load, nodes: Int, cost: (UnitCost) -> Double = { $0.value }) {
         self.nodes = nodes
         let survivors = Double(nodes - 1)
         sessions = load.sessions / survivors
         let message = cost(.messageMicroseconds) + load.receivers * cost(.deliveryMicroseconds)
-        busyCores = (load.messagesASecond * message / survivors + sessions * cost(.sessionMicroseconds)) / 1e6
+        let (messages, visits) = (load.messagesASecond * message, load.visitsASecond * cost(.visitMicroseconds))
+        busyCores = ((messages + visits) / survivors + sessions * cost(.sessionMicroseconds)) / 1e6
 
-        let share = Self.replicas / Double(nodes)
+        let held = Self.replicas / Double(nodes)
         let stored = load.messagesADay * load.days * (load.contentBytes + cost(.storedBytes))
-        diskBytes = Self.headroom * share * (stored + load.users * 1e3 * cost(.accountKilobytes))
+        diskBytes = Self.headroom * held * (stored + load.users * 1e3 * cost(.accountKilobytes))
 
         let session = 1e3 * (cost(.sessionKilobytes) + (load.hasTLS ? cost(.tlsKilobytes) : 0))
-        memoryBytes = Self.headroom * (1e6 * cost(.nodeMegabytes) + sessions * session)
-    }
+        let presence = load.sessions * cost(.presenceBytes)
+        memoryBytes = Self.headroom * (1e6 * cost(.nodeMegabytes) + sessions * session + presence)
 
-    /// A node has one event loop, so more cores do not let it carry more.
-    private var fits: Bool {
-        busyCores * Self.headroom <= 1 && sessions <= Self.maxSessions && diskBytes <= Self.maxDiskBytes
+        // A node has one event loop, so more cores do not let it carry more.
+        let cpu: (Limit, Double) = (visits > messages ? .visits : .messages, busyCores * Self.headroom)
+        let others: [(Limit, Double)] = [
+            (.sessions, sessions / Self.maxSessions), (.disk, diskBytes / Self.maxDiskBytes),
+        ]
+        (limit, share) = others.reduce(cpu) { $1.1 > $0.1 ? $1 : $0 }
     }
 
     /// Enough for every node to lead two after the cluster has grown fourfold.

@@ -2,10 +2,12 @@
 enum UnitCost: String, CaseIterable {
     case messageMicroseconds = "CPU µs for a message, all nodes together"
     case deliveryMicroseconds = "CPU µs for a delivery"
+    case visitMicroseconds = "CPU µs for a visit, all nodes together"
     case sessionMicroseconds = "CPU µs a second for an idle session"
     case nodeMegabytes = "MB of memory for a busy node"
     case sessionKilobytes = "kB of memory for a session"
     case tlsKilobytes = "kB of memory for a session's TLS"
+    case presenceBytes = "bytes of memory on every node for a session anywhere"
     case storedBytes = "bytes of disk for a message beyond its content, on each replica"
     case accountKilobytes = "kB of disk for an account with ten conversations, on each replica"
 
@@ -13,10 +15,12 @@ enum UnitCost: String, CaseIterable {
         switch self {
         case .messageMicroseconds: 400
         case .deliveryMicroseconds: 11
+        case .visitMicroseconds: 2_000
         case .sessionMicroseconds: 2.2
         case .nodeMegabytes: 90
         case .sessionKilobytes: 15
         case .tlsKilobytes: 44
+        case .presenceBytes: 200
         case .storedBytes: 322
         case .accountKilobytes: 2.2
         }
