@@ -2,14 +2,17 @@
 """What idle sessions, many partitions, a huge channel and stored messages cost. Starts three nodes of its own.
 
     scale.py ROOST idle --partitions 256 --sessions 2000 8000
-    scale.py ROOST channel --members 100000 --online 3000
+    scale.py ROOST channel --members 100000 --online 3000 --readers 80000
     scale.py ROOST age --messages 1000000
 
 All figures are sums over the three nodes. docs/performance.md has results.
 """
 import argparse, asyncio, contextlib, glob, json, os, resource, shutil, subprocess, tempfile, time, urllib.request, uuid
+from collections.abc import Awaitable
+from typing import Any
 
 CHANNEL = str(uuid.UUID(int=1, version=4))
+Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
 class Cluster:
@@ -22,7 +25,7 @@ class Cluster:
                       messages_per_second_user=0, bytes_per_second_user=0)
         with open("cluster.json", "w") as file:
             json.dump(dict(cluster="scale", replication=3, partitions=options.partitions, nodes=nodes, limits=limits,
-                           search=options.search, security=dict(scrypt_log_n=10)), file)
+                           durability=dict(cache_bytes=options.cache_bytes), search=options.search, security=dict(scrypt_log_n=10)), file)
         self.processes = [subprocess.Popen([self.roost, "up"], stdout=open("log", "w"), stderr=subprocess.STDOUT)]
 
     def wait(self):
@@ -163,6 +166,49 @@ async def api_key(cluster):
     return made[made.index("rk_"):].split()[0]
 
 
+async def open_session(cluster: Cluster, key: str, connection: Connection, name: str, node: int) -> Connection:
+    user = await call(connection, key, "POST", "/server/tokens", dict(user=name))
+    while True:
+        reader, writer = await asyncio.open_connection("127.0.0.1", cluster.ports[node % 3])
+        writer.write(f"GET /api/ws/{user['user_id']}?device_id=d&features=changes,signals HTTP/1.1\r\n"
+                     "Host: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+                     f"Sec-WebSocket-Key: {'A' * 22}==\r\n"
+                     f"Sec-WebSocket-Protocol: roost.v1, {user['access_token']}\r\n\r\n".encode())
+        if b" 101 " in await reader.readuntil(b"\r\n\r\n"):
+            return reader, writer
+        await asyncio.sleep(1)
+
+
+async def ping(session: Connection) -> None:
+    """The node's event loop answers by itself, as soon as its turn has ended."""
+    reader, writer = session
+    writer.write(bytes([0x89, 0x84, 0, 0, 0, 0]) + b"turn")
+    await reader.readuntil(b"\x8a\x04turn")
+
+
+async def longest_turn(session: Connection, seconds: float) -> float:
+    """In milliseconds. It counts the time in which the node or this script waits for a processor too."""
+    longest, end = 0.0, time.monotonic() + seconds
+    while (sent := time.monotonic()) < end:
+        await ping(session)
+        longest = max(longest, time.monotonic() - sent)
+        await asyncio.sleep(0.001)
+    return round(longest * 1e3, 1)
+
+
+async def give_cursors(cluster: Cluster, key: str, readers: int) -> None:
+    sent = await once(cluster, key, "POST", "/server/messages", {"as": "user0", "conversation_id": CHANNEL, "content": 0})
+    mark = json.dumps(dict(op="read", conversation_id=CHANNEL, seq=sent["seq"])).encode()
+
+    async def read(connection: Connection, number: int) -> None:
+        with contextlib.closing((session := await open_session(cluster, key, connection, f"user{number}", number))[1]):
+            session[1].write(bytes([0x81, 0x80 | len(mark), 0, 0, 0, 0]) + mark)
+            await ping(session)
+
+    await each(cluster, range(readers), read)
+    await asyncio.sleep(6)  # until the marks are committed
+
+
 async def fill_channel(cluster, options):
     key = await api_key(cluster)
     await each(cluster, range(options.members), lambda c, n: call(c, key, "PUT", f"/server/users/user{n}", {}))
@@ -173,6 +219,8 @@ async def fill_channel(cluster, options):
         await once(cluster, owner, "POST", f"/conversations/{CHANNEL}/members", dict(action="add", user_ids=users))
         if first % 10_000 == 9_000:
             print(f"adding 1,000 members to {first}: {sum(cluster.cpu_ms()) - start:.0f} ms of CPU", flush=True)
+    if options.readers:
+        await give_cursors(cluster, key, min(options.readers, options.members))
     await asyncio.sleep(2)  # until all rows are written, so that the next start has nothing to apply
 
 
@@ -181,16 +229,8 @@ async def measure_channel(cluster, options):
     message = {"as": "user0", "conversation_id": CHANNEL, "content": "x" * 256}
 
     async def connect(connection, number):
-        user = await call(connection, key, "POST", "/server/tokens", dict(user=f"user{number}"))
-        while True:
-            reader, writer = await asyncio.open_connection("127.0.0.1", cluster.ports[number % 3])
-            writer.write(f"GET /api/ws/{user['user_id']}?device_id=d&features=changes,signals HTTP/1.1\r\n"
-                         "Host: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
-                         f"Sec-WebSocket-Key: {'A' * 22}==\r\n"
-                         f"Sec-WebSocket-Protocol: roost.v1, {user['access_token']}\r\n\r\n".encode())
-            if b" 101 " in await reader.readuntil(b"\r\n\r\n"):
-                return listeners.append(asyncio.create_task(listen(reader, writer, arrivals)))
-            await asyncio.sleep(1)
+        session = await open_session(cluster, key, connection, f"user{number}", number)
+        listeners.append(asyncio.create_task(listen(*session, arrivals)))
 
     async def post(count):
         start, slowest = cluster.cpu_ms(), 0
@@ -211,9 +251,20 @@ async def measure_channel(cluster, options):
         print(f"other users' latency beside {what}: {report['delivery_ms']}", flush=True)
         return cpu
 
-    await beside_others(0, "nothing")
-    cpu = await beside_others(1, "the first message, which loads the channel")
-    print(f"that message: {cpu} ms of CPU at the nodes, the other users' share included", flush=True)
+    async def probed(work: Awaitable[Any], what: str) -> Any:
+        result, *turns = await asyncio.gather(work, *(longest_turn(probe, 12) for probe in probes))
+        print(f"longest turn of each node beside {what}: {turns} ms", flush=True)
+        return result
+
+    control, probes = await asyncio.open_connection("127.0.0.1", cluster.ports[0]), []
+    for node in range(3):
+        await call(control, key, "PUT", f"/server/users/probe{node}", {})
+        probes.append(await open_session(cluster, key, control, f"probe{node}", node))
+    await probed(beside_others(0, "nothing"), "nothing")
+    cpu = await probed(beside_others(1, "the first message, which loads the channel"), "that message")
+    for _, writer in probes:
+        writer.close()
+    print(f"that message: {cpu} ms of CPU at the nodes, with other users and probes", flush=True)
     for online in (1, min(options.online, options.members - 1)):
         await each(cluster, range(len(listeners) + 1, online + 1), connect, at_once=48)
         await asyncio.sleep(4)
@@ -245,7 +296,9 @@ parser.add_argument("--sessions", type=int, nargs="*", default=[2000], help="ope
 parser.add_argument("--settle", type=int, default=35, help="seconds to wait before measuring idle nodes")
 parser.add_argument("--members", type=int, default=100_000)
 parser.add_argument("--online", type=int, default=3000)
+parser.add_argument("--readers", type=int, default=0, help="members who get a cursor when the channel is filled")
 parser.add_argument("--messages", type=int, default=1_000_000, help="stored in the old cluster")
+parser.add_argument("--cache-bytes", type=int, default=32 << 20, help="with less than the channel takes, it is evicted")
 parser.add_argument("--load", default="--window 16 --warmup 3 --duration 8", help="what `age` measures")
 parser.add_argument("--pairs", type=int, default=32, help="the conversations that `age` fills and measures")
 parser.add_argument("--rounds", type=int, default=5)
