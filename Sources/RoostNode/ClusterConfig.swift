@@ -53,8 +53,8 @@ package struct ClusterConfig: Sendable, Equatable {
         /// From accepting a connection to the end of its HTTP head.
         package var handshakeMilliseconds = 10_000
         package var maxConnections = 100_000
-        /// Clients above this rate are told when to retry.
-        package var maxSessionOpensPerSecond = 250
+        /// Clients above this rate wait, or are told when to retry; 0: it follows how busy the event loop is.
+        package var maxSessionOpensPerSecond = 0
         /// Unacknowledged messages per session.
         package var window = 256
         /// Unanswered sends of one session; every 4 KiB of content counts as one more. Above it the socket is not read.

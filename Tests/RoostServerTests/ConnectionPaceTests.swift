@@ -36,6 +36,12 @@ import Testing
         }
     }
 
+    @Test func breakingOffARequestCostsMoreThanAnAnswer() {
+        var pace = pace()
+        #expect(pace.turn(of: answer, to: peer, breaksOff: true)?.cost == 5)
+        #expect(pace.turnOfRefusal?.cost == 4)
+    }
+
     @Test func nothingWaitsAtAnAddressWithoutLimits() {
         var pace = pace(isLimited: false)
         let turns = (0..<6).map { _ in pace.turnAfterRead() } + [pace.turn(of: answer, to: peer), pace.turnOfRefusal]

@@ -1,23 +1,32 @@
+import DequeModule
 import RoostChat
 import RoostCore
 
 /// Admits devices: paces them, and asks the user's leader whether each may have a session.
 final class Entrance: NodePart {
+    /// Unless a rate is set. One core can keep up the lowest beside its other work.
+    private static let opensPerSecond = 250...1_500
+
     let life: NodeLife
     private let users: Users
     private let gossip: Gossip
     private let clock: ClusterClock
     private var admission: SessionAdmission
-    /// Sessions waiting for their turn, each for at most about three seconds.
+    /// Sessions that wait, each for a few seconds at most.
     private var waiting: [UInt64: CheckedContinuation<Void, Never>] = [:]
+    /// Those of them that have a turn, in its order.
+    private var line: Deque<UInt64> = []
     private var count: UInt64 = 0
 
     init(_ life: NodeLife, _ users: Users, _ gossip: Gossip, _ clock: ClusterClock) {
         (self.life, self.users, self.gossip, self.clock) = (life, users, gossip, clock)
         let configuration = life.context.configuration
+        let fixed = configuration.limits.maxSessionOpensPerSecond
+        // Holding a client costs less than its second attempt.
+        let hold = min(configuration.timing.httpTimeoutMilliseconds / 2, fixed > 0 ? 1_000 : 2_500)
         admission = SessionAdmission(
-            perSecond: configuration.limits.maxSessionOpensPerSecond, devices: configuration.limits.maxDevicesPerUser,
-            maxHold: UInt64(configuration.timing.httpTimeoutMilliseconds) * 500_000)
+            perSecond: fixed > 0 ? fixed...fixed : Self.opensPerSecond, devices: configuration.limits.maxDevicesPerUser,
+            maxHold: UInt64(hold) * 1_000_000)
     }
 
     static func of(_ node: isolated Node) -> Entrance { node.entrance }
@@ -26,10 +35,12 @@ final class Entrance: NodePart {
     func admit(_ request: SessionRequest, to node: isolated Node) async -> Result<any PendingSession, SessionRefusal> {
         if let refusal = refusalNow { return .failure(refusal) }
         let delay = admission.delay(of: request.user, now: now)
-        if let refusal = await turn(after: delay, at: node) { return .failure(refusal) }
-        switch admission.admit(request.user, now: now, using: &life.generator) {
-        case .admitted(let wait):
-            if let refusal = await turn(after: wait, at: node) { return .failure(refusal) }
+        if delay > 0, let refusal = await wait(at: node, { id in schedule(after: delay) { $0.wake(id) } }) {
+            return .failure(refusal)
+        }
+        switch admission.admit(request.user, now: now) {
+        case .admitted(let hold):
+            if hold > 0, let refusal = await wait(at: node, joinLine) { return .failure(refusal) }
         case .later(let milliseconds):
             context.counters.sessionsPutOff.increment()
             return .failure(.tooMany(afterMilliseconds: milliseconds))
@@ -78,15 +89,30 @@ final class Entrance: NodePart {
         return await node.propose(Command(revocation)) == .done
     }
 
-    /// Returns a refusal if one has become due meanwhile.
-    private func turn(after nanoseconds: UInt64, at node: isolated Node) async -> SessionRefusal? {
-        guard nanoseconds > 0 else { return nil }
+    /// Waits for the `wake` that `arrange` sees to. Returns a refusal if one has become due meanwhile.
+    private func wait(at node: isolated Node, _ arrange: (_ id: UInt64) -> Void) async -> SessionRefusal? {
         count += 1
-        await withCheckedContinuation { [count] continuation in
+        await withCheckedContinuation { continuation in
             waiting[count] = continuation
-            schedule(after: nanoseconds) { $0.waiting.removeValue(forKey: count)?.resume() }
+            arrange(count)
         }
         return refusalNow
+    }
+
+    private func wake(_ id: UInt64) { waiting.removeValue(forKey: id)?.resume() }
+
+    private func joinLine(_ id: UInt64) {
+        line.append(id)
+        setTimer()
+    }
+
+    private func setTimer() {
+        guard !line.isEmpty, let delay = admission.setTimer(now: now) else { return }
+        schedule(after: delay) { entrance in
+            let held = entrance.admission.timerRang(now: entrance.now)
+            while entrance.line.count > held { entrance.wake(entrance.line.removeFirst()) }
+            entrance.setTimer()
+        }
     }
 
     /// Wakes all waiting sessions, so that they are refused at once.

@@ -25,7 +25,7 @@ package enum ConfigKnobs {
             .init("max_http_body", \.maxHTTPBody, 1_024...16_777_216),
             .init("handshake_ms", \.handshakeMilliseconds, 100...120_000),
             .init("max_connections", \.maxConnections, 1...10_000_000),
-            .init("max_session_opens_per_second", \.maxSessionOpensPerSecond, 1...1_000_000),
+            .init("max_session_opens_per_second", \.maxSessionOpensPerSecond, 0...1_000_000),
             .init("window", \.window, 1...65_536),
             .init("max_pending_sends", \.maxPendingSends, 1...65_536),
             .init("max_presence_subscriptions", \.maxPresenceSubscriptions, 0...65_536),

@@ -10,6 +10,8 @@ struct ConnectionPace {
 
     /// Reads of the socket that an anonymous request may take before each further one waits for a turn.
     private static let freeReads = 4
+    /// Of ending a connection in the middle of a request: what was sent of it must be thrown away.
+    private static let costOfBreakingOff = 4
 
     private let port: AnonymousPace
     private let peer: ClientAddress
@@ -37,18 +39,19 @@ struct ConnectionPace {
     }
 
     /// Only now is it known whether the call was anonymous. Holding its response back also holds back the next request.
-    mutating func turn(of answer: HTTPAnswer, to caller: ClientAddress) -> Turn? {
+    /// - Parameter breaksOff: the request's body has not been read.
+    mutating func turn(of answer: HTTPAnswer, to caller: ClientAddress, breaksOff: Bool = false) -> Turn? {
         guard isAnonymous else {
             if !isRefunded, port.applies(to: peer) { port.refundConnection() }
             isRefunded = true
             return nil
         }
         guard case .reply(let reply) = answer, port.applies(to: caller) else { return nil }
-        return Turn(address: caller, cost: AnonymousPace.cost(of: reply))
+        return Turn(address: caller, cost: AnonymousPace.cost(of: reply) + (breaksOff ? Self.costOfBreakingOff : 0))
     }
 
     /// Thousands of connections that were opened slowly may all break off their requests at the same moment.
-    var turnOfRefusal: Turn? { port.applies(to: peer) ? Turn(address: peer, cost: 2) : nil }
+    var turnOfRefusal: Turn? { port.applies(to: peer) ? Turn(address: peer, cost: Self.costOfBreakingOff) : nil }
 
     /// Gives up any earlier turn. Returns false if too much waits for the address.
     mutating func wait(for turn: Turn, on loop: any EventLoop, then proceed: @escaping () -> Void) -> Bool {

@@ -207,7 +207,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     }
 
     private func deliverInTurn(_ answer: HTTPAnswer, to caller: ClientAddress, _ context: ChannelHandlerContext) {
-        guard let turn = pace.turn(of: answer, to: caller), case .answering = state else {
+        guard let turn = pace.turn(of: answer, to: caller, breaksOff: !body.isWhole), case .answering = state else {
             return deliver(answer, context)
         }
         wait(for: turn, context) { self.deliver(answer, context) }

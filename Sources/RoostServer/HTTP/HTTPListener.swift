@@ -34,7 +34,12 @@ final class HTTPListener: Sendable {
             gate: ConnectionGate(limits: limits, proxies: proxies), pace: pace, port: port, service: service)
         let sizes = AdaptiveRecvByteBufferAllocator(minimum: 64, initial: 1_024, maximum: 16_384)
         let bootstrap = ServerBootstrap(group: group)
-            .serverChannelOption(.backlog, value: 1024)
+            // A client that finds it full tries again only after seconds. Linux cuts it to `net.core.somaxconn`.
+            .serverChannelOption(.backlog, value: 16_384)
+            .serverChannelOption(.maxMessagesPerRead, value: AcceptPace.connectionsARead)
+            .serverChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(AcceptPace()) }
+            }
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)

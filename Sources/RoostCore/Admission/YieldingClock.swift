@@ -1,0 +1,37 @@
+/// A clock that runs slowly while a timer is overdue. What it paces gives way to the event loop's other work, and does
+/// not catch up in a burst afterwards. Times are in nanoseconds.
+struct YieldingClock: Sendable {
+    /// `speed` is the mean over about this long.
+    private static let memory = 250_000_000.0
+
+    /// Its speed while the timer is overdue, up to 1.
+    private let lateSpeed: Double
+    private var lost: UInt64 = 0
+    private var timer: (setAt: UInt64, due: UInt64)?
+    private var rangAt: UInt64 = 0
+    /// How fast it has run lately.
+    private(set) var speed = 1.0
+
+    init(lateSpeed: Double) { self.lateSpeed = lateSpeed }
+
+    var hasTimer: Bool { timer != nil }
+
+    func time(at now: UInt64) -> UInt64 { now - lost - loss(at: now) }
+
+    mutating func setTimer(after delay: UInt64, now: UInt64) {
+        note(speed: 1, for: now - rangAt)
+        timer = (now, now + delay)
+    }
+
+    mutating func timerRang(now: UInt64) {
+        let (loss, elapsed) = (loss(at: now), max(1, now - (timer?.setAt ?? now)))
+        note(speed: 1 - Double(loss) / Double(elapsed), for: elapsed)
+        (lost, timer, rangAt) = (lost + loss, nil, now)
+    }
+
+    private func loss(at now: UInt64) -> UInt64 { UInt64(Double(now - min(now, timer?.due ?? now)) * (1 - lateSpeed)) }
+
+    private mutating func note(speed recent: Double, for time: UInt64) {
+        speed += (recent - speed) * min(1, Double(time) / Self.memory)
+    }
+}
