@@ -140,7 +140,12 @@ package final class TLSHandler: ChannelDuplexHandler {
         if input.readableBytes == 0 { input = ByteBuffer() }
         if content.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(content)) }
         if case .success(true) = goesOn {
-            sendOutput(context)
+            // TLS answers a few records by itself, such as an attempt to renegotiate. Answers must not pile up.
+            let answer = connection.takeOutput()
+            if answer.readableBytes > 0 {
+                context.writeAndFlush(wrapOutboundOut(answer), promise: nil)
+                if !context.channel.isWritable { fail(.failed("it does not read the answers of TLS"), context) }
+            }
             return content.readableBytes > 0
         }
         // Handlers act on what they have read only now, and that comes before the end.
