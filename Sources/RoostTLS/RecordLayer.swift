@@ -1,8 +1,8 @@
 internal import COpenSSL
 internal import NIOCore
 
-/// A server's end of TLS 1.3 after the handshake. It takes over the keys, as a kernel's TLS does, so that the 14 to 28 kB
-/// that OpenSSL keeps of a connection can be freed. A client may then send only data, alerts and key updates.
+/// A server's end of TLS 1.3 after the handshake. It takes over the keys, as a kernel's TLS does, so that what
+/// OpenSSL keeps of a connection, 14 to 28 kB, can be freed. A client may then send only data, alerts and key updates.
 final class RecordLayer {
     /// The secrets of a connection's first keys, which OpenSSL tells only its key log.
     struct Secrets {
