@@ -1,9 +1,7 @@
 // The system's OpenSSL, and those of its macros that Swift cannot import.
 #include <openssl/err.h>
-#include <openssl/hmac.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
-#include <string.h>
 
 #if OPENSSL_VERSION_MAJOR < 3
 #error "Roost needs OpenSSL 3.0 or later"

@@ -17,15 +17,11 @@ final class TLSConnection: @unchecked Sendable {
     private let context: TLSContext
     /// Made by the first step of the handshake, so a silent connection costs nothing.
     private var ssl: OpaquePointer?
-    /// Replaces `ssl` after a handshake with one of the many clients.
-    private var records: RecordLayer?
-    private var secrets = RecordLayer.Secrets()
     /// What OpenSSL reads next, and what it has written.
     private var record = ByteBuffer()
     private var output = ByteBuffer()
     private var refusal: TLSError.Refusal?
     private var emptyRecords = 0
-    private(set) var negotiatedProtocol: String?
 
     init(_ context: TLSContext, as role: Role) {
         self.context = context
@@ -34,8 +30,14 @@ final class TLSConnection: @unchecked Sendable {
 
     deinit { SSL_free(ssl) }
 
-    var hasBegun: Bool { ssl != nil || records != nil }
+    var hasBegun: Bool { ssl != nil }
     var peerCertificate: TLSCertificate? { ssl.flatMap { TLSCertificate(sharing: SSL_get0_peer_certificate($0)) } }
+
+    var negotiatedProtocol: String? {
+        var (name, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
+        SSL_get0_alpn_selected(ssl, &name, &count)
+        return name.map { String(decoding: UnsafeBufferPointer(start: $0, count: Int(count)), as: UTF8.self) }
+    }
 
     func takeOutput() -> ByteBuffer { exchange(&output, with: ByteBuffer()) }
 
@@ -47,12 +49,8 @@ final class TLSConnection: @unchecked Sendable {
         defer { record = ByteBuffer() }
         if ssl == nil { try begin() }
         while true {
-            let written = output.readableBytes
             let status = SSL_do_handshake(ssl)
-            if status == 1 {
-                try finish(afterWriting: ByteBuffer(output.readableBytesView.dropFirst(written)))
-                return true
-            }
+            if status == 1 { return true }
             guard SSL_get_error(ssl, status) == SSL_ERROR_WANT_READ else { throw handshakeError(status) }
             guard let next = try TLSRecord.take(from: &input) else { return false }
             // The second is the state after a HelloRetryRequest.
@@ -61,24 +59,6 @@ final class TLSConnection: @unchecked Sendable {
             }
             record = next
         }
-    }
-
-    /// - Parameter tickets: what OpenSSL wrote once it had read the last message of the handshake.
-    private func finish(afterWriting tickets: ByteBuffer) throws(TLSError) {
-        var (name, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
-        SSL_get0_alpn_selected(ssl, &name, &count)
-        negotiatedProtocol = name.map {
-            String(decoding: UnsafeBufferPointer(start: $0, count: Int(count)), as: UTF8.self)
-        }
-
-        let secrets = exchange(&secrets, with: RecordLayer.Secrets())
-        let wantsSmallRecords = (1...4).contains(SSL_SESSION_get_max_fragment_length(SSL_get_session(ssl)))
-        guard case .server = role, !context.verifiesClients, SSL_version(ssl) == TLS1_3_VERSION, !wantsSmallRecords
-        else { return }
-        var (rest, sent) = (tickets, UInt64(0))
-        while try TLSRecord.take(from: &rest) != nil { sent += 1 }
-        records = try RecordLayer(CipherSuite(of: ssl), secrets, sent: sent)
-        SSL_free(ssl.take())
     }
 
     private func handshakeError(_ status: Int32) -> TLSError {
@@ -124,47 +104,37 @@ final class TLSConnection: @unchecked Sendable {
 
     /// Takes all whole records. Returns false after the other end's `close_notify`.
     func decrypt(_ input: inout ByteBuffer, into content: inout ByteBuffer) throws(TLSError) -> Bool {
+        ERR_clear_error()
+        defer { record = ByteBuffer() }
         while let next = try TLSRecord.take(from: &input) {
-            let before = content.readableBytes
-            content.reserveCapacity(minimumWritableBytes: next.readableBytes + input.readableBytes)
-            guard try read(next, into: &content) else { return false }
-            emptyRecords = content.readableBytes > before ? 0 : emptyRecords + 1
-            guard emptyRecords <= Self.maxEmptyRecords else {
-                throw .failed("it sends too many TLS records without data")
+            record = next
+            var status: Int32 = 0
+            content.writeWithUnsafeMutableBytes(minimumWritableBytes: next.readableBytes + input.readableBytes) {
+                status = SSL_read(ssl, $0.baseAddress, Int32(clamping: $0.count))
+                return max(0, Int(status))
+            }
+            emptyRecords = status > 0 ? 0 : emptyRecords + 1
+            guard status <= 0 else { continue }
+            switch SSL_get_error(ssl, status) {
+            case SSL_ERROR_ZERO_RETURN: return false
+            case SSL_ERROR_WANT_READ where emptyRecords <= Self.maxEmptyRecords: continue
+            case SSL_ERROR_WANT_READ: throw .failed("it sends too many TLS records without data")
+            default: throw Library.takeError()
             }
         }
         return true
-    }
-
-    private func read(_ next: ByteBuffer, into content: inout ByteBuffer) throws(TLSError) -> Bool {
-        if let records { return try records.read(next, into: &content, output: &output) }
-        ERR_clear_error()
-        record = next
-        defer { record = ByteBuffer() }
-        var status: Int32 = 0
-        content.writeWithUnsafeMutableBytes(minimumWritableBytes: next.readableBytes) {
-            status = SSL_read(ssl, $0.baseAddress, Int32(clamping: $0.count))
-            return max(0, Int(status))
-        }
-        switch SSL_get_error(ssl, status) {
-        case SSL_ERROR_NONE, SSL_ERROR_WANT_READ: return true
-        case SSL_ERROR_ZERO_RETURN: return false
-        default: throw Library.takeError()
-        }
     }
 
     func encrypt(_ content: ByteBuffer) throws(TLSError) {
         let count = content.readableBytes
         guard count > 0 else { return }
         output.reserveCapacity(minimumWritableBytes: count + (count / TLSRecord.maxContent + 1) * TLSRecord.maxOverhead)
-        if let records { return try records.write(content, into: &output) }
         var written = 0
         try Library.check(content.withUnsafeReadableBytes { SSL_write_ex(ssl, $0.baseAddress, count, &written) })
     }
 
     /// Writes `close_notify`, unless it has done so.
     func endOutput() {
-        if let records { return records.end(into: &output) }
         if SSL_get_shutdown(ssl) & SSL_SENT_SHUTDOWN == 0, SSL_shutdown(ssl) < 0 { ERR_clear_error() }
     }
 
@@ -172,10 +142,6 @@ final class TLSConnection: @unchecked Sendable {
 
     private static func owner(of bio: OpaquePointer?) -> TLSConnection {
         Unmanaged<TLSConnection>.fromOpaque(BIO_get_data(bio)).takeUnretainedValue()
-    }
-
-    static let noteSecret: SSL_CTX_keylog_cb_func = { ssl, line in
-        if let line { owner(of: SSL_get_rbio(ssl)).secrets.note(line) }
     }
 
     private static let noteRefusal: SSL_verify_cb = { isValid, chain in

@@ -40,7 +40,6 @@ package final class TLSContext: @unchecked Sendable {
         try believe(trust)
         // An idle connection gives back 33 kB of buffers. We send the chain as it is in the file.
         roost_SSL_CTX_set_mode(native, Int(SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN))
-        if !verifiesClients { SSL_CTX_set_keylog_callback(native, TLSConnection.noteSecret) }
         SSL_CTX_set_alpn_select_cb(native, Self.selectProtocol, Unmanaged.passUnretained(self).toOpaque())
     }
 

@@ -5,11 +5,11 @@ enum TLSRecord {
     static let maxContent = 16_384
     /// A header, a nonce and a tag.
     static let maxOverhead = 29
-    static let headerBytes = 5
-    static let (alert, handshake, data): (UInt8, UInt8, UInt8) = (21, 22, 23)
+    private static let headerBytes = 5
     private static let maxBody = maxContent + 2_048
     private static let maxHello = 16_384
     private static let types: ClosedRange<UInt8> = 20...23
+    private static let (alert, handshake): (UInt8, UInt8) = (21, 22)
 
     /// The length of the first record, if all of it is there.
     static func length(in bytes: ByteBuffer) throws(TLSError) -> Int? {
