@@ -1,7 +1,8 @@
 import Foundation
 import GRDB
 package import RoostChat
-import Synchronization
+package import RoostCore
+package import Synchronization
 
 /// A node's database: one SQLite file for all partitions, `roost.db` in the data directory.
 ///
@@ -47,6 +48,8 @@ package final class SQLiteStore: NodeStore {
     let wall: @Sendable () -> Int64
     let pieceBytes: Int
     let sweptRows: Int
+    /// Rules broken on purpose, in simulations.
+    package let planted = Mutex<PlantedFaults>([])
     let snapshots = Mutex(OpenSnapshots())
     /// Nil before the first commit and after a failed one.
     let logWriter = Mutex<LogWriter?>(nil)

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostStorage
+import Synchronization
 
 /// What outlives a process: the disk, the one before it, and how disk and clocks behave.
 struct SimulationMachine {
@@ -40,6 +41,7 @@ struct SimulationMachine {
 
     /// Stores a new epoch, as a process does before it starts its node.
     mutating func beginLife(at wall: Int64, planted: PlantedFaults) throws -> (facts: NodeFacts, isBlank: Bool) {
+        disk.planted.withLock { $0 = planted }
         let stored = try disk.loadFacts()
         var facts = stored ?? NodeFacts(store: StoreID(executor.generator.next()), epoch: 0, joinsOnly: hasSetAside)
         if stored == nil || !planted.contains(.epochIgnored) {

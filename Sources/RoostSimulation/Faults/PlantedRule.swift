@@ -1,6 +1,7 @@
 internal import RoostChat
 package import RoostCore
 internal import RoostNode
+internal import RoostStorage
 
 /// A rule that can be broken on purpose, and the scenario that exposes it.
 package struct PlantedRule: Sendable {
@@ -42,6 +43,7 @@ package struct PlantedRule: Sendable {
         PlantedRule("confirm-not-synced", .confirmNotSynced, .mixed, "an entry is synced before it is confirmed"),
         PlantedRule(
             "leader-counts-unsynced", .leaderCountsUnsynced, .disks, "a leader counts itself only after it has synced"),
+        PlantedRule("sweeps-messages", .sweepsMessages, .crashes, "compaction leaves every message"),
         PlantedRule("votes-twice", .votesTwice, .brutal, "one vote per term"),
         PlantedRule(
             "votes-for-stale-log", .votesForStaleLog, .partitions, "vote only for a log at least as new as one's own"),

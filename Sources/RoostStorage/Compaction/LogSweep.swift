@@ -42,7 +42,7 @@ struct LogSweep {
     func isDue() throws -> Bool { try firstRange(through: end()) != nil }
 
     /// Changes nothing in a range whose tables turn out to be damaged.
-    func step(rows: Int, in log: LogWriter) throws {
+    func step(rows: Int, in log: LogWriter, planted: PlantedFaults) throws {
         let end = try end()
         var fates = EntryFates(db, partition)
         var left = (rows: rows, bytes: Self.maxBytes)
@@ -65,6 +65,7 @@ struct LogSweep {
                 reached = position.index
                 return false
             }
+            if planted.contains(.sweepsMessages), let last = dead.last, last < end { dead.append(last + 1) }
             for run in dead.runs { try log.drop(run, of: partition, db) }
             for entry in remnants { try log.rewrite(entry, of: partition, db) }
             try db.run(

@@ -1,6 +1,7 @@
 import GRDB
 package import RoostChat
 package import RoostCore
+import Synchronization
 
 extension SQLiteStore {
     package func base(of partition: PartitionID) throws(StoreError) -> RaftBase {
@@ -20,7 +21,7 @@ extension SQLiteStore {
             if let installer = try SnapshotInstaller(db, partition) {
                 try installer.clear(rows: sweptRows, in: log)
             } else if distrusted.reason(partition) == nil {
-                try LogSweep(db, partition).step(rows: sweptRows, in: log)
+                try LogSweep(db, partition).step(rows: sweptRows, in: log, planted: planted.withLock { $0 })
             }
         } catch StoreError.damagedState(_, let text) {
             distrusted.distrust(partition, because: text)
