@@ -28,6 +28,12 @@ import Testing
         (["-tls1_3"], "TLSv1.3, Cipher is TLS_AES_"), (["-tls1_2"], "TLSv1.2, Cipher is ECDHE-ECDSA-"),
         (["-tls1_2", "-cipher", "ECDHE-ECDSA-AES128-GCM-SHA256"], "ECDHE-ECDSA-AES128-GCM-SHA256"),
         (["-tls1_2", "-cipher", "ECDHE-ECDSA-CHACHA20-POLY1305"], "ECDHE-ECDSA-CHACHA20-POLY1305"),
+        (["-ciphersuites", "TLS_AES_128_GCM_SHA256"], "TLS_AES_128_GCM_SHA256"),
+        (["-ciphersuites", "TLS_AES_256_GCM_SHA384"], "TLS_AES_256_GCM_SHA384"),
+        (["-ciphersuites", "TLS_CHACHA20_POLY1305_SHA256"], "TLS_CHACHA20_POLY1305_SHA256"),
+        (["-record_padding", "512"], "TLSv1.3"), (["-maxfraglen", "512"], "TLSv1.3"),
+        // The first group takes a HelloRetryRequest.
+        (["-groups", "X448:P-256"], "TLSv1.3"),
     ])
     func whatIsGood(_ options: [String], _ cipher: String) async throws {
         try await serving { port, ca, _ in
@@ -46,13 +52,24 @@ import Testing
         ["-tls1_2", "-cipher", "ECDHE-ECDSA-AES128-SHA:@SECLEVEL=0"],
         ["-tls1_2", "-cipher", "ECDHE-ECDSA-AES256-SHA384:@SECLEVEL=0"],
         ["-tls1_2", "-cipher", "AES128-GCM-SHA256:AES128-SHA:AES256-SHA:@SECLEVEL=0"],
-        ["-tls1_2", "-cipher", "aNULL:eNULL:@SECLEVEL=0"],
+        ["-tls1_2", "-cipher", "aNULL:eNULL:@SECLEVEL=0"], ["-groups", "ffdhe8192"],
     ])
     func whatIsOldIsRefused(_ options: [String]) async throws {
         try await serving { port, ca, _ in
             let result = try await connect(port, ca.local, options)
             #expect(result.status != 0)
             #expect(!result.text.contains("HTTP/1.1"))
+        }
+    }
+
+    @Test(arguments: [("-tls1_3", "Reused, TLSv1.3"), ("-tls1_2", "New, TLSv1.2")])
+    func onlyTLS13IsResumed(_ version: String, _ expected: String) async throws {
+        try await serving { port, ca, _ in
+            let session = ca.directory + "/session"
+            _ = try await connect(port, ca.local, [version, "-sess_out", session])
+            let offer = FileManager.default.fileExists(atPath: session) ? ["-sess_in", session] : []
+            let second = try await connect(port, ca.local, [version] + offer)
+            #expect(second.text.contains(expected) && second.text.contains("HTTP/1.1 404"))
         }
     }
 
