@@ -36,7 +36,7 @@
     /// A follower sleeps on when its link to the leader breaks.
     package static let sleepsOn = Self(bit: 26)
     /// A follower that waits for a snapshot counts towards a commit.
-    package static let countsWithoutState = Self(bit: 25)
+    package static let countsWithoutState = Self(bit: 64)
 
     // Membership.
     /// A node refutes its death without raising its incarnation.

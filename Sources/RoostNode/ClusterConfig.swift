@@ -181,8 +181,12 @@ package struct ClusterConfig: Sendable, Equatable {
         package var readerThreads = 2
         /// Memory for accounts and conversations, of all partitions together.
         package var cacheBytes = 33_554_432
-        /// Rate limit for log entries that are read from disk for lagging replicas.
+        /// Rate limit for log entries that are read from disk for lagging replicas, and for snapshots that fill those here.
         package var catchUpBytesPerSecond = 16_777_216
+        /// How often logs are compacted; 0: never.
+        package var compactionMilliseconds = 10_000
+        /// How long compaction waits for a replica that is behind.
+        package var logHoldSeconds = 900
         /// Every row is checked once in this many days. 0 turns scrubbing off.
         package var scrubDays = 7
         /// The minimum scrub rate, however small the database is.

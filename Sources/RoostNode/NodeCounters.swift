@@ -23,12 +23,16 @@ package final class NodeCounters: Sendable {
     let streamsReopened = Counter("roost_streams_reopened_total", "Streams opened again.")
     let streamGaps = Counter("roost_stream_gaps_total", "Gaps noticed in streams.")
     let catchUpBytes = Counter("roost_catch_up_bytes_total", "Bytes sent to replicas that were far behind.")
+    package let entriesCompacted = Counter("roost_log_compacted_entries_total", "Log entries compacted here.")
+    package let snapshotsInstalled = Counter(
+        "roost_snapshots_installed_total", "Replicas here that a snapshot has filled.")
+    package let snapshotBytes = Counter("roost_snapshot_bytes_total", "Bytes of snapshots installed here.")
     let internalErrors = Counter(
         "roost_internal_errors_total", "Database reads and writes that failed because of a bug.")
     let damagedRows = Counter("roost_storage_damaged_rows_total", "Rows found damaged.")
     let repairedRows = Counter("roost_storage_repaired_rows_total", "Damaged rows that were repaired.")
     package let statesRebuilt = Counter(
-        "roost_storage_rebuilt_partitions_total", "Partitions whose tables were rebuilt from the log.")
+        "roost_storage_rebuilt_partitions_total", "Partitions whose tables were found damaged and built anew.")
     let floorsRaised = Counter(
         "roost_retention_floors_raised_total", "Times that the floor of a conversation here was raised.")
     package let messagesRemoved = Counter(
@@ -44,6 +48,7 @@ package final class NodeCounters: Sendable {
             sessionsReplaced.family, framesReceived.family, framesRejected.family, accepted.family, delivered.family,
             redelivered.family, acknowledged.family, presenceTold.family, unavailable.family, elections.family,
             deaths.family, proposalsResent.family, streamsReopened.family, streamGaps.family, catchUpBytes.family,
+            entriesCompacted.family, snapshotsInstalled.family, snapshotBytes.family,
             internalErrors.family, damagedRows.family, repairedRows.family, statesRebuilt.family, floorsRaised.family,
             messagesRemoved.family, idsForgotten.family, stateRowsRead.family,
         ]

@@ -15,6 +15,14 @@ extension PlantedFaults {
     /// Entries are applied while an earlier one waits for its conversation.
     package static let overtakesLoad = Self(bit: 80)
 
+    // Compaction and snapshots.
+    /// The log is compacted as far as the state in memory, which is ahead of the tables.
+    package static let compactsUnwritten = Self(bit: 65)
+    /// A snapshot that is resumed goes on one piece too late.
+    package static let pieceSkipped = Self(bit: 66)
+    /// After a restart, half a snapshot counts as a whole one.
+    package static let halfSnapshotServed = Self(bit: 67)
+
     // Changes of messages, and what is read.
     /// Read marks end with the process.
     package static let marksNotStored = Self(bit: 35)

@@ -11,6 +11,8 @@ package struct SimulationReport: Sendable, Codable {
     package var reads = 0
     /// Terms that had a leader, over all partitions.
     package var terms = 0
+    /// Snapshots that were installed.
+    package var snapshots = 0
     /// By the name of their kind.
     package var faults: [String: Int] = [:]
     /// Equal for equal runs.

@@ -42,9 +42,12 @@ package struct SimulationRun {
         let replication = nodes >= 5 && Int.random(in: 0...2, using: &generator) == 0 ? 5 : 3
         let partitions = [1, 4, 8][Int.random(in: 0...2, using: &generator)]
         let window = [4, 16, 64, 256][Int.random(in: 0...3, using: &generator)]
-        plan = FaultPlan.draw(options.scenario, allowed: options.allowed, using: &generator)
+        var plan = FaultPlan.draw(options.scenario, allowed: options.allowed, using: &generator)
+        // Every fifth seed has the default settings.
+        var compaction = SeededGenerator(seed: seed)
+        if seed % 5 != 0 { plan.compactOften(using: &compaction) }
+        self.plan = plan
         let planted = options.planted
-        let plan = self.plan
         let watches = SimulatedFeatures.watches.filter { watch in
             watch.isPart(of: seed) || watch.rules.contains { planted.contains($0.fault) }
         }
@@ -275,6 +278,7 @@ package struct SimulationRun {
         report.delivered = workload.received
         report.reads = history.reads
         report.terms = watch.terms
+        report.snapshots = watch.snapshots
         for (kind, count) in nemesis.counts { report.faults[kind.rawValue] = count }
         // Any difference between two runs shows in the numbers drawn.
         var generator = cluster.executor.generator

@@ -98,7 +98,7 @@ struct RecoverCommand: AsyncParsableCommand {
         }
         if !choice.damaged.isEmpty {
             line +=
-                "; rows are damaged on \(list(choice.damaged.map(\.node))): it is filled again, and what only it had is lost"
+                "; rows are damaged or missing on \(list(choice.damaged.map(\.node))): it is filled again, and what only it had is lost"
         }
         return line
     }

@@ -105,7 +105,7 @@ enum StatusTable {
         }
         if number("waiting_rows") > 0 { parts.append("\(number("waiting_rows")) WAIT for another replica") }
         if number("rebuilt_partitions") > 0 {
-            parts.append("\(number("rebuilt_partitions")) partitions rebuilt from the log")
+            parts.append("\(number("rebuilt_partitions")) partitions rebuilt")
         }
         let last = storage["scrub"]?["last_pass_at"]?.stringValue
         parts.append(

@@ -27,8 +27,12 @@ extension RepairMessage: FrameBody {
     static var tag: UInt8 { 0x18 }
     var frame: PeerFrame { .repair(self) }
     var parts: [PeerFrame] {
-        guard case .rows(let partition, let rows) = self else { return [] }
-        return rows.halves.map { Self.rows(partition: partition, rows: $0).frame }
+        switch self {
+        case .rows(let partition, let rows): rows.halves.map { Self.rows(partition: partition, rows: $0).frame }
+        case .compacted(let partition, let base, let rows, let gone):
+            rows.halves.map { Self.compacted(partition: partition, base: base, rows: $0, gone: gone).frame }
+        default: []
+        }
     }
 }
 

@@ -8,10 +8,13 @@
 extension RaftGroup {
     /// 0 if nothing is compacted.
     package var baseIndex: UInt64 { log.baseIndex }
+    package var base: RaftBase { log.base(at: log.baseIndex) ?? RaftBase() }
+    /// The last entry that is known to be committed, and is synced here.
+    package var syncedCommitIndex: UInt64 { min(commitIndex, log.persisted) }
 
     /// The base that the log would have at `index`. Nil unless that entry is committed, synced, and not below the base.
     package func base(at index: UInt64) -> RaftBase? {
-        index <= min(commitIndex, log.persisted) ? log.base(at: index) : nil
+        index <= syncedCommitIndex ? log.base(at: index) : nil
     }
 
     /// Forgets the entries through `index`. The shell writes the base that is returned, after all earlier `persist`s.
@@ -26,7 +29,7 @@ extension RaftGroup {
     /// For a peer that needs entries which are compacted away. Like a probe, it waits for its answer. A leader without
     /// state asks nobody to give up theirs, which might be the last.
     mutating func sendBase(_ position: Int, _ now: UInt64, _ actions: inout [Action]) {
-        guard !lacksState, let base = log.base(at: log.baseIndex) else { return }
+        guard !lacksState else { return }
         peers[position].sentBase(now: now)
         actions.append(.send(.base(term: term, base), to: peers[position].peer))
     }

@@ -123,14 +123,16 @@ package struct RaftGroup: Sendable {
         self.id = id
         self.me = me
         self.options = options
-        hardState = restored.hardState
         log = RaftLog(restored)
+        // A repair may have brought a base from a later term, in which this peer has not voted.
+        hardState =
+            restored.hardState.term < restored.base.term ? RaftHardState(term: restored.base.term) : restored.hardState
         (lacksState, isUnfit) = (restored.lacksState, restored.lacksState)
         let applied = max(min(restored.appliedIndex, restored.lastIndex), log.baseIndex)
         commitIndex = applied
         appliedIndex = applied
         generator = SeededGenerator(seed: seed)
-        announced = Announcement(role: .follower, term: restored.hardState.term, leader: nil)
+        announced = Announcement(role: .follower, term: hardState.term, leader: nil)
         adoptConfiguration()
         drawElectionTimeout()
         if isVoter {

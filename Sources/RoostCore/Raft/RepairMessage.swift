@@ -11,6 +11,27 @@ package enum RepairMessage: Sendable, Equatable {
     case unfit(isFull: Bool, partitions: [PartitionID], unfilled: UInt32)
     /// From the leader of `term`: the store has lost entries that it confirmed, up to `confirmed`, and must stop.
     case regressed(partition: PartitionID, term: UInt64, store: StoreID, confirmed: UInt64)
+    /// In place of `rows`, for indices at or below the sender's base: the rows that it has kept, and those that are gone.
+    case compacted(partition: PartitionID, base: RaftBase, rows: [RepairRow], gone: [UInt64])
+    /// How far the sender's logs reach, so that the receiver compacts nothing that it still needs.
+    case progress([LogProgress])
+
+    /// The version of the peer protocol that introduced it.
+    package var since: UInt16 {
+        switch self {
+        case .compacted, .progress: 2
+        default: 1
+        }
+    }
+}
+
+/// The last entry of a replica's log that is synced and known to be committed.
+package struct LogProgress: Sendable, Equatable, WireRecord {
+    package var partition: PartitionID
+    package var index: UInt64
+    package init(partition: PartitionID, index: UInt64) { (self.partition, self.index) = (partition, index) }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.partition, $0.index) }, Self.init) }
 }
 
 extension RepairMessage: WireValue {
@@ -20,6 +41,8 @@ extension RepairMessage: WireValue {
         case rows = 2
         case unfit = 3
         case regressed = 4
+        case compacted = 5
+        case progress = 6
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -30,6 +53,9 @@ extension RepairMessage: WireValue {
             buffer.write(Tag.unfit, isFull, partitions, unfilled)
         case .regressed(let partition, let term, let store, let confirmed):
             buffer.write(Tag.regressed, partition, term, store, confirmed)
+        case .compacted(let partition, let base, let rows, let gone):
+            buffer.write(Tag.compacted, partition, base, rows, gone)
+        case .progress(let list): buffer.write(Tag.progress, list)
         }
     }
 
@@ -45,6 +71,11 @@ extension RepairMessage: WireValue {
             self = .regressed(
                 partition: try buffer.read(), term: try buffer.readVarint(),
                 store: try buffer.read(), confirmed: try buffer.readVarint())
+        case .compacted:
+            self = .compacted(
+                partition: try buffer.read(), base: try buffer.read(), rows: try buffer.readArray(),
+                gone: try buffer.read())
+        case .progress: self = .progress(try buffer.readArray())
         }
     }
 }

@@ -34,7 +34,7 @@ extension SimulationReport {
 struct SimulationTotal {
     private(set) var runs = 0
     private(set) var failed: [UInt64] = []
-    private var outcomes = (virtual: 0.0, steps: 0.0, sent: 0, delivered: 0, reads: 0, terms: 0)
+    private var outcomes = (virtual: 0.0, steps: 0.0, sent: 0, delivered: 0, reads: 0, terms: 0, snapshots: 0)
     private var faults: [String: Int] = [:]
     private var breaches: [String: Int] = [:]
 
@@ -48,6 +48,7 @@ struct SimulationTotal {
         outcomes.delivered += outcome.delivered
         outcomes.reads += outcome.reads
         outcomes.terms += outcome.terms
+        outcomes.snapshots += outcome.snapshots
         faults.merge(outcome.faults, uniquingKeysWith: +)
     }
 
@@ -65,7 +66,7 @@ struct SimulationTotal {
             \(String(format: "%.0f", outcomes.virtual / max(seconds, 0.001))) virtual seconds per second, \
             \(String(format: "%.0f", outcomes.steps / max(seconds, 0.001))) steps per second
             \(outcomes.sent) messages sent, \(outcomes.delivered) delivered, \(outcomes.reads) reads judged, \
-            \(outcomes.terms) terms
+            \(outcomes.terms) terms, \(outcomes.snapshots) snapshots installed
             \(count(Self.crashes)) times processes crashed, \(count(Self.partitions)) times links or nodes were cut \
             off, \(count([.wipe])) disks wiped; in all:
             \(kinds.isEmpty ? "no faults" : kinds)

@@ -20,6 +20,8 @@ struct TortureRun {
 
     /// From the end of a round's faults until all nodes serve, and then until all is delivered.
     private static let recoverySeconds = 90.0
+    /// So that most faults end in a snapshot. An upgrade has the defaults, because release 1.0 refuses these keys.
+    private static let compaction = #","durability":{"compaction_ms":200,"log_hold_seconds":1}"#
     private static let pairs = 4
     private static let groups = 3
     private static let groupSize = 5
@@ -50,6 +52,7 @@ struct TortureRun {
         say("\(options.nodes) nodes, faults \(names), seed \(options.seed); files in \(options.directory)")
         let nodes = try await TortureNodes.start(
             directory: options.directory, nodes: options.nodes, faults: options.faults,
+            settings: LocalCluster.cheapPasswords + (options.upgrade == nil ? Self.compaction : ""),
             program: options.upgrade?.oldProgram ?? LabCommand.roost)
         do {
             let settings = try await Self.load(

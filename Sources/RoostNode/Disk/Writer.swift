@@ -118,7 +118,7 @@ final class Writer: NodePart {
     private func writeFailed(_ error: StoreError) {
         switch error {
         case .damagedState(_, let text):
-            life.fail("writing to the database: \(text); the next start rebuilds the tables from the log")
+            life.fail("writing to the database: \(text); the next start rebuilds the tables")
         case .internalError(let text):
             internalError("writing to the database: \(text)")
             // Later writes would leave a gap in the log.

@@ -6,11 +6,12 @@ internal import RoostStorage
 /// From a blank database to a node that is ready.
 ///
 /// A node that has started serves its clients as soon as it can. It is ready, which tells a rollout to stop the next
-/// node, only once it can stand in for that one: it needs a link of its own to every living peer.
+/// node, only once it can stand in for that one: it needs a link of its own to every living peer, and the
+/// state of every partition in which it votes.
 final class Startup: NodePart {
     /// How many ticks to wait for leaderless partitions before serving without them.
     private static let patienceForLeaders = 100
-    /// How many ticks to wait for links: twice as long as DNS answers are usually cached.
+    /// How many ticks to wait for links and snapshots: twice as long as DNS answers are usually cached.
     private static let patienceForLinks = 600
 
     let life: NodeLife
@@ -103,9 +104,12 @@ final class Startup: NodePart {
     /// It stays ready when a link is lost later.
     private func checkReady() {
         servingTicks += 1
+        if missingLinks != nil || missingStates != nil, servingTicks <= Self.patienceForLinks { return }
         if let missingLinks {
-            guard servingTicks > Self.patienceForLinks else { return }
             context.logger.warning("ready without a link to \(missingLinks): stop no other node until it is up")
+        }
+        if let missingStates {
+            context.logger.warning("ready without \(missingStates): stop no other node until they are filled")
         }
         isReady = true
         endWaiting()
@@ -114,6 +118,11 @@ final class Startup: NodePart {
     private var missingLinks: String? {
         let nodes = isReady ? [] : links.missing
         return nodes.isEmpty ? nil : nodes.map(\.name).joined(separator: ", ")
+    }
+
+    private var missingStates: String? {
+        let count = isReady ? 0 : replicas.all.count { $0.onCore { $0.raft.lacksState && $0.isVoter } }
+        return count == 0 ? nil : "the state of \(count) partitions"
     }
 
     func whenReady(_ waiter: CheckedContinuation<Void, Never>) {
@@ -137,7 +146,7 @@ final class Startup: NodePart {
             let leaderless = streams.partitions(ledBy: nil).count
             return leaderless > 0 ? "\(leaderless) partitions have no leader yet" : "the first signing key"
         case .draining: return "this node is draining"
-        case .serving: return missingLinks.map { "no link to \($0) yet" }
+        case .serving: return missingLinks.map { "no link to \($0) yet" } ?? missingStates
         }
     }
 }

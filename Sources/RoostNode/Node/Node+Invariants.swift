@@ -18,6 +18,7 @@ extension Node {
     package var isServing: Bool { life.phase == .serving }
     package var waitingFor: String? { startup.waitingFor }
     package var clockSkew: Int64 { clock.skew }
+    package var hasHalfSnapshot: Bool { keeper.refills.installations.contains { $0.pieces > 0 } }
     package var ringVersion: UInt64 { ring.version }
     package var sessionCount: Int { users.deviceCount }
     /// Unreachable nodes that should hold a partition that is led here.
@@ -34,12 +35,13 @@ extension Node {
     package var replicasHere: Int {
         context.allPartitions.count { ring.holders(of: $0).contains(context.id) || replicas[$0] != nil }
     }
-    package var replicasWithVote: Int { replicas.all.count { $0.onCore { $0.isVoter } } }
+    package var replicasWithVote: Int { replicas.all.count { $0.onCore { $0.isFilled } } }
 
     /// Describes local or locally led replicas that are not yet where the ring wants them.
     package func unsettled() -> [String] {
         var found: [String] = []
         if !replicas.loading.isEmpty { found.append("loads \(replicas.loading.sorted())") }
+        if !keeper.refills.partitions.isEmpty { found.append("lacks the state of \(keeper.refills.partitions)") }
         let deleting = keeper.deleting
         if !deleting.isEmpty { found.append("deletes \(deleting)") }
         for (index, wanted) in ring.layout.enumerated() {
@@ -99,6 +101,7 @@ extension Node {
         package var leads: Bool
         package var term: UInt64
         package var entryTerm: UInt64?
+        package var base: UInt64
     }
 
     /// What a replica here knows of its group's disks.
@@ -127,7 +130,10 @@ extension Node {
     }
 
     package func raftView(of id: PartitionID, at index: UInt64) -> RaftView? {
-        replicas[id]?.onCore { RaftView(leads: $0.isLeader, term: $0.raft.term, entryTerm: $0.raft.term(at: index)) }
+        replicas[id]?.onCore {
+            RaftView(
+                leads: $0.isLeader, term: $0.raft.term, entryTerm: $0.raft.term(at: index), base: $0.raft.baseIndex)
+        }
     }
 
     /// Describes work in progress. Empty once the cluster is at rest.

@@ -1,3 +1,4 @@
+internal import RoostChat
 internal import RoostCore
 internal import RoostModel
 import RoostStorage
@@ -51,6 +52,15 @@ extension Node {
                         labels: [("partition", view.id.description)],
                         value: Double(view.lastIndex - min(view.lastIndex, slowest)))
                 }),
+            .gauge(
+                "roost_log_entries", "Entries here that are not compacted yet.",
+                Double(replicas.all.reduce(0) { $0 + $1.onCore { $0.raft.lastIndex - $0.raft.baseIndex } })),
+            .gauge(
+                "roost_replicas_without_state", "Replicas here that wait for a snapshot.",
+                Double(keeper.refills.partitions.count)),
+            .gauge(
+                "roost_snapshot_missing_pieces", "Pieces that the snapshots being installed here still lack.",
+                keeper.refills.installations.reduce(0) { $0 + Double($1.header.pieces) - Double($1.pieces) }),
             .gauge("roost_raft_hibernating", "1 if the group is hibernating.", perPartition { $0.hibernating ? 1 : 0 }),
             .gauge("roost_link_up", "1 if the link to the peer is up.", perLink { $0.connected ? 1 : 0 }),
             .gauge("roost_link_queue_bytes", "Bytes waiting for the peer.", perLink { Double($0.queuedBytes) }),

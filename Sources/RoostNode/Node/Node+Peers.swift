@@ -48,6 +48,7 @@ extension Node {
         if life.phase == .draining { links.send(control: .draining, to: node) }
         links.changed(to: node)
         fitness.linkUp(node)
+        keeper.compactor.linkUp(node)
         gotInTouch(with: node)
     }
 
@@ -91,6 +92,7 @@ extension Node {
         links.remove(node)
         gossip.forget(node)
         fitness.forget(node)
+        keeper.compactor.forget(node)
     }
 
     // MARK: Frames
@@ -158,6 +160,9 @@ extension Node {
         switch message {
         case .ask(let partition, let indices): repairs.answer(partition, indices, to: node)
         case .rows(let partition, let rows): repairs.mend(partition, with: rows, from: node)
+        case .compacted(let partition, let base, let rows, let gone):
+            repairs.mend(partition, below: base, with: rows, gone: gone, from: node)
+        case .progress(let list): keeper.compactor.received(list, from: node)
         case .unfit(let isFull, let partitions, let unfilled):
             fitness.received(Unfitness(isFull: isFull, partitions: partitions, unfilled: Int(unfilled)), from: node)
         case .regressed(let partition, let term, let store, let confirmed):

@@ -73,6 +73,8 @@ extension Node {
         }
         for feature in features.all { feature.tick(ticks) }
         replicas.trim(tick: ticks)
+        keeper.compactor.tick(ticks)
+        keeper.refills.advance()
         indexer.renewNames()
         if ticks % 5 == 0 {
             repairs.tick()

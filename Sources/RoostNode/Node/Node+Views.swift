@@ -55,7 +55,14 @@ extension Node {
             partitions. Was a node started on an old copy of its data? Delete nothing, and see "Two histories" in \
             docs/operating.md
             """
-        return [diverged > 0 ? histories : nil, clock.problem].compactMap(\.self)
+        let alone = keeper.refills.partitions.filter { id in
+            replicas[id]?.onCore { $0.memberNodes }.allSatisfy { $0 == context.id } ?? false
+        }
+        let damage = """
+            \(context.id) has damaged tables in \(alone.count) of its partitions, and there is no other replica to fill \
+            them from. Restore a backup: see docs/backup.md
+            """
+        return [diverged > 0 ? histories : nil, alone.isEmpty ? nil : damage, clock.problem].compactMap(\.self)
     }
 }
 

@@ -77,7 +77,7 @@ package actor Node: CoreActor {
         signing = SigningKeys(life, links, leaders, replicas, gossip)
         ring = RingKeeper(life, links, gossip, leaders, replicas)
         repairs = Repairs(life, links, replicas, writer, ring)
-        keeper = ReplicaKeeper(life, links, replicas, writer, ring, repairs, fitness)
+        keeper = ReplicaKeeper(life, links, replicas, writer, ring, repairs, fitness, leaders)
         mover = ReplicaMover(life, links, replicas, ring, gossip, fitness)
         scrub = Scrub(life, replicas, writer, repairs, keeper)
         departure = Departure(life, links, replicas, users, entrance, gossip, acks, ring, onLeft: onLeft)
@@ -143,7 +143,7 @@ package actor Node: CoreActor {
     /// Works out what this node should not lead.
     func reviewFitness() {
         let rebuilt = keeper.takeRebuilt()
-        let unfit = Set(repairs.overdue).union(keeper.rebuilding.keys).sorted()
+        let unfit = Set(repairs.overdue).union(keeper.rebuilding.keys).union(keeper.refills.partitions).sorted()
         fitness.announce(Unfitness(isFull: writer.isFull, partitions: unfit, unfilled: unfilled), rebuilt: rebuilt)
     }
 

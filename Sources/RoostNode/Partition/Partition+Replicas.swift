@@ -38,21 +38,25 @@ extension Partition {
         let status = raft.peerStatus
         let heir = heirs.lazy.compactMap { node in
             status.first {
-                $0.peer.node == node && $0.isVoter && $0.isReachable && $0.matchIndex + 64 >= self.raft.lastIndex
+                $0.peer.node == node && $0.isVoter && $0.isReachable && !$0.lacksState
+                    && $0.matchIndex + 64 >= self.raft.lastIndex
             }
         }.first
         guard let heir, hasNothingWaiting() else { return }
         receive(.transferLeadership(to: heir.peer))
     }
 
-    /// The learners of the group this leads, and the entries that each lacks.
-    var learners: [(node: NodeID, missing: UInt64)] {
-        guard isLeader, !inPlace(&raft, { $0.configuration }).learners.isEmpty else { return [] }
-        return raft.peerStatus.filter { !$0.isVoter }.map { ($0.peer.node, raft.lastIndex - $0.matchIndex) }
+    /// The peers that are being filled in the group this leads, and the entries that each lacks.
+    var filling: [(node: NodeID, missing: UInt64)] {
+        guard isLeader else { return [] }
+        return inPlace(&raft) { $0.peerStatus }.filter { !$0.isVoter || $0.lacksState && $0.isReachable }
+            .map { ($0.peer.node, raft.lastIndex - $0.matchIndex) }
     }
 
     /// Those of voters and learners.
     var memberNodes: [NodeID] { inPlace(&raft) { $0.configuration.voters + $0.configuration.learners }.map(\.node) }
 
     var isVoter: Bool { inPlace(&raft) { $0.configuration }.voters.contains(me) }
+    /// Whether it counts towards a commit.
+    var isFilled: Bool { isVoter && !raft.lacksState }
 }

@@ -16,9 +16,14 @@ package struct SurvivorSurvey: Sendable, Equatable {
         /// The term at `wholeIndex`, or 0.
         package var wholeTerm: UInt64
         package var configuration: RaftConfiguration
+        /// The last entry that its log has given up.
+        package var base: UInt64
+        /// Its tables are damaged or half filled, and its log cannot rebuild them.
+        package var lacksState: Bool
         package init(
             partition: PartitionID, term: UInt64, lastIndex: UInt64, appliedIndex: UInt64,
-            wholeIndex: UInt64, wholeTerm: UInt64, configuration: RaftConfiguration
+            wholeIndex: UInt64, wholeTerm: UInt64, configuration: RaftConfiguration, base: UInt64 = 0,
+            lacksState: Bool = false
         ) {
             self.partition = partition
             self.term = term
@@ -27,6 +32,8 @@ package struct SurvivorSurvey: Sendable, Equatable {
             self.wholeIndex = wholeIndex
             self.wholeTerm = wholeTerm
             self.configuration = configuration
+            self.base = base
+            self.lacksState = lacksState
         }
 
         package var isWhole: Bool { wholeIndex == lastIndex }
@@ -73,15 +80,16 @@ package struct SurvivorSurvey: Sendable, Equatable {
             // An unfinished deletion resumes at the next start.
             let isBeingDeleted = facts.givenBack.contains { $0.partition == id && $0.isBeingDeleted }
             guard restored.lastIndex > 0, !isBeingDeleted else { continue }
-            let configuration = restored.configurations.compactMap(\.configuration).last ?? founded
-            let lastTerm = restored.termRuns.last?.term ?? 0
+            let configuration = restored.allConfigurations.last ?? founded
+            let lastTerm = restored.termRuns.last?.term ?? restored.base.term
             let wholeIndex = restored.missing.map { $0.index - 1 }.min() ?? restored.lastIndex
-            let wholeTerm = restored.termRuns.last { $0.firstIndex <= wholeIndex }?.term ?? 0
+            let wholeTerm = restored.termRuns.last { $0.firstIndex <= wholeIndex }?.term ?? restored.base.term
             replicas.append(
                 Replica(
                     partition: id, term: max(restored.hardState.term, lastTerm), lastIndex: restored.lastIndex,
                     appliedIndex: restored.state.appliedIndex, wholeIndex: wholeIndex,
-                    wholeTerm: wholeTerm, configuration: configuration))
+                    wholeTerm: wholeTerm, configuration: configuration, base: restored.base.index,
+                    lacksState: restored.lacksState))
         }
         self.init(
             node: node, store: facts.store, record: record, nonce: nonce, ring: facts.ring, replicas: replicas)

@@ -1,3 +1,4 @@
+import NIOCore
 package import RoostCore
 package import RoostStorage
 
@@ -5,9 +6,9 @@ package import RoostStorage
 /// under a new cluster id, which locks out the old nodes. Blank nodes join as learners.
 ///
 /// In each partition, the survivor with the most up-to-date log becomes the only voter and the others become learners.
-/// Entries that its log lacks are lost. A log counts only up to its first damaged row. A damaged replica that is not
-/// chosen is deleted and refilled, because it may have applied lost entries. Partitions with a surviving majority lose
-/// nothing. The same surveys always produce the same plan.
+/// Entries that its log lacks are lost. A log counts only up to its first damaged row, and not at all if its replica
+/// lacks state. Such a replica that is not chosen is deleted and refilled, because it may have applied lost entries.
+/// Partitions with a surviving majority lose nothing. The same surveys always produce the same plan.
 package struct UnsafeRecovery: Sendable {
     package struct Choice: Sendable, Equatable {
         package var partition: PartitionID
@@ -18,7 +19,7 @@ package struct UnsafeRecovery: Sendable {
         /// As the newest log has it.
         package var configuration: RaftConfiguration
         package var newest: SurvivorSurvey.Replica
-        /// Survivors whose replica is damaged and will be refilled.
+        /// Survivors whose replica is damaged or lacks state, and will be refilled.
         package var damaged: [RaftPeer]
 
         /// Voters that may have confirmed what no survivor has.
@@ -33,7 +34,7 @@ package struct UnsafeRecovery: Sendable {
         case twice(NodeID)
         /// The two nodes have different cluster ids.
         case strangers(NodeID, NodeID)
-        /// No survivor holds these partitions. Lists the nodes that should hold them.
+        /// No survivor holds these partitions with their state. Lists the nodes that should hold them.
         case lacks([PartitionID], [NodeID])
     }
 
@@ -80,21 +81,24 @@ package struct UnsafeRecovery: Sendable {
             survey.replica(of: id).map { (peer: survey.peer(of: $0), replica: $0) }
         }
         // The log that would win an election contains everything the others know to be committed.
-        let best = holders.max { one, other in
+        let best = holders.filter { !$0.replica.lacksState }.max { one, other in
             let (a, b) = (one.replica, other.replica)
             return (a.wholeTerm, a.wholeIndex, a.appliedIndex) < (b.wholeTerm, b.wholeIndex, b.appliedIndex)
         }
         guard let best else { return nil }
         let voters = best.replica.configuration.voters
         // A damaged replica can vote only after a repair, and a repair supplies only entries known to be committed.
+        // One that lacks state can be filled only from a log that reaches its base.
         let living = voters.count { voter in
             holders.contains {
-                $0.peer == voter
+                $0.peer == voter && (!$0.replica.lacksState || $0.replica.base <= best.replica.wholeIndex)
                     && ($0.replica.isWhole || best.replica.isWhole && $0.replica.lastIndex <= best.replica.appliedIndex)
             }
         }
         let goesOn = living > voters.count / 2
-        let damaged = goesOn ? [] : holders.filter { !$0.replica.isWhole && $0.peer != best.peer }.map(\.peer)
+        let damaged =
+            goesOn
+            ? [] : holders.filter { (!$0.replica.isWhole || $0.replica.lacksState) && $0.peer != best.peer }.map(\.peer)
         return Choice(
             partition: id, voter: goesOn ? nil : best.peer, survivors: holders.map(\.peer.node).sorted(),
             configuration: best.replica.configuration, newest: best.replica, damaged: damaged.sorted())
@@ -137,13 +141,27 @@ package struct UnsafeRecovery: Sendable {
             let gone = Set(members).filter { $0 != voter && !learners.contains($0) && !former.tombstones.contains($0) }
             let tombstones = (former.tombstones + gone.sorted()).filter { $0 != voter }
             let payload = RaftConfiguration(voters: [voter], learners: learners, tombstones: tombstones).encoded
-            let newest = choice.newest
-            let entry = RaftEntry(index: newest.wholeIndex + 1, term: term, kind: .configuration, payload: payload)
-            return PartitionWrite(
-                partition: choice.partition, hardState: RaftHardState(term: term, vote: nil),
-                clearsState: newest.appliedIndex > newest.wholeIndex,
-                truncateFrom: newest.isWhole ? nil : newest.wholeIndex + 1, entries: [entry])
+            return write(payload, in: term, after: choice.newest)
         }
+    }
+
+    private func write(_ configuration: ByteBuffer, in term: UInt64, after newest: SurvivorSurvey.Replica)
+        -> PartitionWrite
+    {
+        var entry = RaftEntry(index: newest.wholeIndex + 1, term: term, kind: .configuration, payload: configuration)
+        var write = PartitionWrite(partition: newest.partition, hardState: RaftHardState(term: term, vote: nil))
+        let areTablesAhead = newest.appliedIndex > newest.wholeIndex
+        if areTablesAhead, newest.base > 0 {
+            // The log cannot rebuild them, so it begins anew after them.
+            entry.index = newest.appliedIndex + 1
+            (write.appliedIndex, write.base) = (
+                entry.index, RaftBase(index: entry.index, term: term, configuration: entry)
+            )
+        } else {
+            (write.clearsState, write.entries) = (areTablesAhead, [entry])
+        }
+        write.truncateFrom = newest.isWhole ? nil : entry.index
+        return write
     }
 
     /// Every identity that a damaged replica may have used, even unknown to this log. None of them may return.

@@ -1,4 +1,6 @@
+internal import RoostChat
 internal import RoostCore
+import RoostStorage
 
 /// Decides how to repair a stopped replica's log with committed entries from another replica.
 ///
@@ -47,5 +49,21 @@ struct RepairPlan: Sendable, Equatable {
         }
         // Rows that are requested again stay open.
         agreed.removeAll { ask.contains($0) }
+    }
+
+    /// Makes the log begin at the base of another replica, which no longer has the rows. Nil if that would not help.
+    /// Entries after the base stay unless they are of an abandoned branch, because they may have been confirmed.
+    /// - Parameters:
+    ///   - damaged: the first row that is in the way.
+    ///   - terms: the local ones at the base and after it. Nil for a damaged or missing row.
+    static func rebase(
+        _ partition: PartitionID, _ own: RestoredPartition, to base: RaftBase, damaged: UInt64,
+        terms: (at: UInt64?, after: UInt64?)
+    ) -> PartitionWrite? {
+        let isAbandoned = terms.at.map { $0 != base.term } ?? terms.after.map { $0 < base.term } ?? false
+        guard base.index > own.base.index, damaged <= base.index || isAbandoned else { return nil }
+        return PartitionWrite(
+            partition: partition, clearsState: own.state.appliedIndex < base.index,
+            truncateFrom: isAbandoned ? base.index + 1 : nil, base: base)
     }
 }

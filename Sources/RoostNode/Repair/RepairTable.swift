@@ -67,6 +67,9 @@ struct RepairTable: Sendable {
 
     func indices(of partition: PartitionID) -> [UInt64] { holes[partition]?.keys.sorted() ?? [] }
 
+    /// The first row without which the partition's group cannot start.
+    func firstBlocking(of partition: PartitionID) -> UInt64? { holes[partition]?.filter(\.value.isBlocking).keys.min() }
+
     /// When the partition's oldest open damage was found, if there is any.
     func oldest(of partition: PartitionID) -> UInt64? { holes[partition]?.values.map(\.foundAt).min() }
 

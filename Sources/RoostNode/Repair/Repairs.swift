@@ -63,8 +63,9 @@ final class Repairs: NodePart {
     /// Twice a second.
     func tick() {
         for id in repairs.partitions {
-            // Rows that Raft has truncated need no repair.
-            if let last = replicas[id]?.onCore({ $0.raft.lastIndex }) { forget(id, above: last) }
+            for index in repairs.indices(of: id) where replicas[id]?.onCore({ $0.needsRow(index) }) == false {
+                repairs.remove(id, index)
+            }
             askForRepairs(of: id)
         }
     }
@@ -77,42 +78,20 @@ final class Repairs: NodePart {
         links.send(control: .repair(.ask(partition: id, indices: question.indices)), to: question.node)
     }
 
-    // MARK: Answering
-
-    /// Sends only committed entries, which are unique per index. If none of the requested ones is committed, sends the
-    /// last committed entry, so that the asker can detect an abandoned branch.
     func answer(_ id: PartitionID, _ indices: [UInt64], to node: NodeID) {
-        let known = replicas[id]?.onCore { min($0.raft.commitIndex, $0.raft.persistedIndex) }
-        let wanted = indices.prefix(RepairTable.batch)
-        typealias Found = (rows: [RepairRow], damage: [LogDamage])
-        readStorage(doing: "reading the log of partition \(id)") { store throws(StoreError) -> Found in
-            let limit = if let known { known } else { try store.appliedIndex(id) }
-            var rows: [RepairRow] = []
-            var damage: [LogDamage] = []
-            var bytes = 0
-            var indices = wanted.filter { $0 > 0 && $0 <= limit }
-            if indices.isEmpty && limit > 0 { indices = [limit] }
-            for index in indices where bytes < ReadLimits.bytes {
-                do throws(StoreError) {
-                    let found = try store.entries(partition: id, from: index, through: index, maxBytes: .max)
-                    for entry in found {
-                        bytes += entry.payload.readableBytes
-                        rows.append(RepairRow(entry: entry, checksum: EntryChecksum.of(entry, partition: id)))
-                    }
-                } catch .damagedEntry(let own) {
-                    damage.append(own)
-                }
-            }
-            return (rows, damage)
-        } then: { me, found in
-            for own in found.damage { me.damaged(own) }
-            me.links.send(stream: .repair(.rows(partition: id, rows: found.rows)), to: node)
+        let committed = replicas[id]?.onCore { $0.raft.syncedCommitIndex }
+        readStorage(doing: "reading the log of partition \(id)") { store throws(StoreError) in
+            try RepairAnswer(indices, of: id, committed: committed, in: store)
+        } then: { me, answer in
+            for own in answer.damage { me.damaged(own) }
+            for message in answer.messages { me.links.send(stream: .repair(message), to: node) }
         }
     }
 
-    /// A running group accepts only entries with the term it expects. Raft itself replaces the others.
-    func mend(_ id: PartitionID, with rows: [RepairRow], from node: NodeID) {
-        let whole = rows.filter { row in
+    // MARK: Mending
+
+    private func intact(_ rows: [RepairRow], of id: PartitionID, from node: NodeID) -> [RaftEntry] {
+        rows.filter { row in
             let isWhole = row.entry.index > 0 && row.checksum == EntryChecksum.of(row.entry, partition: id)
             if !isWhole {
                 context.logger.warning(
@@ -120,11 +99,72 @@ final class Repairs: NodePart {
             }
             return isWhole
         }.map(\.entry)
+    }
+
+    /// A running group accepts only entries with the term it expects. Raft itself replaces the others.
+    func mend(_ id: PartitionID, with rows: [RepairRow], from node: NodeID) {
+        let whole = intact(rows, of: id, from: node)
         guard let partition = replicas[id] else { return compare(id, whole, from: node) }
-        let wanted = whole.filter { repairs.contains(id, $0.index) }
-        let known = wanted.filter { entry in partition.onCore { $0.raft.term(at: entry.index) == entry.term } }
+        let known = whole.filter { entry in
+            repairs.contains(id, entry.index)
+                && partition.onCore { $0.keeps(entry.index) || $0.raft.term(at: entry.index) == entry.term }
+        }
         if !known.isEmpty { repairs.answered(id, by: node) }
         writeAgain(id, known)
+    }
+
+    /// The other replica has compacted its log past the damage. Its rows may be remnants, which must never be applied or
+    /// replicated, so this log has to begin after them too: by compacting if they are applied, or else by a snapshot.
+    func mend(_ id: PartitionID, below base: RaftBase, with rows: [RepairRow], gone: [UInt64], from node: NodeID) {
+        guard let partition = replicas[id] else { return rebase(id, to: base) }
+        guard let first = repairs.indices(of: id).first, first <= base.index,
+            let written = partition.onCore({ $0.compactable })
+        else { return }
+        let (applied, reached) = partition.onCore {
+            ($0.raft.appliedIndex, $0.raft.base(at: min(base.index, $0.raft.syncedCommitIndex)))
+        }
+        if let reached, reached.index > applied, repairs.contains(id, applied + 1) {
+            context.logger.error(
+                "partition \(id): entry \(applied + 1) is compacted at \(node); filling the replica again")
+            let write = PartitionWrite(partition: id, clearsState: true, base: reached)
+            return report { $0.keeper.restart(partition, after: write) }
+        }
+        let end = max(partition.onCore { $0.raft.baseIndex }, min(base.index, written))
+        // A row that is gone there is dead here too. The sweep deletes what takes its place.
+        let blanks = gone.map { RaftEntry(index: $0, term: base.term, kind: .noop, payload: ByteBuffer()) }
+        let kept = (intact(rows, of: id, from: node) + blanks).filter {
+            $0.index <= end && repairs.contains(id, $0.index)
+        }
+        if !kept.isEmpty { repairs.answered(id, by: node) }
+        // The base goes to the disk with the rows, so that a restart finds no remnant above it.
+        writeAgain(id, kept, base: partition.onCore { $0.raft.base(at: end) })
+        report { $0.keeper.compactor.compact(id, through: end) }
+    }
+
+    /// For a group that cannot start.
+    private func rebase(_ id: PartitionID, to base: RaftBase) {
+        guard let first = repairs.firstBlocking(of: id) else { return }
+        readStorage(doing: "reading the log of partition \(id)") { store throws(StoreError) in
+            try RepairPlan.rebase(
+                id, try store.loadPartition(id), to: base, damaged: first,
+                terms: (store.intactTerm(id, base.index), store.intactTerm(id, base.index + 1)))
+        } then: { me, write in
+            guard let write, me.mayMendStopped(id) else { return }
+            me.context.logger.notice("partition \(id): no replica keeps the damaged entries; its log begins after them")
+            me.replicas.beginLoading(id)
+            me.writer.write(
+                write, .now,
+                completion: me.callback { me in
+                    me.replicas.endLoading(id)
+                    me.forget(id)
+                    me.report { $0.keeper.load(id) }
+                })
+        }
+    }
+
+    /// It may have begun to run, or be emptied, since its log was read.
+    private func mayMendStopped(_ id: PartitionID) -> Bool {
+        replicas[id] == nil && !replicas.loading.contains(id) && isRepairing(id)
     }
 
     /// For a group that is not running. Rows that conflict with a committed entry are removed (see `LogRepair`).
@@ -132,26 +172,18 @@ final class Repairs: NodePart {
         let asked = Set(repairs.indices(of: id))
         guard !asked.isEmpty, !entries.isEmpty else { return }
         readStorage(doing: "reading the log of partition \(id)") { store throws(StoreError) -> RepairPlan in
-            func term(_ index: UInt64) throws(StoreError) -> UInt64? {
-                do throws(StoreError) {
-                    return try store.entries(partition: id, from: index, through: index, maxBytes: .max).first?.term
-                } catch .damagedEntry {
-                    return nil
-                }
-            }
             // If the applied index is damaged too, compare more rows.
-            let applied = try? store.appliedIndex(id)
-            let wanted = entries.filter { asked.contains($0.index) || $0.index > applied ?? 0 }
+            let base = try store.base(of: id).index
+            let applied = max(base, (try? store.appliedIndex(id)) ?? 0)
+            let wanted = entries.filter { $0.index > base && (asked.contains($0.index) || $0.index > applied) }
             var rows: [RepairPlan.Row] = []
             for entry in wanted.sorted(by: { $0.index < $1.index }) {
-                let before = entry.index > 1 ? try term(entry.index - 1) : nil
-                rows.append(.init(entry: entry, own: try term(entry.index), before: before))
+                let before = entry.index > 1 ? try store.intactTerm(id, entry.index - 1) : nil
+                rows.append(.init(entry: entry, own: try store.intactTerm(id, entry.index), before: before))
             }
-            return RepairPlan(rows, applied: applied ?? 0)
+            return RepairPlan(rows, applied: applied)
         } then: { me, plan in
-            // It may have begun to run, or be emptied, meanwhile.
-            guard me.replicas[id] == nil, !me.replicas.loading.contains(id), me.isRepairing(id) else { return }
-            me.carryOut(plan, of: id, from: node)
+            if me.mayMendStopped(id) { me.carryOut(plan, of: id, from: node) }
         }
     }
 
@@ -167,11 +199,12 @@ final class Repairs: NodePart {
         if plan.write.isEmpty { askForRepairs(of: id) }
     }
 
-    private func writeAgain(_ id: PartitionID, _ entries: [RaftEntry]) {
+    private func writeAgain(_ id: PartitionID, _ entries: [RaftEntry], base: RaftBase? = nil) {
         guard !entries.isEmpty else { return }
         let indices = entries.map(\.index)
         writer.write(
-            PartitionWrite(partition: id, repairs: entries), .now, completion: callback { $0.mended(id, indices) })
+            PartitionWrite(partition: id, repairs: entries, base: base), .now,
+            completion: callback { $0.mended(id, indices) })
     }
 
     private func mended(_ id: PartitionID, _ indices: [UInt64]) {
@@ -181,7 +214,10 @@ final class Repairs: NodePart {
             context.counters.repairedRows.increment()
             context.logger.notice("partition \(id), index \(index): repaired from another replica")
         }
-        report { $0.keeper.load(id) }
+        report {
+            $0.keeper.load(id)
+            $0.keeper.compactor.sweep(id)
+        }
         askForRepairs(of: id)
         report { $0.reviewFitness() }
     }
@@ -198,5 +234,24 @@ final class Repairs: NodePart {
         }
         guard let has, has < confirmed else { return }
         life.condemn("partition \(id): it has only \(has) of \(confirmed) entries that it had confirmed to \(node)")
+    }
+}
+
+extension Partition {
+    /// Whether a row of the log matters: Raft has not removed it, and no snapshot is about to replace it.
+    func needsRow(_ index: UInt64) -> Bool { index <= raft.lastIndex && (index > raft.baseIndex || !raft.lacksState) }
+
+    /// Whether the row is there only for the tables' sake.
+    fileprivate func keeps(_ index: UInt64) -> Bool { index <= raft.baseIndex && !raft.lacksState }
+}
+
+extension NodeStore {
+    /// Nil if the row is damaged, or no entry of Raft's log.
+    fileprivate func intactTerm(_ id: PartitionID, _ index: UInt64) throws(StoreError) -> UInt64? {
+        do throws(StoreError) {
+            return try entries(partition: id, from: index, through: index, maxBytes: .max).first?.term
+        } catch .damagedEntry {
+            return nil
+        }
     }
 }

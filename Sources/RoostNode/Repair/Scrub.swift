@@ -51,17 +51,18 @@ final class Scrub: NodePart {
     private func heal(_ found: ScrubStep) {
         guard !found.isClean else { return }
         for damage in found.entries {
-            // What Raft has removed since is no loss.
-            let last = replicas[damage.partition]?.onCore { $0.raft.lastIndex }
-            if let last, damage.index <= last { repairs.damaged(damage) }
+            if replicas[damage.partition]?.onCore({ $0.needsRow(damage.index) }) == true { repairs.damaged(damage) }
         }
         for (partition, text) in found.states { keeper.rebuildState(of: partition, because: text) }
         // The correct values are still in memory.
         for id in found.hardStates {
             guard let partition = replicas[id] else { continue }
             context.logger.error("partition \(id): its term and vote on disk are damaged; they are written again")
-            let state = partition.onCore { RaftHardState(term: $0.raft.term, vote: $0.raft.vote) }
-            writer.write(PartitionWrite(partition: id, hardState: state), .soon, completion: countRepair())
+            let (state, base) = partition.onCore {
+                (RaftHardState(term: $0.raft.term, vote: $0.raft.vote), $0.raft.base)
+            }
+            let write = PartitionWrite(partition: id, hardState: state, base: base.index > 0 ? base : nil)
+            writer.write(write, .soon, completion: countRepair())
         }
         if found.isIdentityDamaged {
             context.logger.error("the node's identity on disk is damaged; it is written again")

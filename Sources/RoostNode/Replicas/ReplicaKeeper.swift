@@ -16,6 +16,8 @@ final class ReplicaKeeper: NodePart {
     private let ring: RingKeeper
     private let repairs: Repairs
     private let fitness: Fitness
+    let compactor: Compactor
+    let refills: Refills
     /// By partition.
     private var founding: [RaftConfiguration] = []
     /// The replica identities under which leaders have addressed this node.
@@ -24,13 +26,17 @@ final class ReplicaKeeper: NodePart {
     private var resting: Set<PartitionID> = []
     /// Partitions whose tables are being emptied.
     private var clearing: Set<PartitionID> = []
+    /// Damage in tables that the log cannot rebuild. They stay as they are until a snapshot replaces them.
+    private var damagedTables: [PartitionID: String] = [:]
     /// Partitions being rebuilt, and the index that each must reach before it may lead.
     private(set) var rebuilding: [PartitionID: UInt64] = [:]
 
     init(
         _ life: NodeLife, _ links: Links, _ replicas: Replicas, _ writer: Writer, _ ring: RingKeeper,
-        _ repairs: Repairs, _ fitness: Fitness
+        _ repairs: Repairs, _ fitness: Fitness, _ leaders: LeaderCalls
     ) {
+        compactor = Compactor(life, links, replicas, writer)
+        refills = Refills(life, links, leaders, replicas, writer)
         (self.life, self.links, self.replicas, self.writer) = (life, links, replicas, writer)
         (self.ring, self.repairs, self.fitness) = (ring, repairs, fitness)
     }
@@ -81,7 +87,7 @@ final class ReplicaKeeper: NodePart {
     }
 
     /// Loads the partition off the core executor and starts its replica. Rows without which it cannot start are asked
-    /// of other replicas first; damaged tables are cleared, and the log is replayed. Nothing is loaded that is about
+    /// of other replicas first; damaged tables are rebuilt. Nothing is loaded that is about
     /// to be cleared or deleted.
     func load(_ id: PartitionID) {
         guard Int(id.value) < founding.count, replicas[id] == nil, givenBack(id)?.isBeingDeleted != true,
@@ -100,7 +106,14 @@ final class ReplicaKeeper: NodePart {
     private func loaded(_ id: PartitionID, _ restored: RestoredPartition) {
         replicas.endLoading(id)
         guard repairs.allowsStart(of: id, restored) else { return }
-        if let damage = restored.stateDamage { clearState(of: id, because: damage) } else { start(id, restored) }
+        var restored = restored
+        if let damage = damagedTables.removeValue(forKey: id) ?? restored.stateDamage {
+            guard restored.base.index > 0 else { return clearState(of: id, because: damage) }
+            context.counters.statesRebuilt.increment()
+            context.logger.error("\(damage); filling partition \(id) again from another replica")
+            (restored.state, restored.installation) = (StateSnapshot(), nil)
+        }
+        start(id, restored)
     }
 
     private func rest(_ id: PartitionID, forMilliseconds pause: Int) {
@@ -118,7 +131,7 @@ final class ReplicaKeeper: NodePart {
             id: id, me: RaftPeer(node: me, store: identity), founding: founding[Int(id.value)],
             restored: restored, node: node, context: context, seed: life.generator.next())
         replicas.add(partition)
-        if id == 0 {
+        if id == 0, !restored.lacksState {
             let keys = restored.state.resident[SigningKey.self].rows
             if !keys.isEmpty { report { $0.signing.learned(keys) } }
             if let known = restored.state.resident[Ring.self].rows.first { ring.learned(known) }
@@ -135,6 +148,8 @@ final class ReplicaKeeper: NodePart {
             if isFull { partition.receive(.storageFull) }
         }
         fitness.tellUnfit(partition)
+        compactor.started(partition)
+        if restored.lacksState { refills.start(id, resuming: restored.installation) }
     }
 
     /// The local replica's identity, from its log and the leader. Nil if this node should have no replica: there is no
@@ -142,7 +157,7 @@ final class ReplicaKeeper: NodePart {
     private func identity(of id: PartitionID, _ restored: RestoredPartition) -> StoreID? {
         let given = givenBack(id)?.number ?? 0
         let founder = RaftPeer(node: me, store: life.facts.store)
-        let configurations = [founding[Int(id.value)]] + restored.configurations.compactMap(\.configuration)
+        let configurations = [founding[Int(id.value)]] + restored.allConfigurations
         let mentioned = configurations.flatMap { $0.voters + $0.learners + $0.tombstones }
             .compactMap { $0.node == me ? number(of: $0.store) : nil }.max()
         let asked = wanted[id].flatMap { number(of: $0) }
@@ -157,21 +172,20 @@ final class ReplicaKeeper: NodePart {
         writer.write(write, urgency, completion: callback(then))
     }
 
-    // MARK: Tables from the log
+    // MARK: Damaged tables
 
-    /// A state row is damaged. Stops the replica, clears its tables and replays the log. The other replicas keep
-    /// serving.
+    /// A state row is damaged. Stops the replica, and has its tables built anew: from the log if that is whole, and
+    /// otherwise from a snapshot. The other replicas keep serving.
     func rebuildState(of id: PartitionID?, because damage: String) {
         guard let id else {
             for partition in replicas.all { rebuildState(of: partition.id, because: damage) }
             return
         }
-        guard let partition = replicas[id] else { return }
-        end(partition)
-        clearState(of: id, because: damage)
+        guard let partition = replicas[id], !partition.onCore({ $0.raft.lacksState }) else { return }
+        damagedTables[id] = damage
+        restart(partition, after: PartitionWrite(partition: id))
     }
 
-    /// The write is queued after all of the replica's earlier writes.
     private func clearState(of id: PartitionID, because damage: String) {
         rebuilding[id] = .max
         clearing.insert(id)
@@ -225,6 +239,7 @@ final class ReplicaKeeper: NodePart {
     private func end(_ partition: Partition) {
         partition.onCore { $0.retire() }
         replicas.remove(partition.id)
+        refills.end(partition.id)
         report { $0.streams.leaderUnknown(of: partition.id) }
     }
 
@@ -261,6 +276,13 @@ final class ReplicaKeeper: NodePart {
         }
         let first = last > Self.rowsAStep ? last - Self.rowsAStep + 1 : 1
         write(PartitionWrite(partition: id, truncateFrom: first), .soon) { $0.deleteLog(id, from: first - 1) }
+    }
+}
+
+extension RestoredPartition {
+    /// That of the base, and those after it.
+    var allConfigurations: [RaftConfiguration] {
+        ([base.configuration] + configurations).compactMap { $0?.configuration }
     }
 }
 

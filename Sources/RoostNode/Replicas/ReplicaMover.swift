@@ -30,15 +30,15 @@ final class ReplicaMover: NodePart {
     /// - Parameter isLoading: replicas here may be missing only because they are being loaded or repaired.
     func mend(isLoading: Bool) {
         let stores = links.others.reduce(into: [NodeID: StoreID]()) { $0[$1] = links.store(of: $1) }
-        var adding = replicas.all.reduce(0) { $0 + $1.onCore { $0.learners.count } }
+        var adding = replicas.all.reduce(0) { $0 + $1.onCore { $0.filling.count } }
         for partition in replicas.led {
             let wanted = ring.holders(of: partition.id)
             let heirs = wanted.filter { fitness.mayTakeOver($0, partition.id) }
             let mayAdd = adding < Self.fillsAtOnce
             adding += partition.onCore { partition in
-                let before = partition.learners.count
+                let before = partition.filling.count
                 partition.mend(wanted: wanted, stores: stores, heirs: heirs, mayAdd: mayAdd)
-                return max(0, partition.learners.count - before)
+                return max(0, partition.filling.count - before)
             }
         }
         logFilling()
@@ -58,7 +58,8 @@ final class ReplicaMover: NodePart {
             let ready = partition.onCore { partition in
                 partition.isLeader && !partition.raft.isTransferring
                     && partition.raft.peerStatus.contains {
-                        $0.peer == target && $0.isVoter && $0.matchIndex + 64 >= partition.raft.lastIndex
+                        $0.peer == target && $0.isVoter && !$0.lacksState
+                            && $0.matchIndex + 64 >= partition.raft.lastIndex
                     }
             }
             guard ready, partition.onCore({ $0.hasNothingWaiting() }) else { continue }
@@ -69,9 +70,11 @@ final class ReplicaMover: NodePart {
 
     // MARK: Progress
 
-    /// Replicas that should be here and have no vote: blank, being filled, or not made yet.
+    /// Replicas that should be here and do not count: blank, being filled, or not made yet.
     var unfilled: Int {
-        context.allPartitions.count { ring.holders(of: $0).contains(me) && replicas[$0]?.onCore { $0.isVoter } != true }
+        context.allPartitions.count {
+            ring.holders(of: $0).contains(me) && replicas[$0]?.onCore { $0.isFilled } != true
+        }
     }
 
     /// The number of partitions led here whose replicas are not yet on the right nodes, and the unreachable nodes that
@@ -88,7 +91,7 @@ final class ReplicaMover: NodePart {
 
     var filling: [NodeView.Filling] {
         var found: [NodeID: NodeView.Filling] = [:]
-        for (node, missing) in replicas.all.flatMap({ $0.onCore { $0.learners } }) {
+        for (node, missing) in replicas.all.flatMap({ $0.onCore { $0.filling } }) {
             found[node, default: .init(node: node, replicas: 0, missingEntries: 0)].replicas += 1
             found[node]?.missingEntries += missing
         }

@@ -90,6 +90,8 @@ package enum ConfigKnobs {
             .init("reader_threads", \.readerThreads, 1...64),
             .init("cache_bytes", \.cacheBytes, 0...1_099_511_627_776),
             .init("catch_up_bytes_per_second", \.catchUpBytesPerSecond, 65_536...4_294_967_296),
+            .init("compaction_ms", \.compactionMilliseconds, 0...3_600_000),
+            .init("log_hold_seconds", \.logHoldSeconds, 0...2_592_000),
             .init("scrub_days", \.scrubDays, 0...3_650),
             .init("scrub_min_rows_per_second", \.scrubMinRowsPerSecond, 1...1_000_000),
             .init("retention_seconds", \.retentionSeconds, 0...3_153_600_000),

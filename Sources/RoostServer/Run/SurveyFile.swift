@@ -13,6 +13,9 @@ struct SurveyFile: Codable {
         var wholeIndex: UInt64
         var wholeTerm: UInt64
         var configuration: Data
+        /// 1.0 wrote neither.
+        var base: UInt64?
+        var lacksState: Bool?
     }
 
     private static let format = 2
@@ -38,7 +41,8 @@ struct SurveyFile: Codable {
                 partition: replica.partition.value, term: replica.term, lastIndex: replica.lastIndex,
                 appliedIndex: replica.appliedIndex,
                 wholeIndex: replica.wholeIndex, wholeTerm: replica.wholeTerm,
-                configuration: Data(replica.configuration.encoded.readableBytesView))
+                configuration: Data(replica.configuration.encoded.readableBytesView), base: replica.base,
+                lacksState: replica.lacksState)
         }
     }
 
@@ -74,7 +78,8 @@ struct SurveyFile: Codable {
                 SurvivorSurvey.Replica(
                     partition: PartitionID($0.partition), term: $0.term, lastIndex: $0.lastIndex,
                     appliedIndex: $0.appliedIndex, wholeIndex: $0.wholeIndex, wholeTerm: $0.wholeTerm,
-                    configuration: try .decoded(ByteBuffer(bytes: $0.configuration)))
+                    configuration: try .decoded(ByteBuffer(bytes: $0.configuration)), base: $0.base ?? 0,
+                    lacksState: $0.lacksState ?? false)
             })
     }
 }

@@ -21,8 +21,9 @@ extension LogWatch {
     }
 
     private func holds(_ peer: RaftPeer, _ index: Int, _ item: Item, _ partition: PartitionID) -> Bool {
-        guard let log = disk(of: peer)?[partition]?.log, log.count >= index else { return false }
-        return log[index - 1] == item
+        guard let replica = disk(of: peer)?[partition], index <= min(replica.log.count, replica.heldThrough ?? .max)
+        else { return false }
+        return replica.log[index - 1] == item
     }
 
     /// A disk may hold a partition under one identity after the other.

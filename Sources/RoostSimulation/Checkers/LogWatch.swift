@@ -21,10 +21,16 @@ package final class LogWatch: @unchecked Sendable {
         var log: [Item?] = []
         var hardState = RaftHardState()
         var applied: UInt64 = 0
+        var base: UInt64 = 0
+        /// The entry that the last snapshot to begin here reflects.
+        var snapshot: UInt64 = 0
+        /// While it lacks state: how many entries it had before.
+        var heldThrough: Int?
         /// Ascending; those of the log, without the founding's.
         var configurations: [(index: UInt64, voters: [RaftPeer])] = []
 
         mutating func truncate(to count: Int) {
+            if count == 0 { (base, heldThrough) = (0, nil) }
             guard count < log.count else { return }
             log.removeLast(log.count - count)
             while let last = configurations.last, last.index > UInt64(count) { configurations.removeLast() }
@@ -66,7 +72,7 @@ package final class LogWatch: @unchecked Sendable {
     /// Where an account was.
     private var creations: [Creation: [(place: Place, item: Item)]] = [:]
     /// By index - 1: what was first applied there.
-    private var applied: [PartitionID: [Item?]] = [:]
+    private(set) var applied: [PartitionID: [Item?]] = [:]
     private var leaders: [Term: RaftPeer] = [:]
     /// Those whose leader has sent an append.
     private var replicating: Set<Term> = []
@@ -79,6 +85,8 @@ package final class LogWatch: @unchecked Sendable {
     /// The disks that count towards a quorum, by each replica's newest configuration. Recomputed when one changes.
     var quorums: [PartitionID: [Quorum]] = [:]
     let majority: Int
+    /// How many were installed.
+    package internal(set) var snapshots = 0
     package private(set) var breaches: [Breach] = []
 
     package init(cluster: SimulationCluster) {
@@ -96,7 +104,7 @@ package final class LogWatch: @unchecked Sendable {
     /// How many terms had a leader.
     package var terms: Int { leaders.count }
 
-    private func broke(_ promise: Promise, _ text: String) {
+    func broke(_ promise: Promise, _ text: String) {
         guard breaches.count < 100 else { return }
         breaches.append(Breach(promise, "at \(cluster.executor.stamp): \(text)"))
         cluster.note("BREACH \(promise.rawValue): \(text)")
@@ -128,15 +136,17 @@ package final class LogWatch: @unchecked Sendable {
         defer { replicas[node, default: [:]][write.partition] = replica }
         if let state = write.hardState { replica.hardState = state }
         if write.clearsState { replica.applied = 0 }
-        if let first = write.truncateFrom, first >= 1, first <= replica.log.count {
+        if let first = write.truncateFrom, first >= 1 {
             replica.truncate(to: Int(first) - 1)
             quorums[write.partition] = nil
         }
         if let first = write.truncateFrom, let store = stores[node] {
             peers.truncated(RaftPeer(node: node, store: store), write.partition, from: first)
         }
+        rebased(write, &replica, at: node)
         for entry in write.entries { append(entry, to: &replica, write.partition, node) }
         if let index = write.appliedIndex { applied(through: index, &replica, write.partition, node) }
+        if case .finish? = write.install { installed(&replica, write.partition, node) }
         guard !write.entries.isEmpty else { return }
         replicas[node, default: [:]][write.partition] = replica
         for entry in write.entries { establish(Int(entry.index), replica.log[Int(entry.index) - 1], write.partition) }
@@ -250,7 +260,7 @@ package final class LogWatch: @unchecked Sendable {
         let replica = replicas[sender.node]?[partition] ?? Replica()
         let state = replica.hardState
         switch message {
-        case .vote, .voteReply(_, true), .appendReply(_, true, _, _):
+        case .vote, .voteReply(_, true), .appendReply(_, true, _, _), .stored:
             if let said = peers.lacks(sender, partition, has: replica.log.count) {
                 broke(.syncedFirst, "\(sender.node) votes with \(replica.log.count) entries, and had confirmed \(said)")
             }
@@ -265,7 +275,10 @@ package final class LogWatch: @unchecked Sendable {
             if state.term < term || state.term == term && state.vote != receiver {
                 broke(.syncedFirst, "\(sender.node) votes in \(term), which is not on its disk")
             }
-        case .appendReply(let term, true, let index, _):
+        case .appendReply(let term, true, let index, _), .stored(let term, let index, _):
+            if case .appendReply = message, replica.heldThrough != nil {
+                broke(.durable, "\(sender.node) confirms \(index) of partition \(partition), and lacks its state")
+            }
             if state.term <= term, UInt64(replica.log.count) < index {
                 broke(.syncedFirst, "\(sender.node) confirms \(index), and has \(replica.log.count) on its disk")
             }
@@ -279,6 +292,7 @@ package final class LogWatch: @unchecked Sendable {
         case .heartbeat(let term, let commit, _, _):
             leads(sender, Term(partition: partition, term: term))
             committed(commit, partition, by: sender, countedIn: nil)
+        case .base(let term, _): leads(sender, Term(partition: partition, term: term))
         default: break
         }
     }
@@ -301,7 +315,8 @@ package final class LogWatch: @unchecked Sendable {
                 let view = self.cluster.onNode(sender.node, { $0.raftView(of: term.partition, at: UInt64(place + 1)) }),
                 let view, view.leads, view.term == term.term
             else { return }
-            if view.entryTerm != item.term {
+            // A base is checked when it is written.
+            if view.entryTerm != item.term, view.base <= place + 1 {
                 self.broke(
                     .leaderCompleteness, "\(sender.node) leads \(term.term) without \(place + 1) of \(item.term)")
             }

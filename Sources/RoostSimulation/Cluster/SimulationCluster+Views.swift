@@ -18,7 +18,7 @@ extension SimulationCluster {
         return found
     }
 
-    /// Where replicas of a partition differ. To be asked once nothing is under way.
+    /// Where replicas of a partition differ, in their state or their messages. To be asked once nothing is under way.
     package func differences() -> [String] {
         var first: [PartitionID: (node: NodeID, state: StateSnapshot)] = [:]
         var found: [String] = []
@@ -26,13 +26,27 @@ extension SimulationCluster {
             let states = onNode(id) { $0.snapshots() } ?? [:]
             for (partition, state) in states.sorted(by: { $0.key < $1.key }) {
                 if let other = first[partition] {
-                    if other.state != state { found.append("partition \(partition): \(other.node) and \(id) differ") }
+                    if other.state != state {
+                        found.append("partition \(partition): \(other.node) and \(id) differ")
+                    } else if let row = state.conversations.first(where: {
+                        messages(of: $0, at: id) != messages(of: $0, at: other.node)
+                    }) {
+                        found.append("\(row.id): \(other.node) and \(id) have different messages")
+                    }
                 } else {
                     first[partition] = (id, state)
                 }
             }
         }
         return found
+    }
+
+    private func messages(of conversation: ConversationRow, at node: NodeID) -> [Message]? {
+        try? disk(of: node)?.messages(
+            partition: partition(of: conversation.id), conversation: conversation.id,
+            after: conversation.retention.floor,
+            before: .max, descending: false, skip: 0, limit: 1 << 20, maxBytes: .max
+        ).map(\.message)
     }
 
     /// The node that leads a partition, as it sees itself.

@@ -30,6 +30,8 @@ struct SimulationMachine {
     private static func blankDisk(_ executor: SimulationExecutor) throws -> SQLiteStore {
         var options = SQLiteStore.Options()
         options.wall = { SimulationClock.begin + Int64(executor.now / 1_000) }
+        // So that the few rows of a simulation make many pieces and steps.
+        (options.pieceBytes, options.sweptRows) = (4_096, 100)
         return try SQLiteStore(inMemory: options)
     }
 

@@ -4,7 +4,7 @@ internal import RoostNode
 internal import RoostStorage
 
 /// Tracks unrepaired disk damage, so that faults stay within what Roost promises to survive: every partition keeps a
-/// majority of intact disks.
+/// majority of intact disks. A damaged table counts, because a compacted log cannot rebuild it.
 struct DamageBook {
     private struct Damage {
         var node: NodeID
@@ -38,7 +38,7 @@ struct DamageBook {
     }
 
     private func isBearable(_ node: NodeID, _ partition: PartitionID, _ disks: SimulationCluster.Disks) -> Bool {
-        let damaged = damages.filter { $0.partition == partition && $0.index != nil }.map(\.node)
+        let damaged = damages.filter { $0.partition == partition }.map(\.node)
         return Set(disks.lost + damaged + [node]).count <= tolerable
     }
 
@@ -84,12 +84,13 @@ struct DamageBook {
     private func isMended(_ damage: Damage) -> Bool {
         guard cluster.stores[damage.node] == damage.store, let disk = cluster.disk(of: damage.node) else { return true }
         do throws(StoreError) {
+            let loaded = try disk.loadPartition(damage.partition)
+            guard !loaded.lacksState else { return false }
             guard let index = damage.index else {
-                let loaded = try disk.loadPartition(damage.partition)
                 let applied = try disk.wholeState(damage.partition).appliedIndex
                 return loaded.stateDamage == nil && applied > 0
             }
-            _ = try disk.entries(partition: damage.partition, from: index, through: index, maxBytes: .max)
+            _ = try disk.entry(partition: damage.partition, index: index)
             return true
         } catch {
             return false

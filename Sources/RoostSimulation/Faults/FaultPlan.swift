@@ -79,7 +79,7 @@ package struct FaultPlan: Sendable {
     package var commit: ClosedRange<UInt64> = 100_000...1_500_000
     /// Per thousand.
     package var duplicates: UInt64 = 0
-    /// Retention and scrub settings.
+    /// Retention, compaction and scrub settings.
     package var durability = ClusterConfig.Durability()
     /// A device not seen for so long is given up, in seconds; nil: it never is within a run.
     package var deviceExpiry: Int?
@@ -135,6 +135,15 @@ package struct FaultPlan: Sendable {
         if random(0...3) == 0 { deviceExpiry = [15, 45][random(0...1)] }
     }
 
+    /// Logs are compacted all the time and hardly wait for anybody, so that most faults end in a snapshot. A low rate
+    /// makes that last long enough for the next fault to meet it.
+    package mutating func compactOften(using generator: inout SeededGenerator) {
+        func random(_ values: Int...) -> Int { values[Int.random(in: values.indices, using: &generator)] }
+        durability.compactionMilliseconds = random(100, 300, 1_000)
+        durability.logHoldSeconds = random(0, 1, 1, 4)
+        durability.catchUpBytesPerSecond = random(65_536, 65_536, 1 << 24)
+    }
+
     package var summary: String {
         let list = kinds.map { "\($0.kind.rawValue)×\($0.weight)" }.joined(separator: " ")
         let retention =
@@ -143,7 +152,8 @@ package struct FaultPlan: Sendable {
             : "; messages stay \(durability.retentionSeconds) s, ids \(durability.idRetentionSeconds) s, "
                 + "devices \(deviceExpiry.map { "\($0) s" } ?? "for good")"
         return "a fault in \(gap) ms, of up to \(lasts.upperBound) ms, "
-            + "\(sparesMajority ? "sparing a majority" : "sparing nobody"): \(list)\(retention)"
+            + "\(sparesMajority ? "sparing a majority" : "sparing nobody"): \(list)\(retention); "
+            + "logs are compacted every \(durability.compactionMilliseconds) ms, and held \(durability.logHoldSeconds) s"
     }
 }
 

@@ -57,6 +57,7 @@ package final class Nemesis: @unchecked Sendable {
         active.removeAll { $0.end <= now }
         restartEnded()
         lookAtMoves()
+        try interruptSnapshot()
         guard now >= next else { return }
         next = drawNext()
         let total = plan.kinds.reduce(0) { $0 + $1.weight }
@@ -145,8 +146,18 @@ package final class Nemesis: @unchecked Sendable {
             Active(kind: kind, nodes: nodes, end: cluster.executor.now + milliseconds * 1_000_000, undo: undo))
     }
 
-    private func inflict(_ kind: FaultPlan.Kind) throws {
-        let nodes = cluster.nodeIDs.shuffled(using: &generator)
+    /// Now and then, kills a node that has half a snapshot, or one that it may come from.
+    private func interruptSnapshot() throws {
+        guard plan.kinds.contains(where: { $0.kind == .crash }), cluster.executor.now >= changedAt + 500_000_000,
+            let node = cluster.nodeIDs.first(where: { cluster.onNode($0) { $0.hasHalfSnapshot } == true }),
+            random(0...3) == 0
+        else { return }
+        try inflict(.crash, on: random(0...2) == 0 ? nil : node)
+    }
+
+    private func inflict(_ kind: FaultPlan.Kind, on victim: NodeID? = nil) throws {
+        var nodes = cluster.nodeIDs.shuffled(using: &generator)
+        if let place = nodes.firstIndex(where: { $0 == victim }) { nodes.swapAt(0, place) }
         guard let node = nodes.first, let other = nodes.dropFirst().first else { return }
         // No other faults while a clock is wrong.
         if active.contains(where: { $0.kind == .wrongClock }) { return }

@@ -94,5 +94,10 @@ package struct PlantedRule: Sendable {
         PlantedRule(
             "tombstones-forgotten", .tombstonesForgotten, .losses, "a removed peer never comes back",
             needs: [.wipe, .oldDisk]),
+        PlantedRule("compacts-unwritten", .compactsUnwritten, .mixed, "a log keeps what the tables on disk lack"),
+        PlantedRule(
+            "counts-without-state", .countsWithoutState, .losses, "a replica without state confirms no entry"),
+        PlantedRule("piece-skipped", .pieceSkipped, .losses, "a snapshot is resumed where it stopped"),
+        PlantedRule("half-snapshot-served", .halfSnapshotServed, .losses, "only a whole snapshot is served"),
     ]
 }

@@ -1,0 +1,164 @@
+internal import RoostChat
+import RoostCore
+import RoostStorage
+
+/// Moves the base of each log here forward, and has the storage sweep away what is below it.
+///
+/// Every replica compacts by itself, because any of them may lead next. To know whom to wait for, nodes tell each other
+/// how far their logs reach. They say only what has changed, so an idle cluster is silent.
+final class Compactor: NodePart {
+    /// Bytes of held entries that one read searches for deletions.
+    private static let searchedAtOnce = 256 << 10
+    /// Between two steps of the sweep, so that most commits of a busy node carry none.
+    private static let pauseMilliseconds = 4
+
+    let life: NodeLife
+    private let links: Links
+    private let replicas: Replicas
+    private let writer: Writer
+    private var rules: [PartitionID: CompactionRule] = [:]
+    /// The last committed entry in each peer's logs, and what the peer knows of those here.
+    private var heard: [NodeID: [PartitionID: UInt64]] = [:]
+    private var told: [NodeID: [PartitionID: UInt64]] = [:]
+    /// Partitions whose base is to be written, which takes one step of their sweep.
+    private var unswept = UniqueQueue<PartitionID>()
+    private var isSweeping = false
+    private var unsearched = UniqueQueue<PartitionID>()
+    private var isSearching = false
+
+    init(_ life: NodeLife, _ links: Links, _ replicas: Replicas, _ writer: Writer) {
+        (self.life, self.links, self.replicas, self.writer) = (life, links, replicas, writer)
+    }
+
+    static func of(_ node: isolated Node) -> Compactor { node.keeper.compactor }
+
+    /// A sweep may have been interrupted.
+    func started(_ partition: Partition) {
+        rules[partition.id] = CompactionRule(hold: UInt64(configuration.durability.logHoldSeconds) * 1_000_000_000)
+        if partition.onCore({ $0.raft.baseIndex > 0 }) { sweep(partition.id) }
+    }
+
+    /// Called every tick. A node of 1.0 could not be filled by a snapshot, so nothing happens while there is one.
+    func tick(_ tick: UInt64) {
+        let period = UInt64(configuration.durability.compactionMilliseconds + 99) / 100
+        guard period > 0, tick % period == 0, links.spoken >= 2 else { return }
+        tellProgress()
+        guard !writer.isFull else { return }
+        for partition in replicas.all { review(partition) }
+        if !isSearching { searchNext() }
+    }
+
+    private func review(_ partition: Partition) {
+        let id = partition.id
+        guard let written = partition.onCore({ $0.compactable }) else { return }
+        let shared = partition.onCore { $0.memberNodes }.filter { $0 != me }.map { heard[$0]?[id] ?? 0 }.min()
+        guard let target = rules[id]?.target(written: written, shared: shared ?? written, now: now) else { return }
+        compact(id, through: target)
+        if rules[id]?.unsearched(base: partition.onCore { $0.raft.baseIndex }) != nil { unsearched.append(id) }
+    }
+
+    /// Goes no further than the tables on disk. Until the base is written, the disk merely has more log than Raft.
+    func compact(_ id: PartitionID, through index: UInt64) {
+        let count = replicas[id]?.onCore { partition -> UInt64 in
+            let former = partition.raft.baseIndex
+            _ = partition.raft.compact(through: min(index, partition.compactable ?? 0))
+            return partition.raft.baseIndex - former
+        }
+        guard let count, count > 0 else { return }
+        context.counters.entriesCompacted.increment(by: count)
+        sweep(id)
+    }
+
+    // MARK: The other replicas
+
+    private func tellProgress() {
+        var news: [NodeID: [LogProgress]] = [:]
+        for partition in replicas.all {
+            let progress = LogProgress(partition: partition.id, index: partition.onCore { $0.raft.syncedCommitIndex })
+            for node in partition.onCore({ $0.memberNodes }) where node != me && links.isUp(node) {
+                let former = told[node, default: [:]].updateValue(progress.index, forKey: partition.id)
+                if former != progress.index { news[node, default: []].append(progress) }
+            }
+        }
+        for (node, list) in news.sorted(by: { $0.key < $1.key }) {
+            links.send(control: .repair(.progress(list)), to: node)
+        }
+    }
+
+    func received(_ list: [LogProgress], from node: NodeID) {
+        for progress in list where Int(progress.partition.value) < context.partitionCount {
+            heard[node, default: [:]][progress.partition] = progress.index
+        }
+    }
+
+    func linkUp(_ node: NodeID) { told[node] = nil }
+    func forget(_ node: NodeID) { (heard[node], told[node]) = (nil, nil) }
+
+    // MARK: Deletions among what is held
+
+    /// Reads the log, instead of noting deletions as they are applied, so that a restart forgets none.
+    private func searchNext() {
+        isSearching = false
+        while let id = unsearched.popFirst() {
+            guard let base = replicas[id]?.onCore({ $0.raft.baseIndex }), let range = rules[id]?.unsearched(base: base)
+            else { continue }
+            return search(range, of: id)
+        }
+    }
+
+    private func search(_ range: ClosedRange<UInt64>, of id: PartitionID) {
+        isSearching = true
+        readStorage(doing: "reading the log of partition \(id)") { store throws(StoreError) in
+            let entries = try store.entries(
+                partition: id, from: range.lowerBound, through: range.upperBound, maxBytes: Self.searchedAtOnce)
+            return (entries.last?.index, entries.last { $0.stamped?.command.erasesAccount == true }?.index)
+        } then: { (me, found: (last: UInt64?, erasure: UInt64?)) in
+            if let last = found.last {
+                me.rules[id]?.searched(through: last)
+                if last < range.upperBound { me.unsearched.append(id) }
+            }
+            if let erasure = found.erasure { me.compact(id, through: erasure) }
+            me.searchNext()
+        } failed: { me, _ in
+            me.searchNext()
+        }
+    }
+
+    // MARK: Sweeping
+
+    func sweep(_ id: PartitionID) {
+        unswept.append(id)
+        if !isSweeping { sweepNext() }
+    }
+
+    /// One step at a time, and the partitions take turns.
+    private func sweepNext() {
+        isSweeping = false
+        while let id = unswept.popFirst() {
+            guard let base = replicas[id]?.onCore({ $0.isAbandoned ? nil : $0.raft.base }), base.index > 0 else {
+                continue
+            }
+            isSweeping = true
+            return writer.write(PartitionWrite(partition: id, base: base), .now, completion: callback { $0.swept(id) })
+        }
+    }
+
+    private func swept(_ id: PartitionID) {
+        readStorage(doing: "compacting the log of partition \(id)") { store throws(StoreError) in
+            try store.needsSweep(id)
+        } then: { me, isNeeded in
+            if isNeeded { me.unswept.append(id) }
+            me.schedule(afterMilliseconds: Self.pauseMilliseconds) { $0.sweepNext() }
+        } failed: { me, _ in
+            me.unswept.append(id)
+            me.schedule(afterMilliseconds: 1_000) { $0.sweepNext() }
+        }
+    }
+}
+
+extension Partition {
+    /// The last entry that the tables on disk reflect. Nil without state.
+    var compactable: UInt64? {
+        isAbandoned ? nil : isPlanted(.compactsUnwritten) ? state.appliedIndex : rows.writtenIndex
+    }
+}
