@@ -1,4 +1,3 @@
-internal import CoreFoundation
 internal import Foundation
 
 /// What the kernel says of a process.
@@ -36,7 +35,7 @@ package struct ProcessStats: Sendable, Equatable {
     private static func exactCPUSeconds(_ pid: Int32) -> Double? {
         var (clock, time) = (clockid_t(), timespec())
         guard clock_getcpuclockid(pid, &clock) == 0, clock_gettime(clock, &time) == 0 else { return nil }
-        return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
+        return Duration(time) / .seconds(1)
     }
 
     /// The number after `name` at the start of a line, or 0.

@@ -4,7 +4,7 @@ package import RoostModel
 package enum Remains {
     case nothing
     case everything
-    /// A command that feeds report as they would the original. It holds only ids and times, and is never applied.
+    /// A command that is the same event as the original. It holds only ids and times, and is never applied.
     case remnant(Command)
 }
 

@@ -22,7 +22,7 @@ package enum StateChange: Sendable, Equatable {
     /// Replaces an entry with `Command.stripped(hash:)`, where retention would never reach it: that of a send that
     /// never became a message, for one.
     case entryStripped(index: UInt64, hash: UInt64)
-    /// These messages' ids are no longer known. Their rows go, except the last, which tells feeds what they missed.
+    /// These messages' ids are no longer known. Their rows go, except the last, which marks the gap in the log.
     case idsForgotten(conversation: ConversationID, SeqRange)
     /// Rewrites these events' log entries without the name of their device.
     indirect case unsigned(UnsignCommand)

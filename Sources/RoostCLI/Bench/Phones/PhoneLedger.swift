@@ -1,5 +1,5 @@
-internal import NIOConcurrencyHelpers
 internal import RoostModel
+internal import Synchronization
 
 /// The accepted messages that their receivers still lack, and other broken promises.
 final class PhoneLedger: Sendable {
@@ -11,28 +11,28 @@ final class PhoneLedger: Sendable {
         var faults: [String] = []
     }
 
-    private let state = NIOLockedValueBox(State())
+    private let state = Mutex(State())
 
     /// Once for each message.
     func accepted(_ id: MessageID, for receiver: Int) {
-        state.withLockedValue { state in
+        state.withLock { state in
             state.accepted += 1
             if state.early.remove(id) == nil { state.owed[id] = receiver }
         }
     }
 
     func received(_ id: MessageID) {
-        state.withLockedValue { state in
+        state.withLock { state in
             if state.owed.removeValue(forKey: id) == nil { state.early.insert(id) }
         }
     }
 
     func broke(_ fault: String) {
-        state.withLockedValue { if $0.faults.count < BenchProgress.maxFaults { $0.faults.append(fault) } }
+        state.withLock { if $0.faults.count < BenchProgress.maxFaults { $0.faults.append(fault) } }
     }
 
     /// The users who lack something, ascending.
-    var waiting: [Int] { state.withLockedValue { Set($0.owed.values).sorted() } }
-    var counts: (accepted: Int, owed: Int) { state.withLockedValue { ($0.accepted, $0.owed.count) } }
-    var faults: [String] { state.withLockedValue { $0.faults } }
+    var waiting: [Int] { state.withLock { Set($0.owed.values).sorted() } }
+    var counts: (accepted: Int, owed: Int) { state.withLock { ($0.accepted, $0.owed.count) } }
+    var faults: [String] { state.withLock { $0.faults } }
 }

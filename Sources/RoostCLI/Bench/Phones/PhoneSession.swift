@@ -1,9 +1,9 @@
-internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOPosix
 internal import RoostClient
 internal import RoostModel
 internal import RoostProtocol
+internal import Synchronization
 
 /// A phone's WebSocket. It acknowledges and books messages by itself, and keeps the answers for one caller at a time.
 final class PhoneSession: WebSocketDelegate, Sendable {
@@ -21,7 +21,7 @@ final class PhoneSession: WebSocketDelegate, Sendable {
     private let user: UserID
     private let ledger: PhoneLedger
     private let loop = MultiThreadedEventLoopGroup.singleton.next()
-    private let state = NIOLockedValueBox(State())
+    private let state = Mutex(State())
     private let answers = AsyncStream<ServerFrame>.makeStream(bufferingPolicy: .bufferingOldest(2 * maxPending))
 
     /// Returns once the session has caught up. The caller must close it.
@@ -31,7 +31,7 @@ final class PhoneSession: WebSocketDelegate, Sendable {
             server: server, tls: tls, target: "/api/ws/\(user)?device_id=phone&features=changes,signals",
             protocols: "roost.v1, \(token.token)", randomMask: false)
         let channel = try await WebSocketDialer.dial(request, on: loop, delegate: self).get()
-        state.withLockedValue { $0.channel = channel }
+        state.withLock { $0.channel = channel }
         acknowledge()
         try await ask([]) { $0 == .caughtUp(incomplete: false) }
     }
@@ -52,10 +52,10 @@ final class PhoneSession: WebSocketDelegate, Sendable {
         throw Failure("a session was closed, or got no answer in time")
     }
 
-    func close() { state.withLockedValue { $0.channel }?.close(promise: nil) }
+    func close() { state.withLock { $0.channel }?.close(promise: nil) }
 
     private func write(_ frames: [ByteBuffer]) {
-        guard !frames.isEmpty, let channel = state.withLockedValue({ $0.channel }) else { return }
+        guard !frames.isEmpty, let channel = state.withLock({ $0.channel }) else { return }
         for frame in frames { channel.write(frame, promise: nil) }
         channel.flush()
     }
@@ -63,7 +63,7 @@ final class PhoneSession: WebSocketDelegate, Sendable {
     private func acknowledge() {
         // On the loop, so that the numbers are written in order.
         loop.execute { [self] in
-            let due: UInt64? = state.withLockedValue { state in
+            let due: UInt64? = state.withLock { state in
                 guard state.channel != nil, state.delivered > state.acknowledged else { return nil }
                 state.acknowledged = state.delivered
                 return state.delivered
@@ -73,7 +73,7 @@ final class PhoneSession: WebSocketDelegate, Sendable {
     }
 
     private func received(_ message: Message, n: UInt64) {
-        let isInOrder = state.withLockedValue { state in
+        let isInOrder = state.withLock { state in
             defer { (state.delivered, state.lastSeq[message.conversation]) = (n, message.seq) }
             return n == state.delivered + 1 && message.seq > state.lastSeq[message.conversation] ?? 0
         }
