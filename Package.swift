@@ -149,8 +149,9 @@ let package = Package(
         .testTarget(
             name: "RoostServerTests",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostHTTP", "RoostServer",
-                "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioTLS, logging, crypto,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostHTTP",
+                "RoostServer", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioTLS, logging,
+                crypto,
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ], swiftSettings: settings),
         .testTarget(

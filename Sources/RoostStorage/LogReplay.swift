@@ -1,20 +1,30 @@
 package import RoostChat
 package import RoostCore
 
-/// Writes and applies a backup's log as a replica would. That strips the text of messages which were deleted after an
-/// earlier backup had copied them.
+/// Writes and applies entries for a restore, as a replica would: the whole log of a backup in format 1, or the few that
+/// follow a snapshot.
 package struct LogReplay {
     private let database: SQLiteStore
     private let tables: StoredState
+    private let partitions: Int
     private let cacheBytes: Int
+    private var term: UInt64
     package private(set) var state: PartitionState
 
+    /// Goes on from what the database has.
     /// - Parameter cacheBytes: the memory for accounts and conversations.
-    package init(_ partition: PartitionID, of partitions: Int, into database: SQLiteStore, cacheBytes: Int) {
+    package init(_ partition: PartitionID, of partitions: Int, into database: SQLiteStore, cacheBytes: Int)
+        throws(StoreError)
+    {
+        let stored = try database.loadPartition(partition)
+        if let reason = stored.stateDamage { throw .damagedState(partition, reason) }
         self.database = database
+        self.partitions = partitions
         self.cacheBytes = cacheBytes
+        term = stored.hardState.term
         tables = StoredState(database, partition: partition)
-        state = PartitionState(partition: partition, limits: StateLimits(partitions: partitions), source: tables)
+        state = PartitionState(
+            partition: partition, limits: StateLimits(partitions: partitions), restoring: stored.state, source: tables)
     }
 
     package var cachedBytes: Int { state.cachedBytes }
@@ -24,6 +34,7 @@ package struct LogReplay {
         let entries = zip((state.appliedIndex + 1)..., entries).map {
             RaftEntry(index: $0, term: $1.term, kind: $1.kind, payload: $1.payload)
         }
+        term = entries.last?.term ?? term
         var output = ApplyOutput()
         for entry in entries {
             if let stamped = entry.stamped {
@@ -36,7 +47,7 @@ package struct LogReplay {
         if let reason = database.distrust(of: state.partition) { throw .damagedState(state.partition, reason) }
         try database.commit([
             PartitionWrite(
-                partition: state.partition, hardState: RaftHardState(term: state.appliedTerm), entries: entries,
+                partition: state.partition, hardState: RaftHardState(term: term), entries: entries,
                 changes: output.changes, appliedIndex: state.appliedIndex, lastStamp: state.lastStamp)
         ])
         state.stateDurable(through: state.appliedIndex)
@@ -44,8 +55,27 @@ package struct LogReplay {
         while state.cachedBytes > cacheBytes { state.evict() }
     }
 
+    package mutating func apply(_ commands: [Command]) throws(StoreError) {
+        guard !commands.isEmpty else { return }
+        try append(
+            zip((state.lastStamp + 1)..., commands).map {
+                RaftEntry(index: 0, term: term, kind: .command, payload: StampedCommand(stamp: $0, command: $1).encoded)
+            })
+    }
+
+    /// Deletes rows without an entry. Only after a snapshot, when no other replica will get its state from the log.
+    package mutating func delete(_ rows: [some ResidentRow]) throws(StoreError) {
+        guard !rows.isEmpty else { return }
+        try database.commit([
+            PartitionWrite(
+                partition: state.partition, changes: rows.map { .delete($0) }, appliedIndex: state.appliedIndex,
+                lastStamp: state.lastStamp)
+        ])
+        self = try LogReplay(state.partition, of: partitions, into: database, cacheBytes: cacheBytes)
+    }
+
     package mutating func end(voter: RaftPeer) throws(StoreError) {
         let payload = RaftConfiguration(voters: [voter]).encoded
-        try append([RaftEntry(index: 0, term: state.appliedTerm + 1, kind: .configuration, payload: payload)])
+        try append([RaftEntry(index: 0, term: term + 1, kind: .configuration, payload: payload)])
     }
 }

@@ -22,7 +22,13 @@ extension ProcessSuite {
                 let file = try await old.share(bytes, in: talk, by: ada)
                 #expect(try await old.roost("backup", "--to", place).contains("full: 1.1"))
                 try await old.say(#""op":"delete","seq":1"#, in: talk, by: ada)
-                #expect(try await old.roost("backup", "--to", place).contains(#/incremental: \d{1,4} bytes/#))
+                #expect(try await old.roost("backup", "--to", place, "--keep", "0", exit: 64).contains("at least 1"))
+                let summary = try await old.roost("backup", "--to", place, "--keep", "1")
+                #expect(summary.contains(#/incremental: \d{1,4} bytes/#) && summary.contains("removed: 1"))
+                let stored = try FileManager.default.subpathsOfDirectory(atPath: place)
+                    .compactMap { FileManager.default.contents(atPath: "\(place)/\($0)") }
+                #expect(stored.contains { $0.range(of: Data("digits.txt".utf8)) != nil })
+                #expect(!stored.contains { $0.range(of: Data("regrettable".utf8)) != nil })
                 let metrics = String(decoding: try await old.admin(0, "/metrics").body, as: UTF8.self)
                 #expect(metrics.contains("roost_last_backup") && !metrics.contains("backup_timestamp_seconds 0"))
                 #expect(try await old.admin(0, "/admin/data/read").status == 405)
@@ -171,6 +177,19 @@ extension ProcessSuite {
                         let summary = try await cluster.roost("backup", "--to", "s3://chat/a", environment: environment)
                         #expect(summary.contains(kind))
                     }
+                    let limited = try await minio.temporaryKeys(allowing: ["GetObject", "PutObject", "ListBucket"])
+                    let withoutDeleting = [
+                        "AWS_ACCESS_KEY_ID=\(limited.id)", "AWS_SECRET_ACCESS_KEY=\(limited.secret)",
+                        "AWS_SESSION_TOKEN=\(limited.token)",
+                    ]
+                    let denial = try await cluster.roost(
+                        "backup", "--to", "s3://chat/a", "--keep", "1", environment: environment + withoutDeleting,
+                        exit: 74)
+                    #expect(denial.contains("backup 3 counts") && denial.contains("AccessDenied"))
+                    let summary = try await cluster.roost(
+                        "backup", "--to", "s3://chat/a", "--keep", "1", environment: environment)
+                    #expect(summary.contains("removed: 3"))
+                    #expect(try await !minio.call("/chat").contains("a/claims/"))
                     try await cluster.kill(0)
                     try FileManager.default.removeItem(atPath: cluster.data(of: 0))
                     try await cluster.roost("restore", "--from", "s3://chat/a", environment: environment)

@@ -48,6 +48,26 @@ extension ProcessSuite {
             }
             try await node.carryOn(group: try #require(kept["group"].string), file: try #require(kept["file"].string))
             #expect(cluster.logs.contains("damaged") == (source == .log), "\(cluster.logs)")
+            if source == .tables { try await backUpAndRestore(node, kept, data: data) }
+        }
+
+        /// Into the place that has the release's backup.
+        private func backUpAndRestore(_ node: KeptNode, _ kept: JSON, data: URL) async throws {
+            func answers() async throws -> [JSON] {
+                var all: [JSON] = []
+                for old in kept["answers"].array {
+                    all.append(try await node.call("GET", #require(old["path"].string), as: old["as"].string).json)
+                }
+                return all
+            }
+            let before = try await answers()
+            try await node.cluster.useBackup("backup", "--to")
+            try await node.cluster.useBackup("restore", "--check", "--backup", "1", "--from")
+            try await node.cluster.kill(0)
+            try FileManager.default.removeItem(at: data)
+            try await node.cluster.useBackup("restore", "--from")
+            try await node.cluster.startAll()
+            for (old, new) in zip(before, try await answers()) { #expect(old.losses(in: new, at: "") == []) }
         }
     }
 }
@@ -204,8 +224,8 @@ private struct KeptNode {
 }
 
 extension ProcessCluster {
-    fileprivate func useBackup(_ command: String, _ option: String) async throws {
-        let arguments = [command, option, directory + "/backup", "--config", configPath]
+    fileprivate func useBackup(_ words: String...) async throws {
+        let arguments = words + [directory + "/backup", "--config", configPath]
         let child = try await RoostProgram.run(arguments, in: directory)
         guard child.status == .code(0) else { throw HarnessError(child.errors) }
     }

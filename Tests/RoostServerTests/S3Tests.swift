@@ -15,6 +15,22 @@ import Testing
 
     // MARK: Requests
 
+    @Test func listsKeysPageByPage() async throws {
+        func page(_ key: String, _ end: String) -> Result<OutboundResponse, OutboundError> {
+            .success(.s3("<ListBucketResult>\(end)<Contents><Key>\(key)</Key></Contents></ListBucketResult>"))
+        }
+        let s3 = FakeS3(answers: [
+            page("p/a/1", "<IsTruncated>true</IsTruncated><NextContinuationToken>x/=</NextContinuationToken>"),
+            page("p/a/2", "<IsTruncated>false</IsTruncated>"), .success(.s3("<html>")),
+        ])
+        var (settings, keys) = (FakeS3.settings, [String]())
+        settings.prefix = "p/"
+        try await s3.bucket(settings).list("a/") { keys += $0 }
+        #expect(keys == ["a/1", "a/2"])
+        #expect(s3.requests.last?.url.hasSuffix("?continuation-token=x%2F%3D&list-type=2&prefix=p%2Fa%2F") == true)
+        await #expect(throws: S3Failure.self) { try await s3.bucket(settings).list("a/") { _ in } }
+    }
+
     /// The example "GET Object" in Amazon's description of Signature Version 4.
     @Test func signsAsAmazonDoes() async throws {
         var settings = S3Config(

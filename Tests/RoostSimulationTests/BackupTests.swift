@@ -9,72 +9,99 @@ import RoostStorage
 import RoostTesting
 import Testing
 
-/// The two ends of a backup: the log as leaders hand it out, and its replay.
+/// The two ends of a backup: a snapshot as leaders hand it out, and its installation.
 @Suite(.simulated) struct BackupTests {
-    private func catchUp(_ pages: inout [[RaftEntry]], _ world: World) throws {
+    /// Through any node, until it is answered.
+    private func ask<Read: PartitionRead>(_ read: Read, _ world: World) throws -> Read.Answer {
         for _ in 0..<50 {
-            let read = LogRead(after: pages.joined().last?.index ?? 0)
             let node = try #require(world.pick(world.cluster.nodeIDs.compactMap { world.cluster.running[$0]?.node }))
-            guard case .success(let page)? = world.cluster.await({ await node.read(read, of: 0) }) else { continue }
-            pages.append(page.entries)
-            if page.isLast { return }
+            if case .success(let answer)? = world.cluster.await({ await node.read(read, of: 0) }) { return answer }
         }
-        Issue.record("seed \(world.seed): the log cannot be read")
+        throw Rejection.unavailable
     }
 
-    private func restore(_ pages: [[RaftEntry]]) throws -> SQLiteStore {
-        let store = try SQLiteStore(inMemory: .init())
-        var replay = LogReplay(0, of: 1, into: store, cacheBytes: 0)
-        for page in pages { try replay.append(page) }
-        #expect(replay.cachedBytes == 0)
-        return store
+    /// - Parameter meanwhile: runs once, between opening a snapshot and reading it.
+    private func backUpAndRestore(_ world: World, meanwhile: () throws -> Void = {}) throws -> SQLiteStore {
+        let index = try ask(AppliedIndexRead(), world)
+        var isFirst = true
+        for _ in 0..<50 {
+            guard let header = try ask(OpenSnapshotRead(from: index), world) else {
+                world.run(100)
+                continue
+            }
+            if isFirst { try meanwhile() }
+            isFirst = false
+            let pieces = try (0..<header.pieces).compactMap { try ask(SnapshotPieceRead($0, of: header), world) }
+            _ = try ask(CloseSnapshotRead(header), world)
+            guard pieces.count == header.pieces else { continue }
+            let store = try SQLiteStore(inMemory: .init())
+            let begun = try SnapshotRestore(header, into: store, voter: RaftPeer(node: "new", store: StoreID(1)))
+            var restore = try #require(begun)
+            for piece in pieces { #expect(try restore.add(SnapshotPiece.decoded(piece))) }
+            try restore.finish()
+            return store
+        }
+        throw Rejection.unavailable
     }
 
-    private func commands(in store: SQLiteStore) throws -> [Command] {
-        try store.entries(partition: 0, from: 1, through: 100_000, maxBytes: .max).compactMap { $0.stamped?.command }
+    /// How many of the messages that are accepted by now a backup lacks.
+    private func losses(_ world: World, meanwhile: () throws -> Void = {}) throws -> Int {
+        let accepted = world.devices.flatMap { device in device.accepted.values.map { (device.user, $0) } }
+        let store = try backUpAndRestore(world, meanwhile: meanwhile)
+        return accepted.count { user, frame in
+            store.knownMessage(partition: 0, conversation: frame.conversation, sender: user, id: frame.id)?.seq
+                != frame.seq
+        }
     }
 
-    @Test(arguments: World.seeds(2)) func incrementsAddUpWhileLeadersFail(seed: UInt64) throws {
+    private func texts(in store: SQLiteStore) throws -> [[Message]] {
+        try store.wholeState(0).conversations.map { row in
+            let query = MessageQuery(
+                partition: 0, conversation: row.id, wanted: .messages(for: nil), at: 0, after: row.retention.floor,
+                before: row.lastSeq + 1, limit: 10_000, maxBytes: .max)
+            return try store.page(query).messages.map(\.message)
+        }
+    }
+
+    @Test(arguments: World.seeds(2)) func nothingAcceptedIsMissingWhileLeadersFail(seed: UInt64) throws {
         let hasRetention = seed % 2 == 0
         let world = try World(seed: seed, partitions: 1) {
             $0.durability.cacheBytes = 0
             if hasRetention { $0.durability.retentionSeconds = 20 }
         }
         let group = try world.busy()
-        var pages: [[RaftEntry]] = []
         for round in 0..<4 {
-            // Earlier increments have these messages' texts.
             for device in world.devices {
                 let own = device.accepted.values.filter { $0.conversation == group }.map(\.seq).sorted()
                 let edit = ClientChange.Kind.edit(type: "text", content: ByteBuffer(string: "\(round)"))
                 if let seq = world.pick(own) { device.change(group, seq, round == 2 ? .delete : edit) }
             }
             world.load(group, milliseconds: 400)
-            let accepted = world.devices.flatMap { device in device.accepted.values.map { (device.user, $0) } }
             let leader = try #require(world.cluster.leader(of: 0))
-            world.cluster.kill(leader)
-            if round == 1 { try world.cluster.wipe(leader) }
-            try catchUp(&pages, world)
-            let store = try restore(pages)
-            for (user, frame) in accepted {
-                let row = store.knownMessage(partition: 0, conversation: frame.conversation, sender: user, id: frame.id)
-                #expect(row?.seq == frame.seq, "seed \(seed), round \(round)")
+            func fail() throws {
+                world.cluster.kill(leader)
+                if round == 1 { try world.cluster.wipe(leader) }
             }
+            if round < 2 { try fail() }
+            #expect(try losses(world) { if round >= 2 { try fail() } } == 0, "seed \(seed), round \(round)")
             try world.cluster.start(leader)
             #expect(world.run(60_000) { world.isFilled && world.devices.allSatisfy(\.isCaughtUp) }, "seed \(seed)")
         }
         world.run(hasRetention ? 90_000 : 15_000)
-        try catchUp(&pages, world)
 
-        let restored = try restore(pages)
+        let restored = try backUpAndRestore(world)
         let original = try #require(world.cluster.leader(of: 0).flatMap(world.cluster.disk))
         var state = try original.wholeState(0)
         state.resident.restore([Ring]())
         state.resident.restore([SigningKey]())
         #expect(try restored.wholeState(0) == state, "seed \(seed)")
         #expect(state.conversations.contains { $0.retention.floor > 0 } == hasRetention, "seed \(seed)")
-        let sends = try commands(in: restored).compactMap(\.sending)
-        #expect(try sends == commands(in: original).compactMap(\.sending), "seed \(seed)")
-        #expect(sends != pages.joined().compactMap { $0.stamped?.command.sending }, "seed \(seed): none was stripped")
+        #expect(try texts(in: restored) == texts(in: original), "seed \(seed)")
+    }
+
+    @Test(arguments: [false, true]) func plantedFaultsShow(isPlanted: Bool) throws {
+        let world = try World(seed: 1, partitions: 1) { $0.planted = isPlanted ? .staleSnapshots : [] }
+        world.load(try world.busy(), milliseconds: 400)
+        #expect(try (losses(world) > 0) == isPlanted)
     }
 }

@@ -22,10 +22,16 @@ struct BackupCommand: AsyncParsableCommand {
     @Flag(help: "Copy everything again, instead of building on the last backup.")
     var full = false
 
+    @Option(help: "Afterwards, remove all but this many of the newest backups (default: keep all).")
+    var keep: Int?
+
     @OptionGroup var place: BackupPlaceOptions
     @OptionGroup var options: DataOptions
 
     func run() async throws {
+        guard keep ?? 1 >= 1 else {
+            throw Failure("--keep must be at least 1, which keeps only the new backup", .usage)
+        }
         let store = try place.store(at: to, for: "--to")
         let backup = try await options.with { client in
             // Whoever makes the regular backups in this place must be able to build on this one.
@@ -40,8 +46,12 @@ struct BackupCommand: AsyncParsableCommand {
         Console.out(backup.manifest.summary)
         guard backup.unreadable.isEmpty else {
             let files = backup.unreadable.sorted().joined(separator: ", ")
-            throw Failure("the backup lacks attachments of which no intact copy could be read: \(files)")
+            let subject = keep == nil ? "the backup" : "no older backup was removed, because this one"
+            throw Failure("\(subject) lacks attachments of which no intact copy could be read: \(files)")
         }
+        guard let keep else { return }
+        let removed = try await Pruning.keep(keep, through: backup.manifest, in: store)
+        if !removed.isEmpty { Console.out("older backups removed: \(removed.count)") }
     }
 }
 
@@ -78,7 +88,7 @@ struct RestoreCommand: AsyncParsableCommand {
         let restore = try await Restore(from: store, number: backup)
         let name = "backup \(restore.manifest.number) of \(restore.manifest.moment)"
         if list {
-            for manifest in try await store.manifests().all { Console.out(manifest.summary) }
+            for manifest in try await store.manifests() { Console.out(manifest.summary) }
         } else if check {
             try await restore.check()
             Console.out("\(name) is intact")
@@ -109,6 +119,6 @@ extension BackupManifest {
     fileprivate var summary: String {
         let size = bytes < 1_000_000 ? "\(bytes) bytes" : "\(BenchReport.number(Double(bytes) / 1e6, 2)) MB"
         return "backup \(number) of \(moment), \(isFull ? "full" : "incremental"): "
-            + "\(size) written, new attachments: \(fileCount)"
+            + "\(size) written, new attachments: \(newBlobs)"
     }
 }

@@ -2,7 +2,7 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// Committed entries of a partition's log, for a backup. `invalid` if the log ends before `after`.
+/// Committed entries of a partition's log, for `roost backup` of 1.0 during an upgrade. `invalid` if the log ends before `after`.
 package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64
     package init(after: UInt64) { self.after = after }
@@ -32,7 +32,7 @@ package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 }
 
-/// Consecutive entries of a log. Backups are stored in this form.
+/// Consecutive entries of a log. Backups of format 1 are stored in this form.
 package struct LogPage: Sendable, Equatable, WireRecord, BinaryCodable {
     package var entries: [RaftEntry]
     /// The log may be cut after this page: for every entry that was stripped so far, it has the one that stripped it.

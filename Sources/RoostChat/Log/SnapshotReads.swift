@@ -72,5 +72,5 @@ extension SnapshotRead {
 
 extension PlantedFaults {
     /// A snapshot is made of the tables as they are, without the rows that wait to be written.
-    package static let staleSnapshots = Self(bit: 63)
+    package static let staleSnapshots = Self(bit: 84)
 }

@@ -44,7 +44,7 @@ struct TortureCommand: AsyncParsableCommand {
     @Option(help: "Directory for data and logs; must not exist yet (default: a temporary one).")
     var directory: String?
 
-    @Flag(help: "Take a backup during each round, and in the end restore and check the first and the last.")
+    @Flag(help: "Take a backup during each round, and in the end restore and check the last two.")
     var backup = false
 
     @Flag(help: "Attack the cluster as its own users could, and measure how much other users notice.")
@@ -85,7 +85,7 @@ struct TortureCommand: AsyncParsableCommand {
             options: .init(
                 seed: seed, nodes: nodes, rate: rate, seconds: minutes * 60, faults: kinds, stops: stops,
                 directory: path, upgrade: upgrade),
-            backups: backup ? try TortureBackups(directory: path) : nil
+            backups: backup ? try TortureBackups(directory: path, isUpgrade: upgrade != nil) : nil
         ) { Console.out($0) }
         if try await !run.run() { throw ExitCode.failure }
     }

@@ -1,4 +1,4 @@
-import RoostCore
+package import RoostCore
 
 extension FoundingRecord {
     /// By partition: the configuration before any entry of the log.
@@ -20,7 +20,7 @@ extension Ring {
             partitions: Int(record.partitions), among: active, zones: zones, count: replication(foundedBy: record))
     }
 
-    init(founding record: FoundingRecord, _ configuration: ClusterConfig) {
+    package init(founding record: FoundingRecord, _ configuration: ClusterConfig) {
         self.init(
             version: 1,
             members: record.members.compactMap { member in

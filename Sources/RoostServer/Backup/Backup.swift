@@ -1,75 +1,85 @@
 internal import Foundation
-internal import NIOCore
 internal import RoostChat
 internal import RoostCore
 internal import RoostProtocol
 
-/// `roost backup`: copies the committed logs and the attachments of a running cluster. Decision 18 explains the order.
+/// `roost backup`: copies a snapshot of each partition of a running cluster, and the attachments. Decision 18 explains
+/// the order.
 package struct Backup {
+    /// The version of the peer protocol that has snapshots.
+    static let leastVersion: UInt16 = 2
+    package static let notUpgraded = NodeRunError(
+        .unavailable, "the cluster has nodes of version 1.0: finish the upgrade, or back it up with roost 1.0")
+
     private let client: DataClient
     private let store: BackupStore
     package private(set) var manifest: BackupManifest
-    private var blobs = BlobCopies()
-    private var copies: [LogCopy]
-
     /// Attachments that were left out because the cluster could not supply them.
-    package var unreadable: Set<String> { blobs.unreadable }
+    package private(set) var unreadable: Set<String> = []
+    private var copies: [PartitionCopy] = []
 
     /// - Parameter isFull: copy everything again, even if there is a backup to build on.
     package static func take(from client: DataClient, to store: BackupStore, isFull: Bool = false) async throws
         -> Backup
     {
-        let (earlier, latest) = try await store.manifests()
+        let previous = try await store.newest()
+        let last = if let previous { try await store.manifest(previous) } else { BackupManifest?.none }
         let cluster = try await client.begin("backup")
-        if let other = earlier.last?.cluster.name, other != cluster.name {
+        if let other = last?.cluster.name, other != cluster.name {
             throw NodeRunError(
                 .cannotCreate, "\(store.location) has backups of the cluster \(other): use another place")
         }
+        try await requireSnapshots(of: client)
+        let earlier = isFull || last?.cluster != cluster ? [] : last?.parts ?? []
         var backup = Backup(
             client: client, store: store,
-            manifest: BackupManifest(number: earlier.count + 1, previous: latest, isFull: true, cluster: cluster),
-            copies: cluster.partitionIDs.map { LogCopy(partition: $0, client: client, store: store) })
-        if !isFull { try await backup.build(on: earlier.chain) }
-        try await backup.copy()
-        try await store.commit(backup.manifest)
+            manifest: BackupManifest(number: (last?.number ?? 0) + 1, isFull: earlier.isEmpty, cluster: cluster))
+        do {
+            try await backup.copy(buildingOn: earlier)
+            try await store.commit(backup.manifest, after: previous)
+        } catch let error as NodeRunError where error.exitCode != NodeRunError.Code.unavailable.rawValue {
+            // A run that finished first may have pruned what this one was reading or writing.
+            let hasRival = try? await store.newest().map { $0 != previous && $0 != backup.name }
+            throw hasRival == true ? store.overtaken : error
+        }
         if backup.unreadable.isEmpty { try? await client.noteBackup() }
         return backup
     }
 
-    /// Does nothing if the cluster has gone back in time since the last backup.
-    private mutating func build(on chain: ArraySlice<BackupManifest>) async throws {
-        guard let last = chain.last, last.cluster == manifest.cluster else { return }
-        let matches = try await concurrently(Array(zip(copies, last.logs)), width: 4) { try await $0.0.continues($0.1) }
-        guard !matches.contains(false) else { return }
-        for (number, log) in zip(copies.indices, last.logs) {
-            copies[number].log = BackupManifest.Log(lastIndex: log.lastIndex, lastMark: log.lastMark)
-        }
-        blobs.copied = Set(chain.blobs.keys)
-        manifest.isFull = false
-    }
+    private var name: ObjectName? { try? ObjectName(of: manifest.json, in: manifest.number) }
 
-    private mutating func copy() async throws {
-        // The bulk first, then what came meanwhile, so that the logs can be cut almost at once.
-        try await copyBlobs()
-        for atOnce in [2, 8] {
-            try await eachLog(atOnce: atOnce) {
-                try await $0.catchUp()
-                // Or a thousand partitions would each hold most of an object in memory.
-                $0.log.segments += try await $0.flush(above: BackupStore.objectBytes / 16)
+    private static func requireSnapshots(of client: DataClient) async throws {
+        do {
+            // Nodes that have just started may not have announced their version yet.
+            for _ in 0..<20 {
+                if try await client.ask(RingRead())?.speaks ?? 1 >= leastVersion { return }
+                try await client.pause(.milliseconds(250))
             }
+        } catch let refusal as DataClient.Refusal where refusal.status == 400 {
+            // A node of 1.0 refuses the read.
         }
-        manifest.moment = Timestamps.rfc3339(Date().microseconds)
-        try await eachLog(atOnce: 32) { try await $0.catchUp() }
-        try await copyBlobs()
-        try await eachLog(atOnce: 8) { [blobs] in try await $0.finish(blobs: blobs.copied) }
-        manifest.logs = copies.map(\.log)
-        manifest.blobs = blobs.added
-        manifest.bytes = copies.reduce(blobs.bytes) { $0 + $1.bytes }
+        throw notUpgraded
     }
 
-    private mutating func eachLog(atOnce: Int, _ body: @escaping @Sendable (inout LogCopy) async throws -> Void)
-        async throws
-    {
+    private mutating func copy(buildingOn earlier: [BackupManifest.Part]) async throws {
+        copies = manifest.cluster.partitionIDs.map { partition in
+            PartitionCopy(
+                partition, from: client, to: store, in: manifest.number,
+                earlier: earlier.isEmpty ? .init() : earlier[Int(partition.value)])
+        }
+        try await copyBlobs()
+        manifest.moment = Timestamps.rfc3339(Date().microseconds)
+        // A snapshot is closed if it waits a minute for its turn at the rate.
+        try await eachPartition(atOnce: client.bytesPerSecond < 1e5 ? 1 : 3) { try await $0.copySnapshot() }
+        try await eachPartition(atOnce: 8) { try await $0.copyNewAccounts() }
+        try await copyBlobs()
+        manifest.parts = copies.map(\.part)
+        manifest.bytes = copies.reduce(0) { $0 + $1.writer.bytes }
+    }
+
+    private mutating func eachPartition(
+        atOnce: Int, _ body: @escaping @Sendable (inout PartitionCopy) async throws -> Void
+    ) async throws {
         copies = try await concurrently(copies, width: atOnce) {
             var copy = $0
             try await body(&copy)
@@ -77,66 +87,8 @@ package struct Backup {
         }
     }
 
+    /// One partition at a time, so that only its list is in memory.
     private mutating func copyBlobs() async throws {
-        for archive in ServerFeature.archives {
-            try await archive.backUp(manifest.cluster.partitionIDs, from: client, to: store, into: &blobs)
-        }
-    }
-}
-
-/// One partition's log on its way into a backup.
-private struct LogCopy: Sendable {
-    let partition: PartitionID
-    let client: DataClient
-    let store: BackupStore
-    var log = BackupManifest.Log()
-    var bytes = 0
-    var unwritten = LogPage()
-
-    func continues(_ earlier: BackupManifest.Log) async throws -> Bool {
-        guard earlier.lastIndex > 0 else { return true }
-        do {
-            let page = try await client.ask(LogRead(after: earlier.lastIndex - 1), of: partition)
-            return page.entries.first.map(Self.mark) == earlier.lastMark
-        } catch let refusal as DataClient.Refusal where refusal.status == 400 {
-            return false
-        }
-    }
-
-    private static func mark(of entry: RaftEntry) -> Int64 { entry.stamped?.stamp ?? Int64(clamping: entry.term) }
-
-    mutating func catchUp() async throws {
-        var page = LogPage()
-        while !page.isLast {
-            page = try await client.ask(LogRead(after: log.lastIndex), of: partition)
-            if let last = page.entries.last { (log.lastIndex, log.lastMark) = (last.index, Self.mark(of: last)) }
-            unwritten.entries += page.entries
-            log.segments += try await flush(above: BackupStore.objectBytes)
-        }
-    }
-
-    /// Another log may have been cut later than this one, and have messages whose sender or blob is recorded beyond
-    /// this cut. Accounts and blobs depend on nothing else in the log, so their entries can be taken on their own.
-    mutating func finish(blobs: Set<String>) async throws {
-        log.segments += try await flush(above: 0)
-        var page = LogPage()
-        while !page.isLast {
-            page = try await client.ask(LogRead(after: page.entries.last?.index ?? log.lastIndex), of: partition)
-            unwritten.entries += page.entries.filter { entry in
-                guard let command = entry.stamped?.command else { return false }
-                return command.as(AccountRecord.self) != nil
-                    || ServerFeature.archives.contains { $0.isPrerequisite(command, given: blobs) }
-            }
-            log.prerequisites += try await flush(above: page.isLast ? 0 : BackupStore.objectBytes)
-        }
-    }
-
-    /// Returns the name of the new object, if there was enough to write.
-    mutating func flush(above threshold: Int) async throws -> [String] {
-        guard unwritten.entries.reduce(0, { $0 + $1.payload.readableBytes + 8 }) > threshold else { return [] }
-        let data = Data(unwritten.encoded.readableBytesView)
-        unwritten = LogPage()
-        bytes += data.count
-        return [try await store.add(data)]
+        for place in copies.indices { manifest.newBlobs += try await copies[place].copyBlobs(unreadable: &unreadable) }
     }
 }

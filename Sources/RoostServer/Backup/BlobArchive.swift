@@ -8,15 +8,15 @@ protocol BlobArchive: Sendable {
     /// Its place in a data directory. An operator may prepare that, as a link to another disk.
     var folder: String { get }
 
-    /// Adds those that `copies` lacks.
-    func backUp(_ partitions: [PartitionID], from: DataClient, to: BackupStore, into copies: inout BlobCopies)
-        async throws
-    /// Whether a backup with these blobs takes the command from beyond the cut of its log.
-    func isPrerequisite(_ command: Command, given copied: Set<String>) -> Bool
-    /// Writes those that a replayed partition has.
+    /// Returns those of a partition that are new to `copies`, or have changed.
+    func backUp(_ partition: PartitionID, from: DataClient, into copies: inout BlobCopies) async throws -> [SavedBlob]
+    /// Makes the records in a partition's snapshot agree with the blobs that were saved before and after it.
+    func reconcile(_ replay: inout LogReplay, with blobs: [SavedBlob]) throws
+    /// Writes those that a restored partition has.
     /// - Parameter objects: of each blob in the backup.
-    func restore(_ replay: LogReplay, of partitions: Int, from: BackupStore, objects: [String: [String]], in: String)
-        async throws
+    func restore(
+        _ replay: LogReplay, of partitions: Int, from: BackupStore, objects: [String: [ObjectName]], in: String
+    ) async throws
 
     func export(of message: Message, from client: DataClient, to directory: String) async throws
     /// Whether `import` makes such a command, so that `/admin/data` must take it.
@@ -25,13 +25,24 @@ protocol BlobArchive: Sendable {
     func `import`(of send: SendCommand, line: Int, in job: Import) async throws
 }
 
-/// The blobs of a backup that is being taken, by their ids.
+struct SavedBlob: Sendable, Equatable, WireRecord {
+    var id: String
+    /// Nil if the cluster could not supply its bytes.
+    var objects: [ObjectName]?
+    /// They bring its record into a partition that lacks it.
+    var commands: [Command]
+
+    static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.objects, $0.commands) }, Self.init) }
+}
+
+/// The blobs of one partition on their way into a backup, by their ids.
 struct BlobCopies {
-    /// In this backup and those that it builds on.
-    var copied: Set<String> = []
-    /// Left out because the cluster could not supply them.
-    var unreadable: Set<String> = []
-    /// The objects of those that this backup adds.
-    var added: [String: [String]] = [:]
-    var bytes = 0
+    var writer: ObjectWriter
+    /// In the backup that this one builds on.
+    var earlier: [String: SavedBlob]
+    /// In this backup so far.
+    var saved: [String: SavedBlob]
+    /// Left out because the cluster could not supply them, in any partition.
+    var unreadable: Set<String>
+    var newCount = 0
 }

@@ -25,7 +25,7 @@ package final class DataClient: Sendable {
     }
 
     private let endpoints: [Endpoint]
-    private let bytesPerSecond: Double
+    let bytesPerSecond: Double
     private let patience: Duration
     private let state = NIOLockedValueBox((endpoint: 0, hasAnswered: false, restsUntil: ContinuousClock.now))
 
@@ -48,12 +48,24 @@ package final class DataClient: Sendable {
         try await post("begin", ["purpose": purpose])
     }
 
+    /// For a caller that is told to ask again. It does not wait if the client has no patience.
+    func pause(_ duration: Duration) async throws { try await Task.sleep(for: min(duration, patience)) }
+
     func noteBackup() async throws { _ = try await call("POST", "backed-up") }
 
     func ask<Read: PartitionRead>(_ read: Read, of partition: PartitionID? = nil) async throws -> Read.Answer {
         let target = "read" + (partition.map { "?partition=\($0)" } ?? "")
         let body = Array(try JSONEncoder().encode(["request": read.request.base64URL]))
         return try Read.decode(ByteBuffer(bytes: try await call("POST", target, body)))
+    }
+
+    /// Empty if its SHA-256 is `known`. Nil if the snapshot is not open at the partition's leader.
+    func piece(_ read: SnapshotPieceRead, unless known: String?) async throws -> Data? {
+        let body = try JSONEncoder().encode(["request": read.base64URL, "known": known ?? ""])
+        do { return Data(try await call("POST", "piece", Array(body))) } catch let refusal as Refusal {
+            guard refusal.status == 404 else { throw refusal }
+            return nil
+        }
     }
 
     /// Applies the commands in order, and returns a result for each.

@@ -1,16 +1,19 @@
+internal import Crypto
 internal import Foundation
 internal import NIOCore
+internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostStorage
 
 extension ServerFeature {
     static let backup = ServerFeature(parts: [DataRoutes.self])
 }
 
-/// `/admin/data`: what `roost backup`, `export` and `import` call. The node keeps no state for them, so they can carry on
-/// at another node at any time. Reads and commands travel in the encoding of the peer protocol.
+/// `/admin/data`: what `roost backup`, `export` and `import` call. The node that is called keeps no state for them, so
+/// they can carry on at another at any time. Reads and commands travel in the encoding of the peer protocol.
 struct DataRoutes: FeaturePart {
     /// Leaves the last command of a batch most of the call's time.
     private static let batchNanoseconds: UInt64 = 500_000_000
@@ -33,6 +36,7 @@ struct DataRoutes: FeaturePart {
         }
         // Not a GET, which a link or a URL fetcher on this machine could be made to send.
         table.post("/admin/data/read", .admin, .revealing) { try await read($0) }
+        table.post("/admin/data/piece", .admin, .revealing) { try await piece($0) }
         table.post("/admin/data/import", .admin) { try await apply($0.json().optional("commands") ?? []) }
         table.post("/admin/data/backed-up", .admin) { _ in
             // A node with a full disk can still be backed up.
@@ -48,11 +52,35 @@ struct DataRoutes: FeaturePart {
 
     private func read(_ request: Request) async throws -> Response {
         let number = try request.query("partition", in: 0...UInt16(node.configuration.partitions - 1))
-        guard let read = ReadRequest(base64URL: try request.json().optional("request") ?? "") else {
+        let read: ReadRequest = try Self.decoded(request)
+        guard read.isExport else { throw Problem.invalid("request is not part of a backup or an export") }
+        if read.read is LogRead, try await node.ask(RingRead())?.speaks ?? 1 > 1 {
+            throw Problem.invalid("roost 1.0 cannot back up a cluster that is upgraded: use the version of its nodes")
+        }
+        return .bytes(try await node.read(read, of: number.map { PartitionID($0) }).mapError(Problem.init).get())
+    }
+
+    private func piece(_ request: Request) async throws -> Response {
+        let read: SnapshotPieceRead = try Self.decoded(request)
+        guard read.snapshot.partition.value < node.configuration.partitions,
+            let bytes = try await node.ask(read, of: read.snapshot.partition)
+        else { throw Problem(.notFound, "not_found", "the snapshot is not open at the leader of its partition") }
+        return .bytes(try Self.outgoing(bytes, unless: request.json().optional("known")))
+    }
+
+    /// A piece of a snapshot, without what must not leave the cluster. Empty if its SHA-256 is `known`.
+    static func outgoing(_ bytes: ByteBuffer, unless known: String?) throws -> ByteBuffer {
+        guard let piece = try? SnapshotPiece.decoded(bytes) else { throw Problem.unavailable("the piece is damaged") }
+        let portable = piece.portable
+        let bytes = portable.items.count < piece.items.count ? portable.encoded : bytes
+        return bytes.withUnsafeReadableBytes { hex(SHA256.hash(data: $0)) } == known ? ByteBuffer() : bytes
+    }
+
+    private static func decoded<Read: BinaryCodable>(_ request: Request) throws -> Read {
+        guard let read = Read(base64URL: try request.json().optional("request") ?? "") else {
             throw Problem.invalid("request cannot be decoded: use the same version of roost as the node")
         }
-        guard read.isExport else { throw Problem.invalid("request is not part of a backup or an export") }
-        return .bytes(try await node.read(read, of: number.map { PartitionID($0) }).mapError(Problem.init).get())
+        return read
     }
 
     /// Applies commands one after the other, as many as it has time for. All of them are safe to repeat.

@@ -9,49 +9,22 @@ internal import RoostStorage
 /// after `roost recover`.
 package struct Restore {
     private let store: BackupStore
-    private let chain: ArraySlice<BackupManifest>
     package let manifest: BackupManifest
+    private let contents: any BackupContents
 
     /// - Parameter number: nil for the newest backup.
     package init(from store: BackupStore, number: Int? = nil) async throws {
-        let all = try await store.manifests(through: number).all
-        guard let manifest = all.last(where: { $0.number == number ?? all.count }) else {
-            let found = all.isEmpty ? "no finished backup" : "only the backups 1 to \(all.count)"
-            throw NodeRunError(.noInput, "\(store.location) has \(found)")
-        }
         self.store = store
-        self.manifest = manifest
-        chain = all.filter { $0.number <= manifest.number }.chain
-    }
-
-    /// Passes on a partition's entries, an object at a time. Checksums do not show that they form a log.
-    private func readLog(of partition: PartitionID, _ body: ([RaftEntry]) throws -> Void) async throws {
-        let number = Int(partition.value)
-        let (segments, log) = (chain.flatMap { $0.logs[number].segments }, manifest.logs[number])
-        let broken = NodeRunError(.damaged, "the backup is damaged: the log of partition \(partition) is inconsistent")
-        var (index, term) = (UInt64(0), UInt64(0))
-        for name in segments + log.prerequisites {
-            let bytes = ByteBuffer(bytes: try await store.object(name))
-            guard let entries = try? LogPage.decoded(bytes).entries else { throw broken }
-            for entry in entries {
-                guard index < log.lastIndex ? entry.index == index + 1 : entry.index > index,
-                    (term..<1 << 62).contains(entry.term), entry.kind != .configuration
-                else { throw broken }
-                guard entry.kind != .command || entry.stamped != nil else {
-                    throw NodeRunError(.configuration, "the backup was made by a newer version of roost: use that one")
-                }
-                (index, term) = (entry.index, entry.term)
-            }
-            try body(entries)
+        manifest = try await store.manifest(numbered: number)
+        if let increment = manifest.increment {
+            contents = try await LogBackup(endingWith: increment, in: store)
+        } else {
+            contents = SnapshotBackup(store: store, parts: manifest.parts)
         }
-        guard index >= log.lastIndex else { throw broken }
     }
 
     /// Reads every object of the backup.
-    package func check() async throws {
-        for partition in manifest.cluster.partitionIDs { try await readLog(of: partition) { _ in } }
-        for name in chain.flatMap({ $0.blobs.values.joined() }) { _ = try await store.object(name) }
-    }
+    package func check() async throws { try await contents.check() }
 
     package func write(to own: ClusterConfig.Node, of config: ClusterConfig) async throws {
         guard config.partitions == manifest.cluster.partitions else {
@@ -99,19 +72,28 @@ package struct Restore {
         let record = FoundingRecord(
             clusterID: .version4(using: &generator), cluster: config.cluster, configurationHash: config.foundingHash,
             partitions: manifest.cluster.partitions, replication: UInt16(config.replication), members: members)
-        try database.saveFacts(NodeFacts(store: me.store, epoch: 1, founded: record))
+        let ring = manifest.increment == nil ? Self.upgraded(Ring(founding: record, config)) : nil
+        try database.saveFacts(NodeFacts(store: me.store, epoch: 1, founded: record, ring: ring))
 
-        let objects = chain.blobs
         for partition in manifest.cluster.partitionIDs {
-            var replay = LogReplay(
+            try await contents.install(partition, into: database, voter: me)
+            var replay = try LogReplay(
                 partition, of: config.partitions, into: database, cacheBytes: config.durability.cacheBytes)
-            try await readLog(of: partition) { try replay.append($0) }
+            let objects = try await contents.complete(&replay)
+            if let ring, partition == 0 { try replay.apply([Command(ring)]) }
             try replay.end(voter: me)
             for archive in ServerFeature.archives {
                 try await archive.restore(
                     replay, of: config.partitions, from: store, objects: objects, in: own.dataDirectory)
             }
         }
+    }
+
+    /// No node of 1.0 could be filled from a snapshot, so the cluster does not wait to learn what its nodes speak.
+    private static func upgraded(_ founding: Ring) -> Ring {
+        var members = founding.members
+        for place in members.indices { members[place].speaks = Backup.leastVersion }
+        return Ring(version: founding.version + 1, members: members)
     }
 
     // MARK: The data directory
@@ -138,4 +120,13 @@ package struct Restore {
         throw NodeRunError(
             .cannotCreate, "data_dir \(directory) is not empty: stop its node and move the directory away")
     }
+}
+
+/// What one backup has, in one of the formats.
+protocol BackupContents: Sendable {
+    func check() async throws
+    /// Writes the partition's snapshot, if it has one.
+    func install(_ partition: PartitionID, into database: SQLiteStore, voter: RaftPeer) async throws
+    /// Applies what follows that. Returns the objects of the partition's blobs, by their ids.
+    func complete(_ replay: inout LogReplay) async throws -> [String: [ObjectName]]
 }

@@ -15,48 +15,71 @@ struct FileArchive: BlobArchive {
 
     // MARK: Backups
 
-    func backUp(
-        _ partitions: [PartitionID], from client: DataClient, to store: BackupStore, into copies: inout BlobCopies
-    ) async throws {
-        let lists = try await concurrently(partitions) { [copied = copies.copied] partition -> [FileRecord] in
-            var (new, page) = ([FileRecord](), [FileRecord]())
-            repeat {
-                page = try await client.ask(FilesRead(after: page.last?.id), of: partition)
-                new += page.filter { $0.stage == .stored && !copied.contains($0.id.description) }
-            } while page.count == FilesRead.limit
-            return new
-        }
-        for record in lists.joined() where !copies.unreadable.contains(record.id.description) {
-            do {
-                var parts: [String] = []
-                guard try await client.download(record, write: { parts.append(try await store.add($0)) }) else {
-                    continue
-                }
-                copies.copied.insert(record.id.description)
-                copies.added[record.id.description] = parts
-                copies.bytes += Int(record.size)
-            } catch let error as NodeRunError where error.exitCode == NodeRunError.Code.unavailable.rawValue {
-                // One lost file must not prevent all backups.
-                guard copies.unreadable.count < Self.maxUnreadable else { throw error }
-                _ = try await client.ask(FilesRead(among: [record.id]))
-                copies.unreadable.insert(record.id.description)
+    func backUp(_ partition: PartitionID, from client: DataClient, into copies: inout BlobCopies) async throws
+        -> [SavedBlob]
+    {
+        var (changed, page) = ([SavedBlob](), [FileRecord]())
+        repeat {
+            page = try await client.ask(FilesRead(after: page.last?.id), of: partition)
+            for record in page where record.stage == .stored {
+                let id = record.id.description
+                var blob = copies.saved[id] ?? copies.earlier[id].flatMap { $0.objects == nil ? nil : $0 }
+                if blob == nil { blob = try await copy(record, from: client, into: &copies) }
+                guard var blob else { continue }
+                let steps = [.receive(digest: record.digest), .store] + record.uses.map(FileCommand.Step.use)
+                blob.commands = blob.commands.prefix(1) + steps.map { Command(FileCommand(record.id, $0)) }
+                if blob != copies.saved[id] { changed.append(blob) }
             }
-        }
+        } while page.count == FilesRead.limit
+        return changed
     }
 
-    func isPrerequisite(_ command: Command, given copied: Set<String>) -> Bool {
-        guard let command = command.as(FileCommand.self) else { return false }
-        return switch command.step {
-        case .store: copied.contains(command.file.description)
-        // A message that was deleted after the cut comes back, and needs its file.
-        case .release, .forget: !copied.contains(command.file.description)
-        default: true
+    /// Its only command is the announcement. Nil if the file was removed in the meantime.
+    private func copy(_ record: FileRecord, from client: DataClient, into copies: inout BlobCopies) async throws
+        -> SavedBlob?
+    {
+        let attachment: Attachment
+        do {
+            attachment = try await client.ask(AnnouncementRead(of: record.id))
+        } catch let refusal as DataClient.Refusal where refusal.status == 404 {
+            return nil
         }
+        let announcement = Command(FileCommand(record.id, .announce(attachment, owner: record.owner, cost: 0)))
+        var objects: [ObjectName]? = []
+        do {
+            guard try await client.download(record, write: { objects?.append(try await copies.writer.add($0)) }) else {
+                return nil
+            }
+            copies.newCount += 1
+        } catch let error as NodeRunError where error.exitCode == NodeRunError.Code.unavailable.rawValue {
+            // One lost file must not prevent all backups.
+            guard copies.unreadable.count < Self.maxUnreadable else { throw error }
+            _ = try await client.ask(FilesRead(among: [record.id]))
+            copies.unreadable.insert(record.id.description)
+            objects = nil
+        }
+        return SavedBlob(id: record.id.description, objects: objects, commands: [announcement])
+    }
+
+    /// A message in another partition's snapshot may be older or newer than this one, so every saved file must be there
+    /// with all its uses. The sweep releases those that have no message.
+    func reconcile(_ replay: inout LogReplay, with blobs: [SavedBlob]) throws {
+        let saved = Set(blobs.map(\.id))
+        let records = replay.state.files.rows
+        try replay.delete(records.filter { $0.stage == .removed && saved.contains($0.id.description) })
+        for some in blobs.chunks(of: FilesRead.limit) {
+            let files = replay.state.files
+            try replay.apply(some.flatMap(\.commands).filter { $0.as(FileCommand.self).map(files.lacks) ?? false })
+        }
+        // These were uploaded and deleted while the backup ran.
+        let unsaved = records.filter { $0.stage == .stored && !saved.contains($0.id.description) }
+        try replay.apply(unsaved.map { Command(FileCommand($0.id, .release($0.uses))) })
     }
 
     /// The node passes the files on to their holders, or to the bucket.
     func restore(
-        _ replay: LogReplay, of partitions: Int, from store: BackupStore, objects: [String: [String]], in data: String
+        _ replay: LogReplay, of partitions: Int, from store: BackupStore, objects: [String: [ObjectName]],
+        in data: String
     ) async throws {
         let directory = FileDirectory("\(data)/\(folder)", partitions: partitions, minFreeBytes: 0)
         for file in replay.state.storedFiles {
@@ -107,6 +130,18 @@ struct FileArchive: BlobArchive {
             if results.first == .rejected(.limitExceeded) {
                 job.note(.attachments, line: line, "\(subject) is left out: too many messages have the same file")
             }
+        }
+    }
+}
+
+extension FileTable {
+    /// Whether a saved file's command has yet to take effect.
+    fileprivate func lacks(_ command: FileCommand) -> Bool {
+        guard let record = self[command.file] else { return true }
+        switch command.step {
+        case .use(let use): return !record.uses.contains(use)
+        case .receive, .store: return record.stage != .stored
+        case .announce, .release, .forget: return false
         }
     }
 }

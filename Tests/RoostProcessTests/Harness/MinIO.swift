@@ -47,10 +47,16 @@ struct MinIO {
     }
 
     /// From its STS.
-    func temporaryKeys() async throws -> (id: String, secret: String, token: String) {
+    /// - Parameter actions: all that the keys may do, if not everything.
+    func temporaryKeys(allowing actions: [String] = ["*"]) async throws -> (id: String, secret: String, token: String) {
+        let policy = """
+            Policy={"Version":"2012-10-17","Statement":[{"Effect":"Allow","Resource":["arn:aws:s3:::*"],\
+            "Action":\(actions.map { "s3:" + $0 })}]}
+            """
         var answer = ""
         try await eventually("STS gives keys: \(answer)") {
-            answer = try await call("/", "-d", "Action=AssumeRole&Version=2011-06-15", service: "sts")
+            answer = try await call(
+                "/", "-d", "Action=AssumeRole&Version=2011-06-15", "--data-urlencode", policy, service: "sts")
             return answer.contains("<SessionToken>")
         }
         func value(_ name: String) throws -> String {

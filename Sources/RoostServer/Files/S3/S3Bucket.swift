@@ -58,8 +58,23 @@ struct S3Bucket: Sendable {
         try await client.send(S3Request(method: .PUT, key: prefix + key, body: body))
     }
 
-    func delete(_ file: FileID) async throws {
-        try await client.send(S3Request(method: .DELETE, key: "\(prefix)\(file)"))
+    func delete(_ file: FileID) async throws { try await delete(key: file.description) }
+
+    func delete(key: String) async throws { try await client.send(S3Request(method: .DELETE, key: prefix + key)) }
+
+    /// Passes on the keys that begin with `beginning`, up to a thousand at a time.
+    func list(_ beginning: String, _ body: ([String]) async throws -> Void) async throws {
+        var continuation = ""
+        repeat {
+            let query = "\(continuation)list-type=2&prefix=\(PercentEncoding.encode(prefix + beginning))"
+            let answer = try await client.send(S3Request(method: .GET, query: query, maxResponseBytes: 4 << 20))
+            let page = XMLText(answer.body)
+            guard page["IsTruncated"] != nil else { throw S3Failure(.refused, "S3 GET: the answer is no list of keys") }
+            let keys = page.sections("Contents").compactMap { $0["Key"] }.filter { $0.hasPrefix(prefix + beginning) }
+            try await body(keys.map { String($0.dropFirst(prefix.count)) })
+            let token = page["IsTruncated"] == "true" ? page["NextContinuationToken"] : nil
+            continuation = token.map { "continuation-token=\(PercentEncoding.encode($0))&" } ?? ""
+        } while !continuation.isEmpty
     }
 
     func put(_ file: FileID, size: Int, for user: UserID, block: (Int) async throws -> ByteBuffer) async throws {
