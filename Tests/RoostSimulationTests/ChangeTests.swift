@@ -46,8 +46,7 @@ import Testing
         let partition = world.cluster.partition(of: group)
         for id in world.cluster.nodeIDs {
             let store = try #require(world.cluster.disk(of: id), "seed \(seed)")
-            let entries = try store.entries(partition: partition, from: 1, through: 10_000, maxBytes: .max)
-            let texts = entries.map { String(decoding: $0.payload.readableBytesView, as: UTF8.self) }
+            let texts = try store.logTexts(of: partition)
             #expect(texts.contains { $0.contains("three") }, "seed \(seed): \(id)")
             #expect(!texts.contains { $0.contains("\"one\"") || $0.contains("\"two\"") }, "seed \(seed): \(id)")
         }

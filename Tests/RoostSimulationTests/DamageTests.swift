@@ -9,8 +9,9 @@ import Testing
 
 /// Damage to one node's disk heals by itself, is counted, and loses nobody's message.
 @Suite(.simulated) struct DamageTests {
-    private func make(seed: UInt64, scrubbing: Bool) throws -> World {
+    private func make(seed: UInt64, scrubbing: Bool, compacts: Bool = true) throws -> World {
         try World(seed: seed) { configuration in
+            if !compacts { configuration.durability.compactionMilliseconds = 0 }
             configuration.durability.scrubDays = scrubbing ? 1 : 0
             configuration.durability.scrubMinRowsPerSecond = 1_000
         }
@@ -30,7 +31,7 @@ import Testing
     /// Nobody asks for these rows: only the scrub meets them.
     @Test(arguments: World.seeds(2))
     func theScrubFindsAndMendsFlippedBits(seed: UInt64) throws {
-        let world = try make(seed: seed, scrubbing: true)
+        let world = try make(seed: seed, scrubbing: true, compacts: false)
         let group = try world.conversation(.group, "anna", "bert")
         let anna = try world.device("anna", "phone", at: world.node(1))
         try world.device("bert", "phone", at: world.node(2))
@@ -108,7 +109,7 @@ import Testing
 
     @Test(arguments: ["members", "cursors", "messages", "message_ids", "applied", "conversations"])
     func damagedTablesAreMadeAnewFromTheLog(table: String) throws {
-        let world = try make(seed: 5, scrubbing: true)
+        let world = try make(seed: 5, scrubbing: true, compacts: false)
         let group = try world.conversation(.group, "anna", "bert")
         let anna = try world.device("anna", "phone", at: world.node(1))
         try world.device("bert", "phone", at: world.node(2))

@@ -44,8 +44,7 @@ import Testing
         #expect(bob.received[group]?.allSatisfy { $0.state?.isDeleted == true } == true, "seed \(seed)")
         for id in world.cluster.nodeIDs {
             let store = try #require(world.cluster.disk(of: id), "seed \(seed)")
-            let entries = try store.entries(partition: partition, from: 1, through: 10_000, maxBytes: .max)
-            let texts = entries.map { String(decoding: $0.payload.readableBytesView, as: UTF8.self) }
+            let texts = try store.logTexts(of: partition)
             #expect(!texts.isEmpty && !texts.contains { $0.contains("secret") }, "seed \(seed): \(id)")
         }
     }

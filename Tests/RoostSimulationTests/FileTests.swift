@@ -171,8 +171,7 @@ extension World {
 
     fileprivate func logsHavePreview() throws -> Bool {
         try cluster.nodeIDs.compactMap(cluster.disk).contains { store in
-            try (0..<4).flatMap { try store.entries(partition: PartitionID($0), from: 1, through: 999, maxBytes: .max) }
-                .contains { String(buffer: $0.payload).contains("whiskers") }
+            try (0..<4).contains { try store.logTexts(of: PartitionID($0)).contains { $0.contains("whiskers") } }
         }
     }
 }

@@ -5,6 +5,7 @@ import RoostCore
 import RoostModel
 import RoostNode
 import RoostSimulation
+import RoostStorage
 import Testing
 
 /// A simulated cluster with users, conversations and devices, for scenarios.
@@ -222,5 +223,13 @@ final class World {
         #expect(differences.isEmpty, "seed \(seed): \(differences)", sourceLocation: sourceLocation)
         let broken = cluster.checkInvariants()
         #expect(broken.isEmpty, "seed \(seed): \(broken.prefix(8))", sourceLocation: sourceLocation)
+    }
+}
+
+extension SQLiteStore {
+    /// Of all rows in the log, below its base too.
+    func logTexts(of partition: PartitionID) throws -> [String] {
+        try (0...loadPartition(partition).lastIndex).compactMap { try entry(partition: partition, index: $0) }
+            .map { String(buffer: $0.payload) }
     }
 }
