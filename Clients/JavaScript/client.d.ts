@@ -194,12 +194,16 @@ export interface SearchOptions {
   limit?: number
   /** Of the page before. */
   cursor?: string | null
+  /** For `searchPage`: while a part of the cluster is down, search the rest instead of failing. */
+  partial?: boolean
 }
 
 export interface SearchPage {
   messages: Found[]
   /** Null at the end. */
   cursor: string | null
+  /** Some conversations could not be searched. */
+  incomplete?: true
 }
 
 export interface Found extends Message {

@@ -21,12 +21,13 @@ extension Feature {
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
-package protocol FeatureStores: ErasureStore, PushStore, RetentionStore {}
+package protocol FeatureStores: ErasureStore, FootprintStore, PushStore, RetentionStore {}
 
 package enum Features {
     static let all: [any Feature.Type] = [
         AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self, CursorsFeature.self,
-        DevicesFeature.self, FilesFeature.self, KeysFeature.self, MessagesFeature.self, PushFeature.self,
+        DevicesFeature.self, FilesFeature.self, FootprintsFeature.self, KeysFeature.self, MessagesFeature.self,
+        PushFeature.self,
         ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self, SearchFeature.self, SyncFeature.self,
         WebhooksFeature.self,
     ]

@@ -131,11 +131,13 @@ extension RoostClient {
         try await submit("POST", "/api/reports", fields, token)
     }
 
-    /// Newest first, each with its `excerpt`. Pass the last page's `nextCursor` for older ones.
-    public func search(_ text: String, in id: ConversationID? = nil, cursor: String? = nil, token: String)
-        async throws(RoostError) -> SearchResults
-    {
-        try await get("/api/search", [("q", text), ("conversation_id", id?.description), ("cursor", cursor)], token)
+    /// Newest first, each with its `excerpt`. Pass the last page's `nextCursor` for older ones. `partial` is as for
+    /// `conversations`.
+    public func search(
+        _ text: String, in id: ConversationID? = nil, cursor: String? = nil, partial: Bool = false, token: String
+    ) async throws(RoostError) -> SearchResults {
+        let query = [("q", text), ("conversation_id", id?.description), ("cursor", cursor)]
+        return try await get("/api/search", query + [("partial", partial ? "true" : nil)], token)
     }
 
     private static func text(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }

@@ -95,10 +95,12 @@ public final class RoostClient: Sendable {
     }
 
     /// The user's conversations, most recently active first, at most 100 per page. Pass the last page's `nextCursor`.
+    /// With `partial`, a cluster that is partly down gives what it can, in a page that `isIncomplete`.
     public func conversations(
-        cursor: String? = nil, limit: Int = 50, token: String
+        cursor: String? = nil, limit: Int = 50, partial: Bool = false, token: String
     ) async throws(RoostError) -> ConversationPage {
-        try await get("/api/conversations", [("limit", String(limit)), ("cursor", cursor)], token)
+        let query = [("limit", String(limit)), ("cursor", cursor), ("partial", partial ? "true" : nil)]
+        return try await get("/api/conversations", query, token)
     }
 
     public func conversation(_ id: ConversationID, token: String) async throws(RoostError) -> Conversation {
@@ -130,12 +132,12 @@ public final class RoostClient: Sendable {
     }
 
     /// Messages in the user's conversations sent at or after `since` (UNIX seconds), oldest first within each. Pass the
-    /// last page's `nextCursor`.
+    /// last page's `nextCursor`. `partial` is as for `conversations`.
     public func sync(
-        user: UserID, since: Double, cursor: String? = nil, limit: Int? = nil, token: String
+        user: UserID, since: Double, cursor: String? = nil, limit: Int? = nil, partial: Bool = false, token: String
     ) async throws(RoostError) -> SyncPage {
         let query = [("user_id", "\(user)"), ("since", "\(since)"), ("cursor", cursor), ("limit", limit?.description)]
-        return try await get("/api/sync", query, token)
+        return try await get("/api/sync", query + [("partial", partial ? "true" : nil)], token)
     }
 
     public func presence(of user: UserID, token: String) async throws(RoostError) -> [DevicePresence] {

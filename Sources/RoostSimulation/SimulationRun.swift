@@ -121,6 +121,7 @@ package struct SimulationRun {
             if cluster.executor.now >= nemesis.deadline || cluster.executor.now >= nextCheck { try nemesis.act() }
             if cluster.executor.now >= deed {
                 workload.act()
+                for feature in features { feature.act() }
                 deed = cluster.executor.now + workload.nextDelay()
             }
             if cluster.executor.now >= nextCheck {

@@ -190,5 +190,11 @@ enum Schema {
             partition INTEGER NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL,
             PRIMARY KEY (partition, first, last)) WITHOUT ROWID;
         INSERT INTO unswept SELECT partition, 1, idx FROM applied WHERE idx > 0;
+        -- The partitions in which a user is or was a member of something, and whether that is known of all users.
+        CREATE TABLE footprints (
+            partition INTEGER NOT NULL, user BLOB NOT NULL, partitions BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, user)) WITHOUT ROWID;
+        CREATE TABLE footprint_stages (
+            partition INTEGER PRIMARY KEY, stage INTEGER NOT NULL, cluster BLOB NOT NULL, crc INTEGER NOT NULL);
         """
 }

@@ -16,7 +16,8 @@ extension StateReader {
             let devices =
                 record == nil
                 ? [] : try all(DeviceRecord.table, db.rows(Self.devicesOfUser, partition, user), DeviceRecord.init)
-            found.accounts.append((user, AccountState(record, devices: devices)))
+            let footprint = try find(user, by: Self.footprintLookup, Footprint.init)?.partitions ?? PartitionSet()
+            found.accounts.append((user, AccountState(record, devices: devices, footprint: footprint)))
             found.cost += devices.count
         }
         for user in request.quotas {
@@ -152,6 +153,7 @@ extension StateReader {
     }
 
     private static let accountLookup = Lookup(.accounts, column: 1)
+    private static let footprintLookup = Lookup(Footprint.table, column: 1)
     private static let quotaLookup = Lookup(.quotas, column: 1)
     private static let keyLookup = Lookup(.conversationKeys, column: 2)
     private static let members = Part(.members)

@@ -54,8 +54,10 @@ extension NodeStore {
 extension StateReader {
     /// For tests and simulations.
     func everything() throws -> StateRequest {
-        StateRequest(
-            accounts: try accounts(after: nil, limit: .max).map(\.user),
+        let noted = try all(
+            Footprint.table, db.rows(Footprint.table.select("partition = ?"), partition), Footprint.init)
+        return StateRequest(
+            accounts: Set(try accounts(after: nil, limit: .max).map(\.user) + noted.map(\.user)).sorted(),
             conversations: try keys(after: nil, limit: .max).map(\.id))
     }
 

@@ -211,6 +211,27 @@ import Testing
         }
     }
 
+    @Test(arguments: ["/api/conversations?", "/api/sync?", "/api/search?q=a&"])
+    func aPartIsGivenOnRequestAndMarked(path: String) async throws {
+        try await TestServer.run { server in
+            let alice = try await server.user("alice")
+            let connection = try await server.connect()
+            func get(_ query: String) async throws -> (status: Int, incomplete: Bool?) {
+                let answer = try await connection.call("GET", path + query, token: alice.token)
+                return (Int(answer.status), answer.object["incomplete"] as? Bool)
+            }
+            #expect(try await get("partial=true") == (200, nil))
+            #expect(try await get("partial=yes") == (400, nil))
+            server.node.state.withLockedValue {
+                $0.onReadAll = { partition, _ in partition == 2 ? .failure(.unavailable) : nil }
+            }
+            #expect(try await get("partial=false") == (503, nil))
+            #expect(try await get("partial=true") == (200, true))
+            server.node.state.withLockedValue { $0.footprint = PartitionSet([1, 3]) }
+            #expect(try await get("partial=false") == (200, nil))
+        }
+    }
+
     @Test func historyAsksForWhatIsWanted() async throws {
         try await TestServer.run { server in
             let alice = try await server.user("alice")

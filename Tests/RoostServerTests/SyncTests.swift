@@ -109,6 +109,30 @@ private struct Leaders: Sendable {
         }
     }
 
+    @Test func theCursorOfAPartialAnswerLeadsToTheRest() async throws {
+        try await TestServer.run { server in
+            let alice = try await server.user("alice")
+            var leaders = Leaders()
+            for number in 0..<3 as Range<UInt64> { leaders.send(number, 1, at: 100, in: PartitionID(UInt16(number))) }
+            let connection = try await server.connect()
+            var cursor = ""
+            for (down, expected) in [(1, 2), (1, 0), (nil, 1), (nil, 0)] as [(PartitionID?, Int)] {
+                server.node.state.withLockedValue {
+                    $0.onReadAll = { [leaders] partition, request in
+                        guard let request = request.read as? SyncRequest else { return nil }
+                        if partition == down { return .failure(.unavailable) }
+                        return request.answer(leaders.answer(partition, request))
+                    }
+                }
+                let path = "/api/sync?partial=true&cursor=\(cursor)"
+                let page = try await connection.call("GET", path, token: alice.token).object
+                #expect((page["synced"] as? [Any])?.count == expected)
+                #expect((page["incomplete"] as? Bool == true) == (down != nil))
+                cursor = try #require(page["next_cursor"] as? String)
+            }
+        }
+    }
+
     /// What a page costs is one question to each partition, and the reads that fill it.
     @Test func aCallCostsItsPage() async throws {
         try await TestServer.run { server in

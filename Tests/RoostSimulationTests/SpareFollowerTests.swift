@@ -24,8 +24,11 @@ import Testing
             (self.leader, near, far) = (leader, followers[0], followers[1])
             ada = try world.device("ada", "phone", at: leader)
             world.cluster.network.latency = 100_000...100_000
-            world.cluster.network.slow(from: leader, to: far, 500_000...500_000)
             for node in world.cluster.nodeIDs { world.cluster.changeDisk(node) { $0.commit = 100_000...100_000 } }
+            // Whichever was the spare so far, it stops being one after a slow commit.
+            world.cluster.network.slow(from: leader, to: far, 50_000_000...50_000_000)
+            try world.user("cyd")
+            world.cluster.network.slow(from: leader, to: far, 500_000...500_000)
             world.run(100)
             send()
             world.run(20)

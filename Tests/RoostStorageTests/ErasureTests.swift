@@ -15,7 +15,7 @@ import Testing
     /// Other tables with text or bytes. They hold ids, numbers, emoji, and what belongs to operators or to a group.
     private static let impersonal: Set = [
         "api_keys", "bases", "calls", "conversation_keys", "conversations", "expiring", "facts", "feeds", "files",
-        "hard_state",
+        "footprint_stages", "footprints", "hard_state",
         "installations", "members", "memberships", "mentions", "message_changes", "message_ids", "push_setup", "quotas",
         "reactions",
         "receipts_hidden", "ring", "send_orders", "signing_keys",

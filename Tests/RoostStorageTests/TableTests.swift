@@ -17,6 +17,7 @@ import Testing
             18: "message_ids", 19: "calls", 20: "commits", 21: "feeds", 22: "ring", 23: "names", 24: "reports",
             25: "receipts_hidden", 26: "files", 27: "push_setup", 28: "send_orders", 29: "memberships",
             30: "quotas", 31: "totals", 32: "bases", 33: "installations", 34: "removals",
+            40: "footprints", 41: "footprint_stages",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -42,6 +43,7 @@ import Testing
         ReceiptsHidden(user: user(1)),
         DeviceRecord(user: user(1), device: device("d"), startAt: 1, createdAt: 2, seenAt: 3),
         FileRecord(id: FileID(.zero), owner: user(1), size: 1, index: 2, createdAt: 3, chargedUntil: 4),
+        Footprint(of: user(1), PartitionSet([3, 700])), FootprintProgress(.swept, in: .zero),
         SigningKey(id: "k", secret: ByteBuffer(string: "s"), createdAt: 1, activeAt: 2),
         APIKeyList(keys: [APIKey(id: .zero, name: "n", scope: .read, hash: ByteBuffer(string: "h"), createdAt: 1)]),
         PushSetup(in: 4, key: ByteBuffer(string: "k"), isOn: true),

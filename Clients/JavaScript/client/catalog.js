@@ -1,8 +1,9 @@
+import { RoostError } from './errors.js'
 import { MAX_COUNTED, needsRecount, stillCounted } from './unread.js'
 
 /**
  * @typedef {import('./wire').ConversationRecord} ConversationRecord
- * @typedef {{ conversations: ConversationRecord[], next_cursor: string | null }} Page
+ * @typedef {{ conversations: ConversationRecord[], next_cursor: string | null, incomplete?: true }} Page
  */
 
 const PAGE = 50
@@ -51,12 +52,14 @@ export class Catalog {
   /** @param {string | null} cursor @param {boolean} isFurther than the list has been loaded so far */
   async #loadPage(cursor, isFurther) {
     /** @type {Page} */
-    const page = await this.#core.http.get('/conversations', { limit: PAGE, cursor })
+    const page = await this.#core.http.get('/conversations', { limit: PAGE, cursor, partial: 'true' })
     this.#tellReadMarks(page.conversations)
     this.#core.learn([
       ...page.conversations.map(conversation => ({ op: 'conversation', conversation })),
-      ...(isFurther ? [{ op: 'listed', cursor: page.next_cursor }] : []),
+      ...(isFurther && !page.incomplete ? [{ op: 'listed', cursor: page.next_cursor }] : []),
     ])
+    // What came is shown, but the page has to be asked for again.
+    if (page.incomplete) throw new RoostError('unavailable', 'the list is incomplete', { retryable: true })
     return page
   }
 

@@ -3,16 +3,21 @@
  * @param {import('./core.js').Core} core @param {string} text @param {import('../client').SearchOptions} options
  * @returns {Promise<import('../client').SearchPage>}
  */
-export async function searchPage(core, text, { conversationId, limit = 20, cursor }) {
-  /** @type {{ messages: (import('./wire').MessageRecord & { excerpt?: string[] })[], next_cursor: string | null }} */
-  const page = await core.http.get('/search', { q: text, conversation_id: conversationId, limit, cursor })
+export async function searchPage(core, text, { conversationId, limit = 20, cursor, partial }) {
+  /**
+   * @type {{
+   *   messages: (import('./wire').MessageRecord & { excerpt?: string[] })[], next_cursor: string | null,
+   *   incomplete?: true,
+   * }}
+   */
+  const page = await core.http.get('/search', { q: text, conversation_id: conversationId, limit, cursor, partial })
   const ids = new Set(page.messages.map(message => message.conversation_id))
   await Promise.all([...ids].map(id => core.catalog.know(id)))
   const messages = page.messages.flatMap(({ excerpt, ...found }) => core.state.upToDate([found])
     .filter(message => !message.deleted && core.views.isThere(message))
     // An edit may have overtaken the answer.
     .map(message => ({ ...core.views.message(message), ...(message.content === found.content && { excerpt }) })))
-  return { messages, cursor: page.next_cursor ?? null }
+  return { messages, cursor: page.next_cursor ?? null, incomplete: page.incomplete }
 }
 
 /**

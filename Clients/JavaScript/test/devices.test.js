@@ -361,6 +361,19 @@ suite('the devices of a real cluster', { skip }, () => {
     assert.deepEqual([found[0].excerpt.join(''), found[0].excerpt[1].slice(0, 4)], ['apple 3', 'appl'])
   })
 
+  test('keep what an incomplete list lacks, and ask for it again', async () => {
+    const { bob, id } = await group()
+    await eventually(() => bob.roost.conversations.get(id))
+    const urls = []
+    const answer = (url, response) => url.includes('/conversations?') && urls.push(url) === 1
+      ? Response.json({ conversations: [], next_cursor: null, incomplete: true })
+      : response
+    await bob.restart({ answer })
+    await eventually(() => urls.length === 2)
+    assert.match(urls[0], /partial=true/)
+    assert.equal(bob.roost.conversations.get(id).left, false)
+  })
+
   test('tell of edits, and give no excerpt of the text before one that overtook a search', async () => {
     const { ann, bob, hers, id } = await group()
     const sent = await hers.send('apple secret')

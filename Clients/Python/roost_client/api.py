@@ -45,17 +45,24 @@ class Api:
         return await self._http.call(method, path, body, query=query, token=token)
 
     async def pages(
-        self, path: str, items: str, *, cursor: str = "cursor", **query: str | int | None
+        self, path: str, items: str, *, cursor: str = "cursor", partial: bool = False, **query: str | int | None
     ) -> AsyncIterator[Frame]:
-        """What a list with `next_cursor` contains, from all of its pages."""
+        """What a list with `next_cursor` contains, from all of its pages.
+
+        With `partial`, pages may lack what cannot be read just now. If one did, this raises after the last item.
+        """
         following: str | None = None
+        is_whole = True
         while True:
-            page = await self.get(path, **query, **{cursor: following})
+            page = await self.get(path, **query, **{cursor: following}, partial="true" if partial else None)
+            is_whole = is_whole and not page.get("incomplete")
             for item in page[items]:
                 yield item
             following = page["next_cursor"]
             if following is None:
-                return
+                break
+        if not is_whole:
+            raise RoostError("incomplete", "a part of the cluster is down; ask again later", retryable=True)
 
 
 def segment(text: str) -> str:

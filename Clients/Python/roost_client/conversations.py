@@ -32,9 +32,12 @@ class Conversations:
         self._api = api
         self._on_cleared = on_cleared
 
-    async def all(self) -> AsyncIterator[Conversation]:
-        """Latest activity first."""
-        async for conversation in self._api.pages("/conversations", "conversations", limit=100):
+    async def all(self, *, partial: bool = False) -> AsyncIterator[Conversation]:
+        """Latest activity first.
+
+        With `partial`, a cluster that is partly down gives what it can, and then the error `incomplete`.
+        """
+        async for conversation in self._api.pages("/conversations", "conversations", limit=100, partial=partial):
             yield Conversation.of(conversation)
 
     async def get(self, conversation_id: str) -> Conversation:

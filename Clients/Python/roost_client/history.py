@@ -34,12 +34,15 @@ class History:
         path = f"/conversations/{conversation_id}/messages"
         return [Message.of(message) for message in await self._api.get(path, seqs=",".join(map(str, seqs)))]
 
-    async def search(self, words: str, *, conversation_id: str | None = None) -> AsyncIterator[Message]:
+    async def search(
+        self, words: str, *, conversation_id: str | None = None, partial: bool = False
+    ) -> AsyncIterator[Message]:
         """The user's messages with words that begin with these, newest first, as far back as you read on.
 
-        The `excerpt` of each shows where it matches.
+        The `excerpt` of each shows where it matches. `partial` is as for `Conversations.all`.
         """
-        async for message in self._api.pages("/search", "messages", q=words, conversation_id=conversation_id):
+        found = self._api.pages("/search", "messages", q=words, conversation_id=conversation_id, partial=partial)
+        async for message in found:
             yield Message.of(message)
 
     async def receipts(self, message: Message) -> AsyncIterator[Receipt]:

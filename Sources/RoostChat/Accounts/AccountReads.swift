@@ -76,9 +76,30 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     var needs: StateNeeds { .accounts(users) }
     package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
 
+    /// A name that is a moment old does no harm, but only a proven leader can say that a user is unknown.
+    func audience(in state: PartitionState) -> ReadAudience {
+        users.allSatisfy { state.isCached(account: $0) && state.account($0) != nil } ? .leader : .provenLeader
+    }
+
     package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
         .answer(users.compactMap { replica.state.account($0).map(Person.init) })
     }
+}
+
+/// A `PeopleRead` for a partition that has no leader.
+package struct LastKnownPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var users: [UserID]
+
+    package init(_ users: [UserID]) { self.users = users }
+
+    static var tag: UInt8 { 74 }
+    static var since: UInt16 { 2 }
+    var home: HomePartition { users.first.map { .of($0) } ?? .given }
+    var needs: StateNeeds { .accounts(users) }
+    func audience(in state: PartitionState) -> ReadAudience { .anyReplica }
+    package static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Person]> { PeopleRead(users).answer(in: replica) }
 }
 
 /// Finds the partition's users by a prefix of their username, their name or a word of it.

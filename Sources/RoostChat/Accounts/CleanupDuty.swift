@@ -2,7 +2,7 @@ internal import RoostCore
 package import RoostModel
 
 /// A deleted account leaves its groups and, if the user asked for it, deletes its messages. The account's leader goes
-/// through all partitions and proposes what the user could have proposed. The account stays marked until that is done.
+/// through its footprint and proposes what the user could have proposed. The account stays marked until that is done.
 /// Every step can be repeated, so a new leader simply starts over.
 package struct CleanupDuty: Duty {
     package enum Answer: Sendable {
@@ -83,10 +83,11 @@ package struct CleanupDuty: Duty {
             jobs[user]?.due = now
             return
         }
-        if Int(job.partition) < state.limits.partitions {
+        if let partition = state.footprint(of: user).all.first(where: { $0.value >= job.partition }) {
+            jobs[user]?.partition = partition.value
             jobs[user]?.budget -= 1
             let read = LeftoversRead(of: user, cleanup, after: job.place)
-            effects.append(.ask(read, of: PartitionID(job.partition)) { .leftovers(of: user, $0) })
+            effects.append(.ask(read, of: partition) { .leftovers(of: user, $0) })
         } else if job.isSecondPass {
             jobs[user]?.due = now
             effects.append(.propose(Command(ChangeAccountCommand(user, .cleanedUp)), to: state.partition))

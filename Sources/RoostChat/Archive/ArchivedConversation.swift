@@ -33,6 +33,7 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
     package static let tag = CommandTag(57, "importConversation")
     package var home: HomePartition { .of(id) }
     package var conversations: [ConversationID] { [id] }
+    package var entrants: (conversation: ConversationID, users: [UserID])? { (id, members.map(\.user)) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.creator, $0.members) }, Self.init)
     }

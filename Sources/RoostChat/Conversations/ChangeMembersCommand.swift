@@ -23,6 +23,9 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     package var isLimited: Bool { true }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
     package var extendedConversation: ConversationID? { conversation }
+    package var entrants: (conversation: ConversationID, users: [UserID])? {
+        action == .add ? (conversation, users) : nil
+    }
     var needsRevision: Bool { isByOperator }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.conversation, $0.actor, $0.users, $0.action) }, Self.init)

@@ -5,7 +5,7 @@ enum ConversationsFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         ConversationRead.self, FormerMemberRead.self, ConversationsRead.self, ConversationListRead.self,
-        ConversationCountRead.self, MembersRead.self,
+        ConversationCountRead.self, MembersRead.self, ConversationPageRead.self,
     ]
     static let tables: [CheckedTable] = [.conversations, .members, .memberships, .quotas]
 }

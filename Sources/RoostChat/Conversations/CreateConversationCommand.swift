@@ -17,6 +17,7 @@ package struct CreateConversationCommand: Sendable, Equatable, StoredCommand, Wi
     package var home: HomePartition { .of(id) }
     package var isLimited: Bool { true }
     package var loads: (conversation: ConversationID, user: UserID)? { (id, creator) }
+    package var entrants: (conversation: ConversationID, users: [UserID])? { (id, members + [creator]) }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.id, $0.type, $0.name, $0.creator, $0.members) }, Self.init)
     }

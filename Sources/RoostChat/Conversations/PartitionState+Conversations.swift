@@ -41,6 +41,7 @@ extension PartitionState {
         return position
     }
 
+    /// The command must name the user among its `entrants`.
     mutating func join(
         _ user: UserID, role: MemberRole, after seq: UInt64? = nil, at position: Int, into output: inout ApplyOutput
     ) {

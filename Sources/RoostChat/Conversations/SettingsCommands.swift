@@ -139,6 +139,9 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var isLimited: Bool { opens }
+    package var entrants: (conversation: ConversationID, users: [UserID])? {
+        opens ? (conversation, [user, other]) : nil
+    }
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.other, $0.user, $0.isBlocked, $0.opens) }) { Self($0, by: $1, $2, opens: $3) }
     }

@@ -95,7 +95,7 @@ package struct ForgetDevicesCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 }
 
-/// Drops the cursors of removed devices. Sent to every partition.
+/// Drops the cursors of removed devices. Sent to every partition in their users' footprints.
 package struct DropCursorsCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var devices: [DeviceSighting]
     package init(_ devices: [DeviceSighting]) { self.devices = devices }

@@ -30,8 +30,8 @@ package struct DeviceDuty: Duty {
         switch event {
         case .elected: break
         case .applied(let output):
-            // Drops the devices' cursors in every partition. If that fails, a few unused rows remain.
-            effects += state.limits.allPartitions.map {
+            // Drops the devices' cursors. If that fails, a few unused rows remain.
+            effects += PartitionSet(output.forgotten.flatMap { state.footprint(of: $0.user).all }).all.map {
                 .propose(Command(DropCursorsCommand(output.forgotten)), to: $0)
             }
         case .tick:

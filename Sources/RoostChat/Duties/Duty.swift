@@ -42,7 +42,8 @@ package enum DutyEvent<Answer: Sendable> {
 package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
     /// Without a partition, it goes to that of the command.
     case decide(Command, in: PartitionID? = nil, then: @Sendable (CommandResult) -> Answer?)
-    /// Into this leader's log, ahead of all that is proposed later. Ignored while the duty's last one is under way.
+    /// Into this leader's log, ahead of all that is proposed later. Ignored while the duty's last one is under way, or
+    /// some node could not read it.
     case append(Command)
     /// See `ask`.
     case call(ReadRequest, to: PartitionID?, then: @Sendable (ReadAnswer) -> Answer)

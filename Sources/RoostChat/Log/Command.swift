@@ -32,6 +32,9 @@ package indirect enum Command: Sendable {
         if case .send(let send) = self { send.conversation } else { stored?.extendedConversation }
     }
 
+    /// The conversation that it concerns, as far as it declares one.
+    package var conversation: ConversationID? { loads?.conversation ?? stored?.entrants?.conversation }
+
     package var loads: (conversation: ConversationID, user: UserID)? {
         if case .send(let send) = self { (send.conversation, send.sender) } else { stored?.loads }
     }

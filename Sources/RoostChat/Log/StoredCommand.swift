@@ -18,8 +18,12 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     var loads: (conversation: ConversationID, user: UserID)? { get }
     /// All that it looks at, so that applying it can wait for heavy ones. An omission is slow, never wrong.
     var conversations: [ConversationID] { get }
+    /// Likewise, if they may be many.
+    var accounts: [UserID] { get }
     /// The conversation in which it may take a seq.
     var extendedConversation: ConversationID? { get }
+    /// Everybody whom it may make a member. Their sessions and lists would miss a membership that is not named here.
+    var entrants: (conversation: ConversationID, users: [UserID])? { get }
 
     /// Decides it from the state and its fields alone. `stamp` is the time of its entry.
     func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult
@@ -40,7 +44,9 @@ extension StoredCommand {
     package var isLimited: Bool { false }
     package var loads: (conversation: ConversationID, user: UserID)? { nil }
     package var conversations: [ConversationID] { loads.map { [$0.conversation] } ?? [] }
+    package var accounts: [UserID] { [] }
     package var extendedConversation: ConversationID? { nil }
+    package var entrants: (conversation: ConversationID, users: [UserID])? { nil }
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
     package var stripped: Self? { nil }
 

@@ -29,6 +29,7 @@ package enum PeerFrame: Sendable, Equatable {
     case opened([OpenReply])
     case unsubscribe([SubscriptionEnd])
     case deliver([DeliverBatch])
+    case footprints([FootprintNews])
     case streamStatus([StreamStatus])
     case acks([AckBatch])
     case signals([UserSignal])
@@ -45,7 +46,7 @@ package enum PeerFrame: Sendable, Equatable {
         Reach.self, Draining.self, RingMessage.self, RepairMessage.self, RaftEnvelope.self, Proposal.self,
         ProposalResult.self, ReadCall.self, ReadReply.self, OpenRequest.self, OpenReply.self, SubscriptionEnd.self,
         DeliverBatch.self, StreamStatus.self, AckBatch.self, UserSignal.self, SessionNews.self, RevokedUsers.self,
-        UserRevocations.self, RelayedFrame.self, TracedMessage.self, Person.self, LaterFrame.self,
+        UserRevocations.self, RelayedFrame.self, TracedMessage.self, Person.self, FootprintNews.self, LaterFrame.self,
     ]
 
     func accept(_ visitor: inout some FrameVisitor) {
@@ -70,6 +71,7 @@ package enum PeerFrame: Sendable, Equatable {
         case .opened(let items): visitor.visit(items)
         case .unsubscribe(let items): visitor.visit(items)
         case .deliver(let items): visitor.visit(items)
+        case .footprints(let items): visitor.visit(items)
         case .streamStatus(let items): visitor.visit(items)
         case .acks(let items): visitor.visit(items)
         case .signals(let items): visitor.visit(items)

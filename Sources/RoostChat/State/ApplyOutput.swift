@@ -27,6 +27,8 @@ package struct ApplyOutput: Sendable {
     package var ring: Ring?
     /// Removed devices, whose cursors in other partitions can be dropped.
     package var forgotten: [DeviceSighting] = []
+    /// Users whose footprint has a new partition.
+    package var grownFootprints: [UserID] = []
     /// Readers of the log that an operator has told to go on, by name.
     var resumed: [String] = []
 
@@ -46,6 +48,7 @@ package struct ApplyOutput: Sendable {
         signingKeysChanged = false
         ring = nil
         forgotten = []
+        grownFootprints = []
         resumed = []
     }
 }

@@ -84,14 +84,17 @@ extension PartitionState {
     }
 
     /// Loads the conversations that the command looks at, until `rowsAtOnce` have been read since `rowsRead` was
-    /// `start`. Returns those that the caller should read on another thread.
-    package func prepare(for command: Command, since start: Int) -> [ConversationID] {
+    /// `start`. Returns those that the caller should read on another thread, and its accounts that are not cached.
+    package func prepare(for command: Command, since start: Int) -> StateRequest {
         func isLeft(_ id: ConversationID) -> Bool {
             conversations.find(id) == nil && !isCached(id) && (rowsRead - start > limits.rowsAtOnce || !loadIfLight(id))
         }
         return switch command {
-        case .send(let send): isLeft(send.conversation) ? [send.conversation] : []
-        case .other(let command): command.conversations.filter(isLeft).sortedOnce
+        case .send(let send): StateRequest(conversations: isLeft(send.conversation) ? [send.conversation] : [])
+        case .other(let command):
+            StateRequest(
+                accounts: command.accounts.filter { users.find($0) == nil },
+                conversations: command.conversations.filter(isLeft).sortedOnce)
         }
     }
 

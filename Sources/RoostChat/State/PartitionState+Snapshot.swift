@@ -9,6 +9,7 @@ package struct StateSnapshot: Sendable {
     package var sendOrders: [SendOrderRow] = []
     package var accounts: [AccountRecord] = []
     package var devices: [DeviceRecord] = []
+    package var footprints: [Footprint] = []
     package var conversations: [ConversationRow] = []
     package var members: [(conversation: ConversationID, member: MemberRow)] = []
     package var cursors: [CursorAdvance] = []
@@ -65,6 +66,7 @@ extension PartitionState {
             let place = devices(of: record.user).lowerBound { $0.device < record.device }
             self[user: record.user].devices.insert(record, at: place)
         }
+        for footprint in snapshot.footprints { self[user: footprint.user].footprint = footprint.partitions }
     }
 
     private mutating func restoreConversations(_ snapshot: StateSnapshot) {
@@ -94,9 +96,10 @@ extension PartitionState {
 extension StateSnapshot: Equatable {
     /// Adds the accounts and conversations, sorted.
     package mutating func add(_ rows: StateRows) {
-        for (_, account) in rows.accounts.sorted(by: { $0.user < $1.user }) {
+        for (user, account) in rows.accounts.sorted(by: { $0.user < $1.user }) {
             if let record = account.record { accounts.append(record) }
             devices += account.devices
+            if !account.footprint.isEmpty { footprints.append(Footprint(of: user, account.footprint)) }
         }
         for conversation in rows.conversations.compactMap(\.conversation).sorted(by: { $0.id < $1.id }) {
             conversations.append(conversation.row)
@@ -113,6 +116,6 @@ extension StateSnapshot: Equatable {
             && a.sendOrders == b.sendOrders && a.accounts == b.accounts && a.devices == b.devices
             && a.conversations == b.conversations && a.members.elementsEqual(b.members, by: ==)
             && a.cursors == b.cursors && a.deviceRows.elementsEqual(b.deviceRows) { $0.equals($1) }
-            && a.totals == b.totals && a.cleanups == b.cleanups
+            && a.totals == b.totals && a.cleanups == b.cleanups && a.footprints == b.footprints
     }
 }

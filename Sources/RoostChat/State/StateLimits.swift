@@ -36,6 +36,8 @@ package struct StateLimits: Sendable, Equatable {
     package static let rowsAtOnce = 2_048
     /// Rules broken on purpose, in simulations.
     package var planted: PlantedFaults = []
+    /// The id of the cluster. It decides no entry.
+    package var cluster = UUID128.zero
 
     var allPartitions: [PartitionID] { (0..<partitions).map { PartitionID(UInt16($0)) } }
 

@@ -51,9 +51,11 @@ package struct AccountState: Sendable, Cacheable {
     var record: AccountRecord?
     /// Sorted by device.
     var devices: [DeviceRecord]
+    /// As stored: ask `PartitionState.footprint(of:)`.
+    var footprint: PartitionSet
 
-    package init(_ record: AccountRecord? = nil, devices: [DeviceRecord] = []) {
-        (self.record, self.devices) = (record, devices)
+    package init(_ record: AccountRecord? = nil, devices: [DeviceRecord] = [], footprint: PartitionSet = .init()) {
+        (self.record, self.devices, self.footprint) = (record, devices, footprint)
     }
 
     var heapBytes: Int {

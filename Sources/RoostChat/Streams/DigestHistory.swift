@@ -1,7 +1,7 @@
 internal import DequeModule
 
-/// The current and recent digests of a node's sessions. A leader's digest may lag while changes are in flight, so only
-/// one that matches no recent value shows a real difference.
+/// The current and recent digests of a node's subscribers to a partition. A leader's digest may lag while changes are
+/// in flight, so only one that matches no recent value shows a real difference.
 package struct DigestHistory: Sendable {
     /// Nanoseconds for which a former digest still counts.
     package static let memory: UInt64 = 3_000_000_000

@@ -11,6 +11,8 @@ package struct OpeningQueue: Sendable {
         package fileprivate(set) var frames: [(frame: PeerFrame, node: NodeID)] = []
         /// Users whose conversations are to be loaded on a reader thread. `loaded` must follow for each.
         package fileprivate(set) var coldUsers: [UserID] = []
+        /// Answered users whose home this is. Their footprints must follow the frames.
+        package fileprivate(set) var residents: [UserID] = []
         fileprivate var budget = conversationsATurn
     }
 
@@ -86,6 +88,7 @@ package struct OpeningQueue: Sendable {
             if PartitionID(of: user.uuid, count: state.limits.partitions) == state.partition,
                 let account = state.account(user)
             {
+                output.residents.append(user)
                 if account.disabled { revoked.append(user) }
                 if !account.revocations.isEmpty {
                     tokens.append(UserRevocations(user: user, revocations: account.revocations))

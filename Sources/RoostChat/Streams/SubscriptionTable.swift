@@ -1,7 +1,7 @@
 package import RoostCore
 
-/// Whom the partitions that a node leads stream to. Every session subscribes to every partition, so a session is stored
-/// once, with a bit for each. Subscriptions last for one term: a new leader begins empty, and the nodes open again.
+/// Whom the partitions that a node leads stream to. A session is stored once, with a bit for each partition.
+/// Subscriptions last for one term: a new leader begins empty, and the nodes open again.
 package struct SubscriptionTable: Sendable {
     /// From one partition to one node.
     package struct Stream: Sendable {

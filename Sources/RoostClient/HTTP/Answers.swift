@@ -105,8 +105,12 @@ public struct ConversationSettings: Sendable, Equatable, Decodable {
 public struct ConversationPage: Sendable, Equatable, Decodable {
     public let conversations: [Conversation]
     public let nextCursor: String?
+    private let incomplete: Bool?
 
-    private enum CodingKeys: String, CodingKey { case conversations, nextCursor = "next_cursor" }
+    /// Some conversations could not be read just now.
+    public var isIncomplete: Bool { incomplete == true }
+
+    private enum CodingKeys: String, CodingKey { case conversations, incomplete, nextCursor = "next_cursor" }
 }
 
 /// A page of members. `nextCursor` fetches the next page, and is nil on the last.
@@ -165,8 +169,12 @@ public struct SyncPage: Sendable, Equatable, Decodable {
     public let synced: [Part]
     public let nextCursor: String?
     public let more: Bool
+    private let incomplete: Bool?
 
-    private enum CodingKeys: String, CodingKey { case synced, more, nextCursor = "next_cursor" }
+    /// Some conversations could not be read just now. `nextCursor` still leads to their messages.
+    public var isIncomplete: Bool { incomplete == true }
+
+    private enum CodingKeys: String, CodingKey { case synced, more, incomplete, nextCursor = "next_cursor" }
 }
 
 /// A user's account settings.

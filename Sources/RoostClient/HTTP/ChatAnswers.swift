@@ -51,6 +51,10 @@ public struct ReceiptPage: Sendable, Equatable, Decodable {
 public struct SearchResults: Sendable, Equatable, Decodable {
     public let messages: [StoredMessage]
     public let nextCursor: String?
+    private let incomplete: Bool?
 
-    private enum CodingKeys: String, CodingKey { case messages, nextCursor = "next_cursor" }
+    /// Some conversations could not be searched just now.
+    public var isIncomplete: Bool { incomplete == true }
+
+    private enum CodingKeys: String, CodingKey { case messages, incomplete, nextCursor = "next_cursor" }
 }

@@ -33,6 +33,7 @@ struct CallTable: Sendable {
         var isIdentified = false
         /// The node to ask, if not the leader.
         var target: NodeID?
+        var patience = Patience.waits
         /// On the node's clock.
         var deadline: UInt64
         /// When it was last sent; nil while it waits for a leader to be known.
@@ -116,9 +117,11 @@ struct CallTable: Sendable {
         calls.compactMap { $0.value.partition == partition ? $0.key : nil }.sorted()
     }
 
-    /// Calls past their deadline, oldest first.
-    func expired(at now: UInt64) -> [UInt64] {
-        calls.compactMap { $0.value.deadline <= now ? $0.key : nil }.sorted()
+    /// Calls past their deadline or their patience, oldest first.
+    func expired(at now: UInt64, isLeaderless: (PartitionID) -> Bool = { _ in false }) -> [UInt64] {
+        calls.compactMap { id, call in
+            call.deadline <= now || call.patience == .skipsLeaderless && isLeaderless(call.partition) ? id : nil
+        }.sorted()
     }
 
     /// Partitions with a call that was sent before `before`, or never was.

@@ -19,13 +19,15 @@ final class LeaderCalls: NodePart {
     static func of(_ node: isolated Node) -> LeaderCalls { node.leaders }
 
     var unanswered: Int { calls.count }
+    var spoken: UInt16 { links.spoken }
 
     /// - Parameters:
     ///   - target: the node to ask; nil for the partition's leader.
     ///   - deadline: on the node's clock. The call never takes longer than `proposal_timeout_ms`.
     @discardableResult
     func call(
-        _ kind: CallKind, partition given: PartitionID? = nil, to target: NodeID? = nil, deadline: UInt64? = nil,
+        _ kind: CallKind, partition given: PartitionID? = nil, to target: NodeID? = nil, patience: Patience = .waits,
+        deadline: UInt64? = nil,
         remade: (@Sendable (Command) -> Command?)? = nil,
         _ completion: @escaping @Sendable (CallOutcome) -> Void
     ) -> UInt64 {
@@ -46,17 +48,18 @@ final class LeaderCalls: NodePart {
             body = .read(request)
             partition = given ?? request.partition(count: context.partitionCount) ?? 0
         }
+        if patience == .skipsLeaderless, streams.isLeaderless(partition) { return refuseLater(completion) }
         let timeout = UInt64(context.configuration.timing.proposalTimeoutMilliseconds) * 1_000_000
         let id = calls.add(
             CallTable.Call(
-                partition: partition, body: body, isIdentified: isIdentified, target: target,
+                partition: partition, body: body, isIdentified: isIdentified, target: target, patience: patience,
                 deadline: min(deadline ?? .max, now + timeout), remade: remade,
                 completion: completion))
         dispatch(id)
         return id
     }
 
-    /// Refuses an operation from a newer protocol version, which some node could not decode.
+    /// For a call that cannot succeed, such as one from a newer protocol version, which some node could not decode.
     private func refuseLater(_ completion: @escaping @Sendable (CallOutcome) -> Void) -> UInt64 {
         context.clock.schedule(after: 0) { completion(.unavailable) }
         return 0
@@ -84,15 +87,16 @@ final class LeaderCalls: NodePart {
         call(.propose(command), partition: partition) { _ in }
     }
 
-    /// Reads from every partition. The answers are in their order.
-    func readAll(
-        _ make: (PartitionID) -> ReadRequest, deadline: UInt64? = nil,
-        _ completion: @escaping @Sendable ([ReadAnswer]) -> Void
+    /// Makes the calls at once. The outcomes are in their order.
+    func callEach(
+        _ list: [(PartitionID, CallKind)], _ patience: Patience = .waits, deadline: UInt64? = nil,
+        _ completion: @escaping @Sendable ([CallOutcome]) -> Void
     ) {
-        let gathering = Gathering(context: context, done: completion)
-        for partition in context.allPartitions {
-            call(.read(make(partition)), partition: partition, deadline: deadline) { outcome in
-                gathering.assumeIsolated { $0.take(outcome.answer, of: partition) }
+        guard !list.isEmpty else { return completion([]) }
+        let gathering = Gathering(list.count, context: context, done: completion)
+        for (place, (partition, kind)) in list.enumerated() {
+            call(kind, partition: partition, patience: patience, deadline: deadline) { outcome in
+                gathering.assumeIsolated { $0.take(outcome, at: place) }
             }
         }
     }
@@ -154,7 +158,7 @@ final class LeaderCalls: NodePart {
 
     func retry() {
         let now = context.clock.now()
-        giveUp(calls.expired(at: now))
+        giveUp(calls.expired(at: now, isLeaderless: streams.isLeaderless))
         if configuration.planted.contains(.callsNeverRetried) { return }
         let retry = UInt64(configuration.timing.proposalRetryMilliseconds) * 1_000_000
         for partition in calls.waiting(since: now > retry ? now - retry : 0) { resend(of: partition) }
@@ -168,22 +172,22 @@ final class LeaderCalls: NodePart {
     func stop() { giveUp(calls.calls.keys.sorted()) }
 }
 
-/// Gathers one answer of each partition.
+/// Gathers the outcomes of several calls.
 private actor Gathering {
     nonisolated let context: NodeContext
     nonisolated var unownedExecutor: UnownedSerialExecutor { context.executor.asUnownedSerialExecutor() }
-    private var answers: [ReadAnswer]
+    private var outcomes: [CallOutcome]
     private var missing: Int
-    private let done: @Sendable ([ReadAnswer]) -> Void
+    private let done: @Sendable ([CallOutcome]) -> Void
 
-    init(context: NodeContext, done: @escaping @Sendable ([ReadAnswer]) -> Void) {
-        (self.context, self.done, missing) = (context, done, context.partitionCount)
-        answers = Array(repeating: .failure(.unavailable), count: context.partitionCount)
+    init(_ count: Int, context: NodeContext, done: @escaping @Sendable ([CallOutcome]) -> Void) {
+        (self.context, self.done, missing) = (context, done, count)
+        outcomes = Array(repeating: .unavailable, count: count)
     }
 
-    func take(_ answer: ReadAnswer, of partition: PartitionID) {
-        answers[Int(partition.value)] = answer
+    func take(_ outcome: CallOutcome, at place: Int) {
+        outcomes[place] = outcome
         missing -= 1
-        if missing == 0 { done(answers) }
+        if missing == 0 { done(outcomes) }
     }
 }

@@ -49,8 +49,15 @@ extension Device {
         write(SkippedFrame(conversation: conversation, from: told.lowerBound, to: told.upperBound))
     }
 
-    /// The session opens when every partition has answered.
+    /// Subscribes to those that are new. Their leaders say what is unread, so it misses nothing that was sent before.
+    func follow(_ partitions: PartitionSet) {
+        let new = node.onCore { $0.streams.join(self, to: partitions) }
+        if request.signals, request.describe != nil { news.expect(new) }
+    }
+
+    /// The session opens when every partition that it began with has answered.
     func opened(by partition: PartitionID) {
+        describeConversations(ofNew: partition)
         guard exchange(&unanswered[partition], with: false), unanswered.isEmpty else { return }
         window.opened(into: &windowActions)
         performWindowActions()

@@ -10,9 +10,30 @@ struct ConversationNewsQueue: Sendable {
     private static let limit = 1_000
     private var waiting: Deque<ConversationID> = []
     private var isBusy = false
+    /// Partitions that the session has joined since it opened, and that are not listed yet; and lists under way.
+    private var unlisted = PartitionSet()
+    private var lists = 0
+    /// What was added meanwhile, so that a list does not repeat it.
+    private var added: Set<ConversationID> = []
 
     mutating func add(_ conversation: ConversationID) {
         if waiting.count < Self.limit, !waiting.contains(conversation) { waiting.append(conversation) }
+        if lists > 0 || !unlisted.isEmpty, added.count < Self.limit { added.insert(conversation) }
+    }
+
+    mutating func expect(_ partitions: [PartitionID]) { for partition in partitions { unlisted[partition] = true } }
+
+    /// True if the partition is to be listed. `listed` must follow.
+    mutating func beginList(of partition: PartitionID) -> Bool {
+        guard exchange(&unlisted[partition], with: false) else { return false }
+        lists += 1
+        return true
+    }
+
+    mutating func listed(_ conversations: [ConversationID]) {
+        for conversation in conversations where !added.contains(conversation) { add(conversation) }
+        lists -= 1
+        if lists == 0, unlisted.isEmpty { added = [] }
     }
 
     mutating func next() -> ConversationID? {
@@ -65,6 +86,20 @@ extension Device {
             guard request.describe != nil else { return }
             news.add(conversation)
             describeNext()
+        }
+    }
+
+    /// The user's first conversations in a partition may have begun before the session subscribed there.
+    func describeConversations(ofNew partition: PartitionID) {
+        guard news.beginList(of: partition) else { return }
+        let read = ConversationListRead(of: user.id, after: nil, limit: UInt32(ReadLimits.conversations))
+        node.onCore {
+            _ = $0.leaders.ask(read, of: partition) { [weak self] places in
+                self?.onCore {
+                    $0.news.listed((try? places.get())?.map(\.conversation) ?? [])
+                    $0.describeNext()
+                }
+            }
         }
     }
 

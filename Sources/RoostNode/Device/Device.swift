@@ -58,7 +58,7 @@ actor Device: CoreActor {
         (self.user, self.socket, node, context) = (user, socket, admitted.node, user.context)
         (slot, session, request) = (admitted.slot, admitted.session, admitted.request)
         (generation, startAt) = (admitted.grant.generation, admitted.grant.startAt)
-        unanswered = PartitionSet(count: context.partitionCount)
+        unanswered = admitted.partitions
         window = DeliveryWindow(
             size: context.configuration.limits.window, planted: context.configuration.planted)
         messageIDs = SeededGenerator(seed: session.value)

@@ -46,14 +46,18 @@ final class Entrance: NodePart {
             return .failure(.tooMany(afterMilliseconds: milliseconds))
         }
         for _ in 0..<5 {
-            switch await node.read(SessionRead(user: request.user, device: request.device, token: request.token)) {
-            case .success(let grant?):
+            let read = SessionRead(user: request.user, device: request.device, token: request.token)
+            switch await node.readHome(read, .waits).map({ ($0.value, $0.footprint) }) {
+            case .success((let grant?, var partitions)):
+                partitions[context.partition(of: request.user)] = true
                 guard life.phase == .serving else { return .failure(.draining) }
                 let slot = users.takeSlot()
                 let session = SessionID(life.generator.next())
                 return .success(
-                    AdmittedSession(node: node, request: request, grant: grant, slot: slot, session: session))
-            case .success(nil):
+                    AdmittedSession(
+                        node: node, request: request, grant: grant, partitions: partitions, slot: slot, session: session
+                    ))
+            case .success((nil, _)):
                 let command = RegisterDeviceCommand(
                     user: request.user, device: request.device, startAt: startAt(request.start), token: request.token)
                 switch await node.propose(Command(command)) {
@@ -144,6 +148,8 @@ struct AdmittedSession: PendingSession {
     let node: Node
     let request: SessionRequest
     let grant: SessionGrant
+    /// The user's footprint, and their own partition, which tells of further ones.
+    let partitions: PartitionSet
     let slot: UInt32
     let session: SessionID
 

@@ -37,6 +37,7 @@ struct NodeFeatures {
             Assignment(ErasureDuty()),
             Assignment(retention),
             Assignment(SendOrderDuty(idSeconds: seconds > 0 ? seconds + idSeconds : nil)),
+            Assignment(FootprintDuty()),
         ]
     }
 }

@@ -13,6 +13,8 @@ final class Gossip: NodePart {
     private var swimAlarm = Alarm()
     private(set) var presence: PresenceTable
     private var presenceAlarm = Alarm()
+    /// On the node's clock.
+    private var presenceFlushedAt: UInt64 = 0
     /// The disk that each peer had when its link last came up.
     private var disks: [NodeID: StoreID] = [:]
     /// Those that were last logged as unresponsive.
@@ -211,12 +213,15 @@ final class Gossip: NodePart {
 
     private func schedulePresenceFlush() {
         guard let due = presence.nextDeadline else { return }
-        presenceAlarm.set(due, context.clock, callback { $0.flushPresence() })
+        // A flush goes to every node, so in a larger cluster more changes must share one.
+        let pause = UInt64(min(500, 50 * max(0, links.count - 3))) * 1_000_000
+        presenceAlarm.set(max(due, presenceFlushedAt + pause), context.clock, callback { $0.flushPresence() })
     }
 
     private func flushPresence() {
         presenceAlarm.hasRung()
         let messages = presence.tick(now: now)
+        if !messages.isEmpty { presenceFlushedAt = now }
         for peer in links.others {
             for message in messages { links.send(control: .presence(message), to: peer) }
         }

@@ -38,6 +38,7 @@ final class Links: NodePart {
     var others: [NodeID] { peers.keys.filter { $0 != me }.sorted() }
     var linked: [NodeID] { others.filter(isUp) }
     var hasOthers: Bool { peers.count > 1 }
+    var count: Int { peers.count }
 
     func knows(_ node: NodeID) -> Bool { peers[node] != nil }
     func isUp(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isUp } ?? false }

@@ -16,7 +16,7 @@ extension Node {
         } else if user.onCore({ $0.admit(device) }) {
             gossip.announce(device)
             watchers.changed(user.id)
-            streams.join(device)
+            streams.join(device, to: admitted.partitions)
             device.onCore { $0.start() }
         }
         return device
@@ -52,10 +52,10 @@ extension Node {
         links.send(signal: .signals([UserSignal(signal, from: user)]), to: leader)
     }
 
-    /// Has the leaders tell the devices of these people's contacts.
-    func spread(_ profiles: [Person]) {
-        for leader in Set(context.allPartitions.compactMap(streams.leader)).sorted() {
-            links.send(signal: .profiles(profiles), to: leader)
+    /// Has the leaders of these partitions tell the devices of the person's contacts.
+    func spread(_ person: Person, in partitions: [PartitionID]) {
+        for leader in Set(partitions.compactMap(streams.leader)).sorted() {
+            links.send(signal: .profiles([person]), to: leader)
         }
     }
 

@@ -12,7 +12,7 @@ extension Node {
             let found = partition.onCore { $0.raft.checkInvariants() + $0.state.checkInvariants() }
             broken += found.map { "partition \(partition.id): \($0)" }
         }
-        return (broken + users.checkInvariants()).map { "\(context.id): \($0)" }
+        return (broken + users.checkInvariants() + streams.checkInvariants()).map { "\(context.id): \($0)" }
     }
 
     package var isServing: Bool { life.phase == .serving }

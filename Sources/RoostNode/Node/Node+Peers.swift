@@ -70,7 +70,7 @@ extension Node {
 
     /// The node can be reached again, on a link or through a relay.
     func gotInTouch(with node: NodeID) {
-        streams.reopen()
+        streams.gotInTouch(with: node)
         for id in streams.partitions(ledBy: node) { leaders.resend(of: id) }
     }
 
@@ -121,6 +121,7 @@ extension Node {
         case .opened(let replies): for reply in replies { streams.opened(reply, by: node) }
         case .unsubscribe(let ends): for end in ends { subscriptions.close(end, at: node) }
         case .deliver(let batches): for batch in batches { streams.received(batch, from: node) }
+        case .footprints(let list): for news in list { streams.received(news, from: node) }
         case .streamStatus(let list):
             for status in list where streams.received(status, from: node) { leaders.resend(of: status.partition) }
         case .acks(let batches):

@@ -41,9 +41,22 @@ extension Node: NodeService {
         links.isReachable(node) ? await call(.read(request), to: node).answer : .failure(.unavailable)
     }
 
-    package func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer] {
+    package func read(
+        among partitions: [PartitionID], _ patience: Patience, _ make: @Sendable (PartitionID) -> ReadRequest
+    ) async -> [ReadAnswer] {
+        let reads = partitions.map { ($0, CallKind.read(make($0))) }
+        return await withCheckedContinuation { continuation in
+            leaders.callEach(reads, patience, deadline: CallDeadline.current) {
+                continuation.resume(returning: $0.map(\.answer))
+            }
+        }
+    }
+
+    package func readHome<Read: HomeRead>(
+        _ read: Read, _ patience: Patience
+    ) async -> Result<HomeAnswer<Read.Answer>, Rejection> {
         await withCheckedContinuation { continuation in
-            leaders.readAll(make, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
+            leaders.askHome(read, patience, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
         }
     }
 

@@ -41,6 +41,7 @@ extension Node {
             // A late event loop may have missed the answer to a probe.
             gossip.tell(.localHealth(penalty: lag))
         }
+        streams.tick()
         leaders.retry()
         users.sendHeartbeats()
         if ticks % 5 == 0 { streams.reopen() }

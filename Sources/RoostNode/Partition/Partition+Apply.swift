@@ -1,17 +1,18 @@
 internal import RoostChat
 internal import RoostCore
 import RoostModel
+internal import RoostProtocol
 import RoostStorage
 
 extension Partition {
     /// Applies committed entries in the log's order, answers proposals, streams messages.
-    /// - Parameter isFirstPrepared: the first entry has waited for its conversations, and must not wait again.
+    /// - Parameter isFirstPrepared: the first entry has waited for its rows, and must not wait again.
     func apply(_ entries: [RaftEntry], isFirstPrepared: Bool = false) {
         guard !isAbandoned else { return }
         guard loads.entries.isEmpty else { return loads.entries += entries }
         output.clear()
         let (known, rowsRead) = (filter, tables.rowsRead)
-        var waiting: (place: Int, conversations: [ConversationID])?
+        var waiting: (place: Int, rows: StateRequest)?
         for (place, entry) in entries.enumerated() {
             guard entry.kind == .command else {
                 state.pass(index: entry.index, term: entry.term)
@@ -33,7 +34,7 @@ extension Partition {
                 return
             }
             let missing = inPlace(&state) { $0.prepare(for: stamped.command, since: rowsRead) }
-            if !missing.isEmpty, place > 0 || !isFirstPrepared {
+            if missing.count > 0, place > 0 || !isFirstPrepared {
                 waiting = (place, missing)
                 if isPlanted(.overtakesLoad) { continue }
                 break
@@ -42,7 +43,7 @@ extension Partition {
             state.apply(index: entry.index, term: entry.term, stamped, known: known, into: &output)
         }
         if abandonsDistrusted() { return }
-        if let waiting { apply(entries[waiting.place...], afterLoading: waiting.conversations) }
+        if let waiting { apply(entries[waiting.place...], afterLoading: waiting.rows) }
         publishApplied(from: entries)
     }
 
@@ -62,7 +63,11 @@ extension Partition {
             }
         }
         if isLeader { streamApplied() }
-        if isLeader && !output.profiles.isEmpty { node.onCore { [new = output.profiles] in $0.spread(new) } }
+        if !isPlanted(.footprintNotAnnounced) { tellFootprints(of: output.grownFootprints) }
+        for person in output.profiles where isLeader {
+            let partitions = state.footprint(of: person.user).all + [id]
+            node.onCore { $0.spread(person, in: partitions) }
+        }
         let leads = isLeader
         for user in output.revoked { node.onCore { $0.signOut(user, everywhere: leads) } }
         for revoked in output.tokensRevoked { node.onCore { $0.revoke(revoked, everywhere: leads) } }

@@ -75,8 +75,8 @@ extension Partition {
         withCached(StateRequest(conversations: [conversation]), for: user, failed: failed, body)
     }
 
-    /// Applies the entries once the conversations are loaded. Raft goes on replicating and committing meanwhile.
-    func apply(_ entries: ArraySlice<RaftEntry>, afterLoading conversations: [ConversationID]) {
+    /// Applies the entries once the rows are loaded. Raft goes on replicating and committing meanwhile.
+    func apply(_ entries: ArraySlice<RaftEntry>, afterLoading rows: StateRequest) {
         loads.entries = Array(entries)
         receive(.applying(false))
         // After a failure the state reads for itself, and so finds out whether the tables are damaged.
@@ -85,7 +85,7 @@ extension Partition {
             partition.apply(exchange(&partition.loads.entries, with: []), isFirstPrepared: true)
             if partition.loads.entries.isEmpty { partition.receive(.applying(true)) }
         }
-        withCached(StateRequest(conversations: conversations), for: nil, failed: resume, resume)
+        withCached(rows, for: nil, failed: resume, resume)
     }
 
     // MARK: On the core executor

@@ -54,6 +54,7 @@ extension Partition {
         case .decide(let command, let partition, let then):
             node.onCore { _ = $0.leaders.call(.propose(command), partition: partition) { answer(then($0.result)) } }
         case .append(let command):
+            guard command.since <= node.onCore({ $0.links.spoken }) else { return }
             // No call has such an id: nobody waits for the answer.
             let origin = ProposalOrigin(node: context.id, id: .max - UInt64(place))
             append(ProposedCommand(command).encoded, command, origin: origin)

@@ -88,10 +88,14 @@ extension Partition {
     }
 
     func append(_ encoded: ByteBuffer, _ command: Command, origin: ProposalOrigin) {
-        if proposals.begin(origin) {
-            proposals.gather((encoded, limits(of: command), origin))
-            node.onCore { $0.replicas.mark(self) }
-        }
+        guard proposals.begin(origin) else { return }
+        let proposal = (encoded, limits(of: command), origin)
+        if !holdsBack(proposal, command) { gather(proposal) }
+    }
+
+    func gather(_ proposal: ProposalTable.Gathered) {
+        proposals.gather(proposal)
+        node.onCore { $0.replicas.mark(self) }
     }
 
     /// Stamps what was gathered in this turn and gives it to the log, as one batch.

@@ -60,6 +60,7 @@ extension Partition {
         }
         if abandonsDistrusted() { return }
         for (frame, target) in slice.frames { node.onCore { $0.links.send(stream: frame, to: target) } }
+        tellFootprints(of: slice.residents)
         if !openings.isIdle { schedule(afterMilliseconds: 1) { $0.answerSlice() } }
         for user in slice.coldUsers {
             let resume: @Sendable (isolated Partition) -> Void = { $0.answerOpenings { $0.loaded(user) } }

@@ -75,6 +75,7 @@ actor Partition: CoreActor {
             deviceExpiry: limits.deviceExpiry)
         stateLimits.planted = context.configuration.planted
         stateLimits.rowsAtOnce = context.configuration.rowsAtOnce
+        stateLimits.cluster = node.onCore { $0.ring.record?.clusterID } ?? .zero
         let tables = StoredState(context.storage.store, partition: id) {
             context.counters.stateRowsRead.increment(by: UInt64($0))
         }

@@ -20,8 +20,10 @@ struct ProposalTable: Sendable {
     /// These, and those that wait for a decision before they are gathered.
     private var inProgress: Set<ProposalOrigin> = []
     var refusals = RecentRefusals()
+    var held = HeldProposals()
 
-    var hasGathered: Bool { !gathered.isEmpty }
+    /// Those that are held count too.
+    var hasGathered: Bool { !gathered.isEmpty || !held.isEmpty }
     var hasAppended: Bool { !appended.isEmpty }
     func contains(_ origin: ProposalOrigin) -> Bool { inProgress.contains(origin) }
 
@@ -42,9 +44,9 @@ struct ProposalTable: Sendable {
         appended.first.map { $0.index <= index } == true ? appended.removeFirst() : nil
     }
 
-    /// Ends all that are in progress. Returns those that were appended or gathered, in their order.
+    /// Ends all that are in progress. Returns those that were appended, gathered or held, in their order.
     mutating func removeAll() -> [ProposalOrigin] {
-        defer { (gathered, appended, inProgress) = ([], [], []) }
-        return appended.map(\.origin) + gathered.map(\.origin)
+        defer { (gathered, appended, inProgress, held) = ([], [], [], HeldProposals()) }
+        return appended.map(\.origin) + gathered.map(\.origin) + held.origins
     }
 }

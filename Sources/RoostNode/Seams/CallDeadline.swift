@@ -4,6 +4,13 @@ package enum CallDeadline {
     @TaskLocal package static var current: UInt64?
 }
 
+/// What a call does while its partition has no leader.
+package enum Patience: Sendable {
+    case waits
+    /// It waits for an election, but fails once the partition has been silent for longer than that takes.
+    case skipsLeaderless
+}
+
 extension NodeService {
     /// Limits the total time of the calls in `body`. An earlier deadline stays in force.
     package func within<Answer>(milliseconds: Int, _ body: () async throws -> Answer) async rethrows -> Answer {

@@ -15,8 +15,14 @@ package protocol NodeService: Sendable {
     /// Reads from the partition's leader after it has proven its leadership. Pass nil if the request determines the
     /// partition. Callers normally use the typed `read` and `readAll` below.
     func read(_ request: ReadRequest, of partition: PartitionID?) async -> ReadAnswer
-    /// Reads from every partition, in partition order. `.unavailable` for those without a leader in time.
-    func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer]
+    /// Reads from these partitions, in their order. `.unavailable` for those without a leader in time.
+    func read(
+        among partitions: [PartitionID], _ patience: Patience, _ make: @Sendable (PartitionID) -> ReadRequest
+    ) async -> [ReadAnswer]
+    /// Reads from the user's own partition, and their footprint with it.
+    func readHome<Read: HomeRead>(
+        _ read: Read, _ patience: Patience
+    ) async -> Result<HomeAnswer<Read.Answer>, Rejection>
     /// The state of an entry on a node's replica. Nil if the node has no replica or does not answer in time.
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus?
     /// Asks one node, whoever leads. `.unavailable` if it does not answer in time.
@@ -69,6 +75,10 @@ extension NodeService {
         _ read: Read, of partition: PartitionID? = nil
     ) async -> Result<Read.Answer, Rejection> {
         read.result(await self.read(read.request, of: partition))
+    }
+
+    package func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer] {
+        await read(among: PartitionSet(count: configuration.partitions).all, .waits, make)
     }
 
     /// Of every partition, in their order.

@@ -31,8 +31,11 @@ final class IncomingStreams: NodePart {
     private(set) var receivers: [StreamReceiver]
     private var nextID: UInt64
     private var underWay: [UInt64: Request] = [:]
-    /// Slots of sessions attached since the last request.
-    private var joining: [UInt32] = []
+    /// By leader: the earliest request that it has answered since deadlines were last looked at, and its last answer.
+    private var progress: [NodeID: (request: UInt64, at: UInt64)] = [:]
+    private var subscriptions: OwnSubscriptions
+    /// By partition: ticks since a leader was heard of. A node that was paused has counted none.
+    private var silences: [Int]
     /// The earliest time for the next request, and whether a timer is set for it.
     private var notBefore: UInt64 = 0
     private var isWaiting = false
@@ -42,6 +45,8 @@ final class IncomingStreams: NodePart {
         (self.life, self.links, self.users, self.tracer) = (life, links, users, tracer)
         let receiver = StreamReceiver(planted: life.context.configuration.planted)
         receivers = Array(repeating: receiver, count: life.context.partitionCount)
+        subscriptions = OwnSubscriptions(partitions: receivers.count)
+        silences = Array(repeating: 0, count: receivers.count)
         nextID = CallTable.firstID(epoch: life.facts.epoch)
     }
 
@@ -55,10 +60,32 @@ final class IncomingStreams: NodePart {
 
     func partitions(ledBy node: NodeID?) -> [PartitionID] { context.allPartitions.filter { leader(of: $0) == node } }
 
+    /// More ticks of silence than a lost status or an election explains.
+    private var leaderlessTicks: Int {
+        max(3 * configuration.timing.streamStatusMilliseconds, 5 * configuration.timing.electionMilliseconds) / 100 + 1
+    }
+
+    func isLeaderless(_ partition: PartitionID) -> Bool {
+        Int(partition.value) < silences.count && silences[Int(partition.value)] >= leaderlessTicks
+    }
+
+    /// Every 100 ms. A partition may have added to a footprint just before it failed, so if it stays away, its users
+    /// subscribe everywhere.
+    func tick() {
+        for index in silences.indices { silences[index] += 1 }
+        let limit = 3 * leaderlessTicks
+        guard silences.contains(limit) else { return }
+        let all = PartitionSet(count: silences.count)
+        for device in users.allDevices where silences[Int(context.partition(of: device.user.id).value)] == limit {
+            device.onCore { $0.follow(all) }
+        }
+    }
+
     /// Raft names the leader. Returns true if that is news.
     func leaderKnown(_ leader: NodeID, of partition: PartitionID, term: UInt64) -> Bool {
         let index = Int(partition.value)
         guard index < receivers.count, receivers[index].leaderKnown(leader, term: term) else { return false }
+        silences[index] = 0
         scheduleReopen()
         return true
     }
@@ -75,6 +102,11 @@ final class IncomingStreams: NodePart {
         if leader(of: partition) == node { _ = receivers[index].leaderKnown(hint, term: receivers[index].term) }
     }
 
+    func gotInTouch(with node: NodeID) {
+        for index in receivers.indices where receivers[index].leader == node { silences[index] = 0 }
+        reopen()
+    }
+
     func lostTouch(with node: NodeID) {
         for index in receivers.indices where receivers[index].leader == node { receivers[index].close() }
         for (id, open) in underWay {
@@ -85,23 +117,23 @@ final class IncomingStreams: NodePart {
 
     // MARK: Opening
 
-    /// It joins the streams when the turn ends.
-    func join(_ device: Device) {
-        joining.append(device.slot)
+    /// It joins their streams when the turn ends. Returns the partitions that are new to it.
+    @discardableResult
+    func join(_ device: Device, to partitions: PartitionSet) -> [PartitionID] {
         life.needTurn()
+        return subscriptions.add(device.subscription, to: partitions, now: now)
     }
 
     func leave(_ device: Device) {
-        joining.removeAll { $0 == device.slot }
         let end = SubscriptionEnd(slot: device.slot, session: device.session)
-        for leader in Set(receivers.compactMap { $0.phase != .closed ? $0.leader : nil }).sorted() {
+        for (leader, _) in byLeader(subscriptions.remove(device.subscription, now: now), where: { $0 != .closed }) {
             links.send(stream: .unsubscribe([end]), to: leader)
         }
     }
 
     /// Opens new sessions, at once unless others were just opened.
     func openJoining() {
-        guard !joining.isEmpty else { return }
+        guard subscriptions.hasJoining else { return }
         let now = now
         guard now < notBefore else {
             notBefore = now + Self.openingInterval
@@ -114,34 +146,36 @@ final class IncomingStreams: NodePart {
         }
     }
 
-    /// To every leader: one frame per node.
     private func openNewSessions() {
-        let fresh = joining.compactMap { users.device($0)?.subscription }
-        joining.removeAll()
-        guard !fresh.isEmpty else { return }
+        let fresh = subscriptions.takeJoining()
+        let partitions = fresh.keys.sorted()
         // Also join a stream that is still opening: its request did not include these sessions.
-        for (leader, list) in byLeader(where: { $0 != .closed }) {
-            sendOpen(to: leader, partitions: list, sessions: fresh, reset: false)
+        for (leader, list) in byLeader(partitions, where: { $0 != .closed }) {
+            for group in OwnSubscriptions.groups(of: list, fresh) { sendOpen(group, to: leader, reset: false) }
         }
         // Partitions whose stream is not open take these sessions along when it is opened.
-        reopen()
+        if partitions.contains(where: { receivers[Int($0.value)].phase == .closed }) { reopen() }
     }
 
-    /// The partitions in such a phase whose leader can be reached.
-    private func byLeader(where isWanted: (StreamReceiver.Phase) -> Bool) -> [(key: NodeID, value: [PartitionID])] {
+    /// Those of the partitions that are in such a phase, and whose leader can be reached.
+    private func byLeader(
+        _ partitions: [PartitionID], where isWanted: (StreamReceiver.Phase) -> Bool
+    ) -> [(key: NodeID, value: [PartitionID])] {
         var found: [NodeID: [PartitionID]] = [:]
-        for index in receivers.indices where isWanted(receivers[index].phase) {
-            guard let leader = receivers[index].leader, links.isReachable(leader) else { continue }
-            found[leader, default: []].append(PartitionID(UInt16(index)))
+        for partition in partitions where isWanted(receivers[Int(partition.value)].phase) {
+            guard let leader = leader(of: partition), links.isReachable(leader) else { continue }
+            found[leader, default: []].append(partition)
         }
         return found.sorted { $0.key < $1.key }
     }
 
     /// Splits many sessions over several requests. Only the first one resets the stream.
-    private func sendOpen(to leader: NodeID, partitions: [PartitionID], sessions: [SubscribedSession], reset: Bool) {
+    private func sendOpen(_ group: OwnSubscriptions.Group, to leader: NodeID, reset: Bool) {
+        let (partitions, sessions) = group
         // Every session takes the leader a while.
         let patience = 1_000_000_000 + UInt64(sessions.count) * 200_000
-        for (place, part) in sessions.chunks(of: Self.sessionsAFrame).enumerated() {
+        // A stream is opened without subscribers too, which ends those that the leader may still have.
+        for (place, part) in (sessions.isEmpty ? [[]] : sessions.chunks(of: Self.sessionsAFrame)).enumerated() {
             let resets = reset && place == 0
             let id = nextID
             nextID += 1
@@ -164,17 +198,24 @@ final class IncomingStreams: NodePart {
     func reopen() {
         expireOpens()
         guard users.deviceCount > 0, life.phase != .founding else { return }
-        let closed = byLeader { $0 == .closed }
+        let closed = byLeader(context.allPartitions) { $0 == .closed }
         guard !closed.isEmpty else { return }
-        let all = users.allDevices.map(\.subscription)
+        let all = subscriptions.subscribers(of: closed.flatMap(\.value), among: users.allDevices.map(\.subscription))
         for (leader, list) in closed {
             context.counters.streamsReopened.increment(by: UInt64(list.count))
-            sendOpen(to: leader, partitions: list, sessions: all, reset: true)
+            for group in OwnSubscriptions.groups(of: list, all) { sendOpen(group, to: leader, reset: true) }
         }
     }
 
     /// Closes streams whose request timed out, so that they are reopened, unless a newer request has replaced it.
     private func expireOpens() {
+        // A leader answers requests in order, so progress extends the deadline of later ones. An earlier request that
+        // is still unanswered was lost, or its answer was.
+        for (id, open) in underWay {
+            guard let (request, time) = progress[open.leader], request <= id else { continue }
+            underWay[id]?.deadline = max(open.deadline, time + open.patience)
+        }
+        progress.removeAll()
         let now = context.clock.now()
         for (id, open) in underWay where now > open.deadline {
             underWay[id] = nil
@@ -198,12 +239,7 @@ final class IncomingStreams: NodePart {
         let index = Int(reply.partition.value)
         guard index < receivers.count, let open = underWay[reply.id], let missing = open.unanswered[reply.partition]
         else { return }
-        // The leader answers requests in order, so progress extends the deadline of later ones. An earlier request that
-        // is still unanswered was lost, or its answer was.
-        let now = context.clock.now()
-        for (id, other) in underWay where other.leader == open.leader && id >= reply.id {
-            underWay[id]?.deadline = now + other.patience
-        }
+        progress[open.leader] = (min(reply.id, progress[open.leader]?.request ?? .max), now)
         let answered = missing <= reply.slots.count
         underWay[reply.id]?.unanswered[reply.partition] = answered ? nil : missing - reply.slots.count
         if underWay[reply.id]?.unanswered.isEmpty == true { underWay[reply.id] = nil }
@@ -231,18 +267,27 @@ final class IncomingStreams: NodePart {
 
     // MARK: Receiving
 
-    func received(_ batch: DeliverBatch, from node: NodeID) {
-        let index = Int(batch.partition.value)
-        guard index < receivers.count else { return }
-        switch receivers[index].receive(from: node, term: batch.term, position: batch.position) {
-        case .stale: return
-        case .gap:
+    /// Whether this is the next step of the partition's stream. A gap closes the stream.
+    private func accepts(_ partition: PartitionID, from node: NodeID, term: UInt64, position: UInt64) -> Bool {
+        let index = Int(partition.value)
+        guard index < receivers.count else { return false }
+        let verdict = receivers[index].receive(from: node, term: term, position: position)
+        if verdict == .gap {
             context.counters.streamGaps.increment()
             receivers[index].close()
             scheduleReopen()
-            return
-        case .accept: break
         }
+        return verdict == .accept
+    }
+
+    /// Whatever is dropped here comes again when the stream is opened.
+    func received(_ news: FootprintNews, from node: NodeID) {
+        guard accepts(news.partition, from: node, term: news.term, position: news.position) else { return }
+        for footprint in news.footprints { users.connected(footprint.user)?.onCore { $0.follow(footprint.partitions) } }
+    }
+
+    func received(_ batch: DeliverBatch, from node: NodeID) {
+        guard accepts(batch.partition, from: node, term: batch.term, position: batch.position) else { return }
         for item in batch.items {
             tracer.trace(
                 "delivering", item.message.id, from: item.message.sender, ["sessions": "\(item.targets.count)"])
@@ -257,14 +302,18 @@ final class IncomingStreams: NodePart {
     /// Returns true if the status names another leader.
     func received(_ status: StreamStatus, from node: NodeID) -> Bool {
         let index = Int(status.partition.value)
-        guard index < receivers.count, !configuration.planted.contains(.statusIgnored) else { return false }
+        guard index < receivers.count else { return false }
+        silences[index] = 0
+        if configuration.planted.contains(.statusIgnored) { return false }
         let before = receivers[index].leader
         let again = receivers[index].status(
-            from: node, term: status.term, position: status.position, matches: users.matches(digest: status.digest))
+            from: node, term: status.term, position: status.position, matches: subscriptions.matches(status, now: now))
         if again && users.deviceCount > 0 {
             receivers[index].close()
             scheduleReopen()
         }
         return receivers[index].leader != before
     }
+
+    func checkInvariants() -> [String] { subscriptions.checkInvariants(users.allDevices.map(\.subscription)) }
 }

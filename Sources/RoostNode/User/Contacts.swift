@@ -13,7 +13,7 @@ package enum Reception: Sendable {
     case unavailable
 }
 
-/// Finds out whom a user may watch or write to. Only the leaders of all partitions together know that.
+/// Finds out whom a user may watch or write to. Only the leaders of the user's partitions together know that.
 struct Contacts: NodePart {
     let life: NodeLife
     let leaders: LeaderCalls
@@ -62,18 +62,18 @@ struct Contacts: NodePart {
     private func acquaintances(
         of user: UserID, among users: [UserID], _ next: @escaping @Sendable (Contacts, [UserID]?) -> Void
     ) {
-        let completion = callback(next)
         let others = users.filter { $0 != user }
-        let own = users.filter { $0 == user }
-        guard !others.isEmpty else { return completion(own) }
-        let read = ContactsRead(of: user, among: others)
-        leaders.readAll({ _ in read.request }) { answers in
-            var found = Set(own)
-            var isWhole = true
-            for answer in answers {
-                if case .success(let some) = read.result(answer) { found.formUnion(some) } else { isWhole = false }
+        guard !others.isEmpty else { return next(self, users) }
+        let (read, completion) = (ContactsRead(of: user, among: others), callback(next))
+        let gather = callback { (contacts, partitions: [PartitionID]) in
+            contacts.leaders.callEach(partitions.map { ($0, .read(read.request)) }) { outcomes in
+                let answers = outcomes.map { try? read.result($0.answer).get() }
+                let found = Set(users.filter { $0 == user } + answers.flatMap { $0 ?? [] })
+                completion(!answers.contains(nil) || found.count == Set(users).count ? found.sorted() : nil)
             }
-            completion(isWhole || found.count == Set(users).count ? found.sorted() : nil)
+        }
+        leaders.askHome(AccountRead(user), .skipsLeaderless) { [context] in
+            gather((try? $0.get().footprint.all) ?? context.allPartitions)
         }
     }
 
@@ -82,15 +82,12 @@ struct Contacts: NodePart {
         _ user: UserID, among users: [UserID], _ completion: @escaping @Sendable ([UserID]?) -> Void
     ) {
         guard users.contains(where: { $0 != user }) else { return completion(users) }
-        let asked = Dictionary(grouping: users, by: context.partition)
-        leaders.readAll({ WelcomesRead(by: asked[$0] ?? [], of: user).request }) { answers in
+        let reads = Dictionary(grouping: users, by: context.partition).sorted { $0.key < $1.key }
+            .map { (partition: $0.key, read: WelcomesRead(by: $0.value, of: user)) }
+        leaders.callEach(reads.map { ($0.partition, .read($0.read.request)) }) { outcomes in
             var blocking: Set<UserID> = []
-            for (index, answer) in answers.enumerated() {
-                let partition = PartitionID(UInt16(index))
-                guard let users = asked[partition] else { continue }
-                guard case .success(let found) = WelcomesRead(by: users, of: user).result(answer) else {
-                    return completion(nil)
-                }
+            for (asked, outcome) in zip(reads, outcomes) {
+                guard case .success(let found) = asked.read.result(outcome.answer) else { return completion(nil) }
                 blocking.formUnion(found.lazy.filter(\.isBlocked).map(\.user))
             }
             completion(users.filter { !blocking.contains($0) })

@@ -58,6 +58,9 @@ actor User: CoreActor {
         if devices.isEmpty { rates.disconnected() }
     }
 
+    /// These partitions have something of the user's, or soon may.
+    func follow(_ footprint: PartitionSet) { for device in devices { device.onCore { $0.follow(footprint) } } }
+
     func signOut() {
         for device in devices {
             device.onCore { $0.close(code: 4401, reason: "the account was disabled or the token revoked") }

@@ -15,7 +15,6 @@ final class Users {
     private var sweptAt: UInt64 = 0
     private var devices: [UInt32: Device] = [:]
     private var nextSlot: UInt32
-    private var digests = DigestHistory()
     /// In the order in which they are due. One queue costs less than a timer for each session.
     private var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
     /// Those with frames from this turn.
@@ -58,9 +57,6 @@ final class Users {
     var allDevices: [Device] { devices.values.sorted { $0.slot < $1.slot } }
     func device(_ slot: UInt32) -> Device? { devices[slot] }
 
-    /// Whether a leader's digest is of the sessions that are here, or were a moment ago.
-    func matches(digest: UInt64) -> Bool { digests.matches(digest, now: now) }
-
     func takeSlot() -> UInt32 {
         repeat { nextSlot &+= 1 } while devices[nextSlot] != nil || nextSlot == 0
         return nextSlot
@@ -71,7 +67,6 @@ final class Users {
         let user = present[id] ?? absent.removeValue(forKey: id) ?? User(id, context: life.context)
         let device = Device(admitted, of: user, on: socket)
         (present[id], devices[device.slot]) = (user, device)
-        digests.toggle(device.subscription.digest, now: now)
         scheduleHeartbeat(of: device.slot)
         return device
     }
@@ -80,7 +75,6 @@ final class Users {
     func remove(_ device: Device) -> Bool {
         guard devices[device.slot] === device else { return false }
         devices[device.slot] = nil
-        digests.toggle(device.subscription.digest, now: now)
         let user = device.user
         user.onCore { $0.remove(device) }
         if !user.onCore({ $0.isConnected }) {
@@ -116,9 +110,6 @@ final class Users {
             if present[device.user.id]?.onCore({ $0.has(device) }) != true {
                 broken.append("session \(device.session): not among those of its user")
             }
-        }
-        if devices.values.reduce(0, { $0 ^ $1.subscription.digest }) != digests.current {
-            broken.append("the digest is not of the sessions that are here")
         }
         return broken
     }

@@ -15,6 +15,8 @@ final class AccountGate: Sendable {
         var role: AccountRole
         var disabled: Bool
         var revocations: TokenRevocations
+        /// Never cached, because a list must show a conversation as soon as it is made.
+        var footprint: PartitionSet?
     }
 
     private struct Entry {
@@ -28,9 +30,13 @@ final class AccountGate: Sendable {
 
     init(node: any NodeService) { self.node = node }
 
+    /// Returns the user's footprint if it has just been read.
     /// - Throws: 401 for a disabled account or one that does not exist, and for a revoked token.
-    func check(_ caller: Caller) async throws(Problem) {
-        try Self.check(caller, against: await account(caller.user))
+    @discardableResult
+    func check(_ caller: Caller) async throws(Problem) -> PartitionSet? {
+        let standing = try await account(caller.user)
+        try Self.check(caller, against: standing)
+        return standing?.footprint
     }
 
     /// Like `check`, but always asks the leader. For calls whose effect would outlast a revocation, such as a new token.
@@ -57,11 +63,13 @@ final class AccountGate: Sendable {
             return entry.standing
         }
         // A missing account is not remembered: it may be created at any moment, even by a call that is running now.
-        guard let standing = try await node.ask(AccountRead(user)).map(Self.standing) else { return nil }
+        let answer = try await node.readHome(AccountRead(user), .skipsLeaderless).mapError(Problem.init).get()
+        guard var standing = answer.value.map(Self.standing) else { return nil }
         entries.withLockedValue {
             if $0.count >= Self.capacity { $0.removeAll(keepingCapacity: true) }
             $0[user] = Entry(standing: standing, readAt: now)
         }
+        standing.footprint = answer.footprint
         return standing
     }
 

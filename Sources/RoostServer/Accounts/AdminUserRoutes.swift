@@ -66,8 +66,11 @@ struct AdminUserRoutes: FeaturePart {
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
         let devices = try await node.ask(DevicesRead(of: user)) ?? []
         // Null while a partition has no leader: a part of the sum would mislead.
-        let pending = try? await node.askAll { _ in UnacknowledgedRead(by: user, devices: devices) }.joined()
-        let conversations = try? await node.askAll { _ in ConversationCountRead(of: user) }.reduce(0, +)
+        let footprint = await node.footprint(of: user)
+        let pending = try? await node.gather(from: footprint) { _ in UnacknowledgedRead(by: user, devices: devices) }
+            .whole().flatMap(\.answer)
+        let conversations = try? await node.gather(from: footprint) { _ in ConversationCountRead(of: user) }
+            .whole().reduce(0) { $0 + $1.answer }
         let online = await node.presence(of: [user]).filter(\.online)
         let partition = PartitionID(of: user.uuid, count: node.configuration.partitions)
         let leader = await node.view().partitions.first { $0.id == partition }?.leader
@@ -89,9 +92,9 @@ struct AdminUserRoutes: FeaturePart {
     /// Lists a user's conversations, so that an operator can find a message without knowing its id.
     private func conversations(_ request: Request, of user: UserID) async throws -> Response {
         guard let devices = try await node.ask(DevicesRead(of: user)) else { throw Problem(.unknownUser) }
-        let page = try await node.conversationPage(request, of: user)
-        let ids = page.places.map(\.conversation)
-        let conversations = try await node.conversations(ids, for: user)
+        let read = try request.conversationPage(of: user)
+        let page = try await node.list(read, in: node.footprint(of: user)).whole()
+        let (ids, conversations) = (page.places.map(\.conversation), page.conversations)
         let people = try await node.people(conversations.flatMap { $0.members.prefix(Self.shownMembers).map(\.user) })
         let counts = try await node.byPartition(ids, of: \.uuid) {
             try await node.ask(BacklogSizesRead(of: user, devices, in: $0), of: $1)
@@ -112,7 +115,7 @@ struct AdminUserRoutes: FeaturePart {
                 }
                 json.field("pending", pending[conversation.id] ?? 0)
             }
-            $0.field("next_cursor", page.next)
+            $0.field("next_cursor", page.nextCursor(after: read))
         }
     }
 }

@@ -1,5 +1,6 @@
 internal import NIOHTTP1
 internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -7,9 +8,7 @@ internal import RoostProtocol
 extension NodeService {
     /// The users' public profiles. Unknown users are omitted.
     func people(_ users: some Sequence<UserID>) async throws -> [UserID: Person] {
-        let once = Array(Set(users))
-        let found = try await byPartition(once, of: \.uuid) { try await ask(PeopleRead($0), of: $1) }
-        return Dictionary(found.map { ($0.user, $0) }) { first, _ in first }
+        try await findPeople(users).whole()
     }
 
     /// Checks that `guest` may add these users to a group.
@@ -30,9 +29,8 @@ extension NodeService {
         var refusing = Set(welcomes.filter { $0.isBlocked || $0.reachability != .everyone }.map(\.user))
         let maybe = welcomes.filter { !$0.isBlocked && $0.reachability == .contacts }.map(\.user)
         if !maybe.isEmpty {
-            for answer in await readAll(ContactsRead(of: guest, among: maybe)) {
-                refusing.subtract(try answer.mapError(Problem.init).get())
-            }
+            let found = await gather(from: footprint(of: guest)) { _ in ContactsRead(of: guest, among: maybe) }
+            refusing.subtract(try found.whole().flatMap(\.answer))
         }
         guard refusing.isEmpty else {
             throw Problem(.forbidden, "not_allowed", "you may not add these users: \(list(refusing))")
@@ -52,10 +50,10 @@ extension NodeService {
 
     /// Whether `watcher` shares a conversation with the user in which the user has written.
     /// - Throws: 503 where no partition says so, and not all have answered.
-    func isContact(_ user: UserID, of watcher: UserID) async throws -> Bool {
-        let answers = await readAll(ContactsRead(of: watcher, among: [user])).map { try? $0.get() }
-        if answers.contains(where: { $0?.isEmpty == false }) { return true }
-        guard !answers.contains(nil) else {
+    func isContact(_ user: UserID, of watcher: UserID, in footprint: [PartitionID]) async throws -> Bool {
+        let found = await gather(from: footprint) { _ in ContactsRead(of: watcher, among: [user]) }
+        if found.value.contains(where: { !$0.answer.isEmpty }) { return true }
+        guard found.failure == nil else {
             throw Problem.unavailable("the users you share conversations with cannot be looked up right now")
         }
         return false

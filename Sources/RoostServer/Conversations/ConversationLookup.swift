@@ -5,13 +5,6 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// A page of a user's conversation list, and the cursor of the next one.
-struct ConversationPlaces: Sendable {
-    static let maxLimit: UInt32 = 100
-    var places: [ConversationPlace]
-    var next: String?
-}
-
 extension NodeService {
     /// - Throws: 403, 404, 503.
     func answer(_ id: ConversationID, for user: UserID) async throws -> Response {
@@ -30,24 +23,6 @@ extension NodeService {
         try await people(conversations.lazy.flatMap { $0.members.lazy.map(\.user) })
     }
 
-    /// Those of which the user is a member, in the order given.
-    func conversations(_ ids: [ConversationID], for user: UserID) async throws -> [ConversationSnapshot] {
-        let found = try await byPartition(ids, of: \.uuid) { try await ask(ConversationsRead($0, for: user), of: $1) }
-        let byID = Dictionary(found.map { ($0.id, $0) }) { first, _ in first }
-        return ids.compactMap { byID[$0] }
-    }
-
-    /// The page that the query's `limit` and `cursor` ask for.
-    func conversationPage(_ request: Request, of user: UserID) async throws -> ConversationPlaces {
-        let limit: UInt32 = try request.query("limit", in: 1...ConversationPlaces.maxLimit) ?? 50
-        let cursor = request.query("cursor") ?? ""
-        let place = cursor.isEmpty ? nil : ConversationPlace(cursor: cursor)
-        guard cursor.isEmpty || place != nil else { throw Problem.invalid("cursor is not valid") }
-        let places = try await askAll { _ in ConversationListRead(of: user, after: place, limit: limit) }
-        let page = Array(places.joined().sorted().prefix(Int(limit)))
-        return ConversationPlaces(places: page, next: page.count == Int(limit) ? page.last?.base64URL : nil)
-    }
-
     /// Renders a conversation for a session. Nil if it is unavailable right now.
     func describe(_ conversation: ConversationID, for user: UserID) async -> ConversationFrame? {
         switch await read(ConversationRead(conversation, for: user)) {
@@ -60,6 +35,23 @@ extension NodeService {
             return ConversationFrame(conversation, nil, settings: settings)
         case .failure: return nil
         }
+    }
+}
+
+extension Request {
+    /// The page of the user's list that the query's `limit` and `cursor` ask for.
+    func conversationPage(of user: UserID) throws(Problem) -> ConversationListRead {
+        let limit: UInt32 = try query("limit", in: 1...UInt32(ReadLimits.conversations)) ?? 50
+        let cursor = query("cursor") ?? ""
+        let place = cursor.isEmpty ? nil : ConversationPlace(cursor: cursor)
+        guard cursor.isEmpty || place != nil else { throw .invalid("cursor is not valid") }
+        return ConversationListRead(of: user, after: place, limit: limit)
+    }
+}
+
+extension ConversationList {
+    func nextCursor(after page: ConversationListRead) -> String? {
+        places.count == Int(page.limit) ? places.last?.base64URL : nil
     }
 }
 

@@ -82,17 +82,18 @@ struct ConversationRoutes: FeaturePart {
     /// This many members in a list count as one more call.
     private static let membersPerCall = 32
 
-    /// One page, most recently active first. Partitions return only positions; details are read just for this page.
+    /// One page, most recently active first.
     private func list(_ request: Request) async throws -> Response {
-        let caller = try request.caller(calls: node.callsOfAll)
-        let page = try await node.conversationPage(request, of: caller.user)
-        let conversations = try await node.conversations(page.places.map(\.conversation), for: caller.user)
-        let members = conversations.reduce(0) { $0 + $1.members.count }
-        request.limits?.charge(caller.user, calls: members / Self.membersPerCall)
-        let people = try await node.people(in: conversations)
+        let page = try request.conversationPage(of: request.caller().user)
+        let list = await node.list(page, in: try await request.footprint(at: node))
+        let members = list.value.conversations.flatMap { $0.members.map(\.user) }
+        request.limits?.charge(page.user, calls: members.count / Self.membersPerCall)
+        let people = await node.findPeople(members)
+        let isIncomplete = try request.isIncomplete(list.failure ?? people.failure)
         return .object {
-            $0.array("conversations", conversations) { $0.conversation($1, people) }
-            $0.field("next_cursor", page.next)
+            $0.array("conversations", list.value.conversations) { $0.conversation($1, people.value) }
+            $0.field("next_cursor", list.value.nextCursor(after: page))
+            if isIncomplete { $0.field("incomplete", true) }
         }
     }
 

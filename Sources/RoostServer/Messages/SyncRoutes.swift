@@ -16,7 +16,7 @@ struct SyncRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/api/sync", .user) { try await sync($0, $0.caller(calls: node.callsOfAll)) }
+        table.get("/api/sync", .user) { try await sync($0, $0.caller()) }
     }
 
     private func sync(_ request: Request, _ caller: Caller) async throws -> Response {
@@ -41,11 +41,12 @@ struct SyncRoutes: FeaturePart {
         }
         let wanted = SyncRequest(
             user: caller.user, after: max(1, since) - 1, conversations: conversations.sorted(), limit: limit)
-        try await fill(&page, with: wanted)
+        try await fill(&page, with: wanted, from: request.footprint(at: node))
+        let isIncomplete = try request.isIncomplete(page.failure)
         guard let next = SealedText.seal(page.cursor.bytes, by: keys) else {
             throw Problem.unavailable("the cluster has no signing key yet")
         }
-        return .json { Self.write(page, next: next, into: &$0) }
+        return .json { Self.write(page, next: next, isIncomplete: isIncomplete, into: &$0) }
     }
 
     struct Page: Sendable {
@@ -53,10 +54,12 @@ struct SyncRoutes: FeaturePart {
         var messages: [Message] = []
         /// False if there was nothing more.
         var hasMore = true
+        /// Why a partition was left out. Its part of the cursor stays, so a later call gets its messages.
+        var failure: Rejection?
     }
 
     /// Fills the page with small reads, so that the cost follows the response size and stops if the client hangs up.
-    private func fill(_ page: inout Page, with wanted: SyncRequest) async throws {
+    private func fill(_ page: inout Page, with wanted: SyncRequest, from footprint: [PartitionID]) async throws {
         var waiting: [PartitionID]?
         var bytes = 0
         for _ in 0..<Self.maxSteps where page.messages.count < wanted.limit && bytes < Self.maxBytes {
@@ -66,7 +69,7 @@ struct SyncRoutes: FeaturePart {
             if let step {
                 partition = step.partition
             } else {
-                if waiting == nil { waiting = try await changedPartitions(wanted, &page.cursor) }
+                if waiting == nil { waiting = await changedPartitions(wanted, among: footprint, &page) }
                 guard let next = waiting?.popLast() else {
                     page.hasMore = false
                     return
@@ -76,7 +79,14 @@ struct SyncRoutes: FeaturePart {
             var request = request(wanted, of: partition, page.cursor)
             request.limit -= UInt32(page.messages.count)
             (request.through, request.place) = (step?.through, step?.place)
-            let reply = try await node.ask(request, of: partition)
+            let found = await node.gather(from: [partition]) { [request] _ in request }
+            guard let reply = found.value.first?.answer else {
+                page.failure = found.failure
+                // A cursor has room for one unfinished partition, so no other can be begun.
+                guard step != nil else { continue }
+                page.hasMore = false
+                return
+            }
             page.cursor.take(reply, of: partition)
             page.messages += reply.messages
             bytes += reply.messages.reduce(0) { $0 + $1.payloadBytes }
@@ -84,17 +94,19 @@ struct SyncRoutes: FeaturePart {
     }
 
     /// Returns the partitions that may have new messages, and advances the cursor past the others.
-    private func changedPartitions(_ wanted: SyncRequest, _ cursor: inout SyncCursor) async throws -> [PartitionID] {
-        let start = cursor
-        let replies = try await node.askAll { partition in
+    private func changedPartitions(
+        _ wanted: SyncRequest, among footprint: [PartitionID], _ page: inout Page
+    ) async -> [PartitionID] {
+        let start = page.cursor
+        let replies = await node.gather(from: footprint) { partition in
             var question = request(wanted, of: partition, start)
             question.limit = 0
             return question
         }
+        page.failure = replies.failure
         var changed: [PartitionID] = []
-        for (number, reply) in replies.enumerated() {
-            let partition = PartitionID(UInt16(number))
-            if reply.next == nil { cursor.take(reply, of: partition) } else { changed.append(partition) }
+        for (partition, reply) in replies.value {
+            if reply.next == nil { page.cursor.take(reply, of: partition) } else { changed.append(partition) }
         }
         return changed.reversed()
     }
@@ -119,7 +131,7 @@ struct SyncRoutes: FeaturePart {
         return microseconds
     }
 
-    private static func write(_ page: Page, next: String, into json: inout JSONText) {
+    private static func write(_ page: Page, next: String, isIncomplete: Bool, into json: inout JSONText) {
         let sorted = page.messages.sorted { ($0.conversation, $0.seq) < ($1.conversation, $1.seq) }
         let groups = sorted.chunked { $0.conversation == $1.conversation }
         json.object {
@@ -129,6 +141,7 @@ struct SyncRoutes: FeaturePart {
             }
             $0.field("next_cursor", next)
             $0.field("more", page.hasMore)
+            if isIncomplete { $0.field("incomplete", true) }
         }
     }
 }

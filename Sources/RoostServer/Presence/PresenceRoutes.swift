@@ -17,14 +17,15 @@ struct PresenceRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.get("/api/presence/nodes", .user) { try await byNode($0, $0.caller()) }
-        table.get("/api/presence/:user", .user) { try await ofUser($0.user("user"), $0.caller(calls: node.callsOfAll)) }
+        table.get("/api/presence/:user", .user) { try await ofUser($0.user("user"), $0) }
         table.get("/admin/presence", .admin) { try await everybody($0) }
     }
 
-    private func ofUser(_ user: UserID, _ caller: Caller) async throws -> Response {
+    private func ofUser(_ user: UserID, _ request: Request) async throws -> Response {
+        let (caller, footprint) = (try request.caller(), try await request.footprint(at: node))
         // Only the user and admins see devices and nodes.
         let seesAll = caller.user == user || caller.role == .admin
-        if !seesAll, try await !node.isContact(user, of: caller.user) {
+        if !seesAll, try await !node.isContact(user, of: caller.user, in: footprint) {
             throw Problem.forbidden(
                 "you can see whether somebody is online once they have written in a conversation that you share")
         }

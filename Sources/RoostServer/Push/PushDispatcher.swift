@@ -2,6 +2,7 @@ internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -64,10 +65,19 @@ struct PushDispatcher: FeaturePart {
         }
     }
 
+    /// For many users it costs less to ask all partitions than to find out which.
+    private func footprint(of users: [UserID]) async throws -> [PartitionID] {
+        let count = node.configuration.partitions
+        guard 4 * users.count <= count else { return PartitionSet(count: count).all }
+        return PartitionSet(try await concurrently(users) { await node.footprint(of: $0) }.joined()).all
+    }
+
     private func lookUp(_ pushes: [Push]) async -> PushPayloads {
         let users = Set(pushes.map(\.target.user)).sorted()
         let reads = users.chunks(of: Self.badgesARead).map { BadgesRead(of: $0) }
-        async let counts = concurrently(reads, width: 2) { read in try await node.askAll { _ in read } }
+        async let counts = concurrently(reads, width: 2) { read in
+            try await node.gather(from: footprint(of: read.users)) { _ in read }.whole().map(\.answer)
+        }
         let senders = Array(Set(pushes.compactMap { $0.message?.sender }))
         let people = try? await node.byPartition(senders, of: \.uuid) { users, partition in
             (try? await node.ask(PeopleRead(users), of: partition)) ?? []

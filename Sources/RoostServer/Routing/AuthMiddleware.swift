@@ -41,7 +41,8 @@ struct TurnMiddleware: Middleware {
     func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
         let caller = try request.caller()
         return try await gate.run(for: caller.user) {
-            try await accounts.check(caller)
+            var request = request
+            request.footprint = try await accounts.check(caller)
             try await limits.spaceCall(of: caller.user)
             let response = try await next(request)
             limits.charge(caller.user, calls: response.body.readableBytes / Self.bytesOfACall)

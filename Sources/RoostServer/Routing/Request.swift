@@ -26,6 +26,8 @@ struct Request: Sendable {
     var authenticated: Caller?
     /// Set by `AuthMiddleware`.
     var limits: CallLimits?
+    /// The caller's. Set by `TurnMiddleware` if their partition was asked for this very call.
+    var footprint: PartitionSet?
     /// Set by `APIKeyMiddleware`.
     var key: APIKey?
     let credential: CredentialMark

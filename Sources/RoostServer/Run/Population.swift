@@ -43,27 +43,30 @@ package struct Population {
     private func write(to store: SQLiteStore, partitions: Int) throws {
         var numbers = [[Int]](repeating: [], count: partitions)
         var pairs = [[Pair]](repeating: [], count: partitions)
+        var footprints = [PartitionSet](repeating: PartitionSet(), count: users.count)
         for (number, user) in users.enumerated() {
             numbers[Int(PartitionID(of: user.uuid, count: partitions).value)].append(number)
             for step in 1...Self.neighbours {
                 let peer = (number + step) % users.count
                 let id = ConversationID(direct: user, users[peer])
-                pairs[Int(PartitionID(of: id.uuid, count: partitions).value)].append((id, number, peer))
+                let partition = PartitionID(of: id.uuid, count: partitions)
+                pairs[Int(partition.value)].append((id, number, peer))
+                for member in [number, peer] { footprints[member][partition] = true }
             }
         }
         for partition in 0..<partitions {
-            let changes = accounts(numbers[partition]) + conversations(pairs[partition])
+            let changes = accounts(numbers[partition], footprints) + conversations(pairs[partition])
             try store.commit([PartitionWrite(partition: PartitionID(UInt16(partition)), changes: changes)])
         }
     }
 
-    private func accounts(_ numbers: [Int]) -> [StateChange] {
+    private func accounts(_ numbers: [Int], _ footprints: [PartitionSet]) -> [StateChange] {
         numbers.sorted { users[$0] < users[$1] }.flatMap { number -> [StateChange] in
             var account = template
             (account.user, account.username) = (users[number], "user-\(number)")
             let device = DeviceRecord(
                 user: account.user, device: DeviceID(validated: "phone"), startAt: 0, createdAt: account.createdAt)
-            return [.account(account), .write(device)]
+            return [.account(account), .write(device), .write(Footprint(of: account.user, footprints[number]))]
         }
     }
 

@@ -25,7 +25,7 @@ struct SearchRoutes: FeaturePart {
     }
 
     func add(to table: RouteTable) {
-        table.get("/api/search", .user) { try await search($0, $0.caller(calls: node.callsOfAll)) }
+        table.get("/api/search", .user) { try await search($0, $0.caller()) }
     }
 
     private func search(_ request: Request, _ caller: Caller) async throws -> Response {
@@ -41,14 +41,18 @@ struct SearchRoutes: FeaturePart {
         let read = SearchRead(
             for: text, by: caller.user, in: try request.query("conversation_id", as: ConversationID.self),
             before: try request.query("cursor", in: 1...Int64.max) ?? .max, limit: limit)
-        let pages = read.conversation == nil ? try await node.askAll { _ in read } : [try await node.ask(read)]
-        let page = Self.merge(pages, limit: Int(limit))
+        let footprint = try await request.footprint(at: node)
+        let named = read.request.partition(count: node.configuration.partitions)
+        let pages = await node.gather(from: named.map { [$0] } ?? footprint) { _ in read }
+        let isIncomplete = try request.isIncomplete(pages.failure)
+        let page = Self.merge(pages.value.map(\.answer), limit: Int(limit))
         return .object {
             $0.objects("messages", page.messages) { json, message in
                 message.writeFields(to: &json)
                 json.field("excerpt", pattern.excerpt(of: message))
             }
             $0.field("next_cursor", page.reached.map(String.init))
+            if isIncomplete { $0.field("incomplete", true) }
         }
     }
 

@@ -10,8 +10,14 @@ protocol FeatureWatch: AnyObject {
 
     /// What it sees broken on the way it tells `history`.
     init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64)
+    /// Called with each action of the workload.
+    func act()
     /// The faults are over.
     func heal()
     /// What the feature still owes. It has a minute for that at the end of a run.
     func missing(of devices: [SimulationDevice]) -> [Breach]
+}
+
+extension FeatureWatch {
+    func act() {}
 }

@@ -34,6 +34,8 @@ final class FakeNode: NodeService {
         var wall: Int64 = 1_700_000_000_000_000
         var proposals: [Command] = []
         var reads: [ReadRequest] = []
+        /// Of every user. Nil: all partitions.
+        var footprint: PartitionSet?
         var revoked: [UserID] = []
         var drained = false
         var leaving: [NodeID] = []
@@ -161,9 +163,17 @@ final class FakeNode: NodeService {
         }
     }
 
-    func readAll(_ make: @Sendable (PartitionID) -> ReadRequest) async -> [ReadAnswer] {
-        (0..<configuration.partitions).map { number in
-            let partition = PartitionID(UInt16(number))
+    func readHome<Read: HomeRead>(
+        _ question: Read, _ patience: Patience
+    ) async -> Result<HomeAnswer<Read.Answer>, Rejection> {
+        let footprint = state.withLockedValue(\.footprint) ?? PartitionSet(count: configuration.partitions)
+        return await read(question).map { HomeAnswer($0, footprint: footprint) }
+    }
+
+    func read(
+        among partitions: [PartitionID], _ patience: Patience, _ make: @Sendable (PartitionID) -> ReadRequest
+    ) async -> [ReadAnswer] {
+        partitions.map { partition in
             let request = make(partition)
             return state.withLockedValue { state in
                 state.onReadAll?(partition, request) ?? answer(request, of: partition, state)
@@ -212,6 +222,9 @@ final class FakeNode: NodeService {
             let places = own.map { ConversationPlace(activeAt: $0.createdAt, conversation: $0.id) }
                 .filter { read.after == nil || read.after ?? $0 < $0 }
             return read.answer(Array(places.sorted().prefix(Int(read.limit))))
+        case let read as ConversationPageRead:
+            let places = read.list.result(answer(read.list.request, of: partition, state))
+            return places.flatMap { read.answer(ListedConversations(places: $0)) }
         case let read as ConversationCountRead:
             let own = state.conversations.values.filter { $0.members.contains { $0.user == read.user } }
             return read.answer(isFirst ? UInt64(own.count) : 0)

@@ -25,6 +25,8 @@ export class Device {
   isOffline = false
   /** Holds back the answer to a call of this address until it resolves. */
   beforeAnswer = _url => {}
+  /** May replace an answer. */
+  answer = (_url, response) => response
 
   /** @param {string[]} nodes @param {string | Device} who a name for a new account, or another device of the user */
   static async of(nodes, who, fields = {}) {
@@ -83,7 +85,8 @@ export class Device {
   #world() {
     const date = () => Date.now() + this.ahead
     const world = { ...environment(), date, drift: () => date() - performance.now() }
-    const held = (url, options) => fetch(url, options).finally(() => this.beforeAnswer(url))
+    const held = async (url, options) =>
+      this.answer(url, await fetch(url, options).finally(() => this.beforeAnswer(url)))
     if (!this.isOffline) return { ...world, fetch: held }
     const fail = () => { throw new TypeError('no network') }
     return { ...world, fetch: async () => fail(), webSocket: async () => class { constructor() { fail() } } }

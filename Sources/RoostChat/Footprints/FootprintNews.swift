@@ -1,0 +1,41 @@
+package import RoostCore
+internal import RoostModel
+
+/// The footprints of users who subscribe to their own partition. It takes a position in that partition's stream, as a
+/// `DeliverBatch` does, so that its loss shows.
+package struct FootprintNews: FrameItem, Sendable, Equatable, WireRecord {
+    package var partition: PartitionID
+    package var term: UInt64
+    package var position: UInt64
+    package var footprints: [Footprint]
+
+    package init(partition: PartitionID, term: UInt64, position: UInt64, footprints: [Footprint]) {
+        (self.partition, self.term, self.position, self.footprints) = (partition, term, position, footprints)
+    }
+
+    static var tag: UInt8 { 0x4c }
+    var since: UInt16 { 2 }
+    static func frame(_ items: [Self]) -> PeerFrame { .footprints(items) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.partition, $0.term, $0.position, $0.footprints) }, Self.init)
+    }
+}
+
+extension Footprint: WireRecord {
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partitions) }, Self.init(of:_:)) }
+}
+
+extension SubscriptionTable.View {
+    /// What the nodes of these users' sessions must know. Nothing until footprints are complete, because sessions
+    /// subscribe everywhere until then.
+    package func footprints(of users: [UserID], _ state: PartitionState) -> [(key: NodeID, value: [Footprint])] {
+        guard state.footprintStage == .complete else { return [] }
+        var found: [NodeID: [Footprint]] = [:]
+        for user in users {
+            for subscriber in subscribers(of: user) where found[subscriber.node]?.last?.user != user {
+                found[subscriber.node, default: []].append(Footprint(of: user, state.footprint(of: user)))
+            }
+        }
+        return found.sorted { $0.key < $1.key }
+    }
+}

@@ -1,0 +1,15 @@
+import RoostModel
+
+enum FootprintsFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [NoteFootprintsCommand.self, FootprintProgress.self]
+    static let reads: [any DeclaredRead.Type] = [
+        WithFootprint<AccountRead>.self, WithFootprint<SessionRead>.self, FootprintStageRead.self,
+    ]
+    static let rows: [any TableRow.Type] = [Footprint.self, FootprintProgress.self]
+
+    static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {
+        guard !state[user: user].footprint.isEmpty else { return }
+        output.changes.append(.delete(Footprint(of: user, state[user: user].footprint)))
+        state[user: user].footprint = PartitionSet()
+    }
+}

@@ -1,0 +1,42 @@
+package import RoostCore
+internal import RoostModel
+
+/// A read of a user's own partition that can bring their footprint along. A read of its own would wait for a second
+/// proof of leadership.
+package protocol HomeRead: PartitionRead {
+    static var tagWithFootprint: UInt8 { get }
+    var user: UserID { get }
+}
+
+extension AccountRead: HomeRead {
+    package static var tagWithFootprint: UInt8 { 70 }
+}
+
+extension SessionRead: HomeRead {
+    package static var tagWithFootprint: UInt8 { 71 }
+}
+
+package struct WithFootprint<Read: HomeRead>: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var read: Read
+
+    package init(_ read: Read) { self.read = read }
+
+    static var tag: UInt8 { Read.tagWithFootprint }
+    static var since: UInt16 { 2 }
+    var home: HomePartition { .of(read.user) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.read }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<HomeAnswer<Read.Answer>> {
+        let footprint = replica.state.footprint(of: read.user)
+        return read.answer(in: replica).then { .answer(HomeAnswer($0, footprint: footprint)) }
+    }
+}
+
+package struct HomeAnswer<Value: Sendable & WireValue>: Sendable, WireRecord {
+    package var value: Value
+    package var footprint: PartitionSet
+
+    package init(_ value: Value, footprint: PartitionSet) { (self.value, self.footprint) = (value, footprint) }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.value, $0.footprint) }, Self.init) }
+}
