@@ -27,7 +27,9 @@ import Testing
         }
     }
 
-    @Test(arguments: World.seeds(1), [[], .signaturesKept, .cursorsOutliveAccount] as [PlantedFaults])
+    private static let planted: [PlantedFaults] = [[], .signaturesKept, .cursorsOutliveAccount]
+
+    @Test(arguments: World.seeds(1), planted)
     func aDeletedAccountLeavesEveryDiskThoughItsLeaderDies(seed: UInt64, planted: PlantedFaults) throws {
         let world = try World(seed: seed) { $0.planted = planted }
         let group = try world.conversation(.group, "bob", "marked")
