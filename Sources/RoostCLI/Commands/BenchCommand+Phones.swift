@@ -43,7 +43,7 @@ extension BenchCommand {
         try require(
             pairs == nil && groups == 0 && idle == 0 && storm == nil && messages == nil && usersFile == nil
                 && !reacting,
-            "--phones cannot be combined with --pairs, --groups, --idle, --storm, --messages, --reacting or --users-file"
+            "--phones does not go with --pairs, --groups, --idle, --storm, --messages, --reacting or --users-file"
         )
         try checkPace()
         try require(rate ?? 1 <= 100_000, "--rate must be at most 100000 visits a second")

@@ -59,7 +59,8 @@ struct PlanCommand: ParsableCommand {
         guard let plan = Sizing.smallest(for: load) else {
             let limit = Sizing(load, nodes: Sizing.maxNodes).limit.rawValue
             throw Failure(
-                "this needs more than \(Sizing.maxNodes) nodes, limited by \(limit): divide the users among several clusters"
+                "this needs more than \(Sizing.maxNodes) nodes, limited by \(limit): "
+                    + "divide the users among several clusters"
             )
         }
         func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
@@ -69,7 +70,8 @@ struct PlanCommand: ParsableCommand {
 
             cluster.json   "replication": 3, "partitions": \(plan.partitions)
             peak           \(whole(load.messagesASecond)) messages, \
-            \(whole(load.messagesASecond * load.receivers)) deliveries and \(whole(load.visitsASecond)) visits a second, \
+            \(whole(load.messagesASecond * load.receivers)) deliveries and \
+            \(whole(load.visitsASecond)) visits a second, \
             \(whole(load.sessions)) sessions
             one node down  each of the others has \(whole(plan.sessions)) sessions and uses \
             \(whole(plan.busyCores * 100)) % of a core

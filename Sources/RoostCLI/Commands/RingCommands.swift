@@ -75,8 +75,8 @@ enum RingProgress {
         let nodes = (ring?["members"]?.arrayValue ?? []).count { $0["state"]?.stringValue == "active" }
         guard let wanted = ring?["replication"]?.intValue, nodes < wanted else { return nil }
         return
-            "too few nodes remain: there will be \(nodes) instead of \(wanted) copies of everything. To stay that small, "
-            + "run \"roost replication \(nodes)\""
+            "too few nodes remain: there will be \(nodes) instead of \(wanted) copies of everything. "
+            + "To stay that small, run \"roost replication \(nodes)\""
     }
 
     static func waiting(for nodes: [String]) -> String {
