@@ -33,9 +33,11 @@ package struct ProcessStats: Sendable, Equatable {
 
     /// `/proc` counts in steps of 10 ms, which is too coarse for a light load.
     private static func exactCPUSeconds(_ pid: Int32) -> Double? {
-        var (clock, time) = (clockid_t(), timespec(tv_sec: 0, tv_nsec: 0))
-        guard clock_getcpuclockid(pid, &clock) == 0, clock_gettime(clock, &time) == 0 else { return nil }
-        return Duration(time) / .seconds(1)
+        var clock: clockid_t = 0
+        guard clock_getcpuclockid(pid, &clock) == 0 else { return nil }
+        return withUnsafeTemporaryAllocation(of: timespec.self, capacity: 1) { time in
+            clock_gettime(clock, time.baseAddress) == 0 ? Duration(time[0]) / .seconds(1) : nil
+        }
     }
 
     /// The number after `name` at the start of a line, or 0.
