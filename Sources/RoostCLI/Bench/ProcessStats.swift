@@ -36,7 +36,8 @@ package struct ProcessStats: Sendable, Equatable {
         var clock: clockid_t = 0
         guard clock_getcpuclockid(pid, &clock) == 0 else { return nil }
         return withUnsafeTemporaryAllocation(of: timespec.self, capacity: 1) { time in
-            clock_gettime(clock, time.baseAddress) == 0 ? Duration(time[0]) / .seconds(1) : nil
+            guard let time = time.baseAddress, clock_gettime(clock, time) == 0 else { return nil }
+            return Duration(time.pointee) / .seconds(1)
         }
     }
 
