@@ -1,4 +1,3 @@
-internal import CoreFoundation
 internal import Foundation
 internal import NIOCore
 internal import RoostNode
@@ -55,9 +54,8 @@ struct BackupMedium: Sendable {
             guard try Disk.exists(path) else { return }
             var keys: [String] = []
             for name in try FileManager.default.contentsOfDirectory(atPath: path) {
-                var status = stat()
-                guard lstat("\(path)/\(name)", &status) == 0 else { continue }
-                if status.st_mode & S_IFMT == S_IFDIR {
+                guard let found = try? FileManager.default.attributesOfItem(atPath: "\(path)/\(name)") else { continue }
+                if found[.type] as? FileAttributeType == .typeDirectory {
                     try await list("\(folder)/\(name)", body)
                 } else {
                     keys.append("\(folder)/\(name)")
