@@ -221,14 +221,15 @@ package final class LogWatch: @unchecked Sendable {
         commits[partition] = max(commits[partition] ?? 0, index)
     }
 
-    /// Entries are compared in stripped form, so that retention does not make them differ.
+    /// Entries are compared in stripped form, so that retention and erasure do not make them differ.
     private static func item(_ entry: RaftEntry) -> (Item, Command?) {
         var payload = entry.payload
         let stamped = entry.stamped
-        if let send = stamped?.command.sending,
-            let stripped = entry.stripped(hash: ContentHash.of(send))
-        {
-            payload = stripped.payload
+        if var plain = stamped, let sent = plain.command.sending {
+            var send = plain.command.stripped(hash: ContentHash.of(sent))?.sending ?? sent
+            send.device = .erased
+            plain.command = .send(send)
+            payload = plain.encoded
         }
         let hash = StableHash.of(payload.readableBytesView) ^ UInt64(entry.kind.rawValue)
         return (Item(term: entry.term, hash: hash), stamped?.command)
