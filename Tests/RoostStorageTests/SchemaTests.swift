@@ -10,7 +10,7 @@ import Testing
         let directory = try TemporaryDirectory()
         try SQLiteStore(directory: directory.path).close()
         var configuration = Configuration()
-        configuration.prepareDatabase { try CheckedFile.install(in: $0, verifies: true) }
+        configuration.prepareDatabase { try CheckedFile.install(in: $0, check: nil) }
         let newer = try DatabaseQueue(path: directory.path + "/roost.db", configuration: configuration)
         // To this version, the missing table would look like damage.
         try newer.write {

@@ -10,7 +10,9 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
    *   incomplete?: true,
    * }}
    */
-  const page = await core.http.get('/search', { q: text, conversation_id: conversationId, limit, cursor, partial })
+  const page = await core.http.get('/search', {
+    q: text, conversation_id: conversationId, limit, cursor, partial: partial ? 'true' : null,
+  })
   const ids = new Set(page.messages.map(message => message.conversation_id))
   await Promise.all([...ids].map(id => core.catalog.know(id)))
   const messages = page.messages.flatMap(({ excerpt, ...found }) => core.state.upToDate([found])
