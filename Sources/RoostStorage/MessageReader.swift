@@ -140,8 +140,9 @@ struct MessageReader {
 
     /// A change of the conversation itself; nil once retention has removed it, or a later name has replaced it.
     private func announcement(_ row: Row, _ query: MessageQuery, isBehind: inout Bool) throws -> Message? {
-        // Its target is the event itself, which has no other changes.
-        guard let stored = try changes(of: row.bits(1)).values.first else {
+        // Its target is the event itself.
+        let seq = try row.bits(1)
+        guard let stored = try changes(of: seq).values.first(where: { $0.seq == seq }) else {
             if case .everything = query.wanted { isBehind = true }
             return nil
         }

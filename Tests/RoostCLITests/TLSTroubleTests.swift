@@ -62,7 +62,8 @@ import Testing
         await client.shutdown()
         let server = try #require(ServerAddress(url))
         let request = DialRequest(
-            server: server, tls: try ClientTLS(caFile: caFile), target: "/", protocols: "roost.v1")
+            server: server, tls: try ClientTLS(caFile: caFile), target: "/", protocols: "roost.v1",
+            timeout: .seconds(300))
         do {
             let channel = try await WebSocketDialer.dial(request, on: Self.group.next(), delegate: Nobody()).get()
             try await channel.close()

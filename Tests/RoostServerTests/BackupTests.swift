@@ -29,10 +29,11 @@ import Testing
         let older = FileID(UUID128(high: 0, low: 1))
         try cluster.upload(older, "older bytes")
         try await cluster.backUp { read in
-            guard read is CloseSnapshotRead else { return }
-            try add("bob")
-            try cluster.upload(file, "newer bytes")
-            for id in [file, older] { try cluster.apply(Command(FileCommand(id, .use(use)))) }
+            if read is CloseSnapshotRead {
+                try add("bob")
+                try cluster.upload(file, "newer bytes")
+                for id in [file, older] { try cluster.apply(Command(FileCommand(id, .use(use)))) }
+            }
         }
         let restored = try await cluster.restore()
         #expect(restored.state.accounts.map(\.username).sorted() == ["ada", "bob"])
@@ -144,10 +145,11 @@ import Testing
     func newLeader() async throws {
         let isLost = NIOLockedValueBox(false)
         try await cluster.backUp { read in
-            guard let read = read as? SnapshotPieceRead, !isLost.value else { return }
-            isLost.set(true)
-            cluster.database.closeSnapshot(read.snapshot)
-            try add("bob")
+            if let read = read as? SnapshotPieceRead, !isLost.value {
+                isLost.set(true)
+                cluster.database.closeSnapshot(read.snapshot)
+                try add("bob")
+            }
         }
         #expect(try await cluster.restoredNames() == ["ada", "bob"])
     }

@@ -73,9 +73,10 @@ import Testing
         try await backUp(adding: "ada")
         let error = await #expect(throws: NodeRunError.self) {
             try await cluster.backUp { read in
-                guard read is CloseSnapshotRead else { return }
-                try cluster.remove(file)
-                try await backUp(adding: "bob", keeping: 1)
+                if read is CloseSnapshotRead {
+                    try cluster.remove(file)
+                    try await backUp(adding: "bob", keeping: 1)
+                }
             }
         }
         #expect(error?.exitCode == 73)

@@ -55,6 +55,8 @@ extension PartitionSet: WireValue, BinaryCodable {
     package func encode(into buffer: inout ByteBuffer) { buffer.writeArray(all) }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        self.init(try buffer.readArray(of: PartitionID.self))
+        let partitions = try buffer.readArray(of: PartitionID.self)
+        guard zip(partitions, partitions.dropFirst()).allSatisfy(<) else { throw .invalid("order of partitions") }
+        self.init(partitions)
     }
 }
