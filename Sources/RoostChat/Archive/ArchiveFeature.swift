@@ -3,5 +3,6 @@ enum ArchiveFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         LogRead.self, ReadableConversationsRead.self, ArchivedConversationRead.self, ArchivedMessagesRead.self,
         AppliedIndexRead.self, OpenSnapshotRead.self, SnapshotPieceRead.self, CloseSnapshotRead.self,
+        ConversationIDsRead.self,
     ]
 }

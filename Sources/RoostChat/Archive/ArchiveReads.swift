@@ -2,7 +2,7 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// Committed entries of a partition's log, for `roost backup` of 1.0 during an upgrade. `invalid` if the log ends before `after`.
+/// Committed entries of a partition's log, while a node of 1.0 keeps it whole. `invalid` if it ends before `after`.
 package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64
     package init(after: UInt64) { self.after = after }
@@ -40,6 +40,28 @@ package struct LogPage: Sendable, Equatable, WireRecord, BinaryCodable {
     package init(entries: [RaftEntry] = [], isLast: Bool = false) { (self.entries, self.isLast) = (entries, isLast) }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.entries, $0.isLast) }, Self.init) }
+}
+
+/// The next ids of the partition's conversations, in order. There are none after the last.
+package struct ConversationIDsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var after: ConversationID?
+    package init(after: ConversationID?) { self.after = after }
+
+    static var tag: UInt8 { 136 }
+    static var since: UInt16 { 2 }
+    static var isExport: Bool { true }
+    package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[ConversationID]> {
+        let partition = replica.partition
+        return .lookUp(for: .everybody, .everything) { store in
+            var page = try store.conversations(partition: partition, after: after, limit: 500)
+            while page.rows.isEmpty, let next = page.next {
+                page = try store.conversations(partition: partition, after: next, limit: 500)
+            }
+            return page.rows.map(\.id)
+        }
+    }
 }
 
 /// Up to `limit` conversations in which a user can read something, including those they have left. Sorted by id.

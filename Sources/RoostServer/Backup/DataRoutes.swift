@@ -55,7 +55,7 @@ struct DataRoutes: FeaturePart {
         let read: ReadRequest = try Self.decoded(request)
         guard read.isExport else { throw Problem.invalid("request is not part of a backup or an export") }
         if read.read is LogRead, try await node.ask(RingRead())?.speaks ?? 1 > 1 {
-            throw Problem.invalid("roost 1.0 cannot back up a cluster that is upgraded: use the version of its nodes")
+            throw Problem.invalid("roost 1.0 cannot read the logs of an upgraded cluster: use the version of its nodes")
         }
         return .bytes(try await node.read(read, of: number.map { PartitionID($0) }).mapError(Problem.init).get())
     }

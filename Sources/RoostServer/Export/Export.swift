@@ -42,8 +42,11 @@ package struct Export {
         switch scope {
         case .cluster:
             for partition in partitions { try await writeAccounts(of: partition) }
+            // A node of 1.0 refuses this read.
+            let hasWholeLogs = (try? await client.ask(RingRead()))?.speaks ?? 1 < 2
             for partition in partitions {
-                for id in try await conversations(in: partition) { try await write(id, for: nil) }
+                let ids = try await hasWholeLogs ? conversations(inLogOf: partition) : conversations(in: partition)
+                for id in ids { try await write(id, for: nil) }
             }
         case .user(let user):
             guard let account = try await client.ask(AccountRead(user)) else {
@@ -82,8 +85,17 @@ package struct Export {
 
     // MARK: Conversations
 
-    /// Found in the log. Some of them may have been refused.
     private func conversations(in partition: PartitionID) async throws -> [ConversationID] {
+        var (found, page) = ([ConversationID](), [ConversationID]())
+        repeat {
+            page = try await client.ask(ConversationIDsRead(after: page.last), of: partition)
+            found += page
+        } while !page.isEmpty
+        return found
+    }
+
+    /// For a cluster with a node of 1.0, which has whole logs. Some of the conversations may have been refused.
+    private func conversations(inLogOf partition: PartitionID) async throws -> [ConversationID] {
         var (found, page) = (Set<ConversationID>(), LogPage())
         while !page.isLast {
             page = try await client.ask(LogRead(after: page.entries.last?.index ?? 0), of: partition)
