@@ -363,7 +363,7 @@ suite('the devices of a real cluster', { skip }, () => {
 
   test('keep what an incomplete list lacks, and ask for it again', async () => {
     const { bob, id } = await group()
-    await eventually(() => bob.roost.conversations.get(id))
+    await eventually(() => bob.roost.conversations().get(id))
     const urls = []
     const answer = (url, response) => url.includes('/conversations?') && urls.push(url) === 1
       ? Response.json({ conversations: [], next_cursor: null, incomplete: true })
@@ -371,7 +371,7 @@ suite('the devices of a real cluster', { skip }, () => {
     await bob.restart({ answer })
     await eventually(() => urls.length === 2)
     assert.match(urls[0], /partial=true/)
-    assert.equal(bob.roost.conversations.get(id).left, false)
+    assert.equal(bob.roost.conversations().get(id).left, false)
   })
 
   test('tell of edits, and give no excerpt of the text before one that overtook a search', async () => {
