@@ -371,7 +371,7 @@ suite('the devices of a real cluster', { skip }, () => {
     await bob.restart({ answer })
     await eventually(() => urls.length === 2)
     assert.match(urls[0], /partial=true/)
-    assert.equal(bob.roost.conversations().get(id).left, false)
+    assert.equal(bob.roost.conversations().get(id).role, 'member')
   })
 
   test('tell of edits, and give no excerpt of the text before one that overtook a search', async () => {
