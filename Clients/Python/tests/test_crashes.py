@@ -25,10 +25,13 @@ async def talk(cluster: Cluster, bot: Bot) -> list[str]:
     """Returns all answers."""
     async with connect(*cluster.urls, username="ann", password="correct horse battery", register=True) as ann:
         conversation = await conversation_with(ann, "echo")
-        sending = asyncio.create_task(send_all(ann, conversation))
+        # Fewer than lie between two kills, so that no run of the bot can do the next one's work.
+        unanswered = asyncio.Semaphore(15)
+        sending = asyncio.create_task(send_all(ann, conversation, unanswered))
         heard = 0
         async for message in ann.messages():
             heard += 1
+            unanswered.release()
             if heard % 20 == 0:
                 bot.kill()
                 bot.start()
@@ -50,6 +53,7 @@ async def conversation_with(ann: Roost, name: str) -> str:
             await asyncio.sleep(0.1)
 
 
-async def send_all(ann: Roost, conversation: str) -> None:
+async def send_all(ann: Roost, conversation: str, unanswered: asyncio.Semaphore) -> None:
     for text in MESSAGES:
+        await unanswered.acquire()
         await ann.send(conversation, text)
