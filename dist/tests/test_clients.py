@@ -53,6 +53,7 @@ class ClientTest(DeployTest):
         build = ROOST.parent
         maps = [*build.glob("C*.build/module.modulemap"), *build.glob("_*Shims.build/module.modulemap")]
         maps += (REPOSITORY / ".build/checkouts").glob("*/Sources/*/include/module.modulemap")
+        maps += REPOSITORY.glob("Sources/*/module.modulemap")
         self.execute(
             "swiftc", "-typecheck", "-swift-version", "6", "-I", build / "Modules", "main.swift",
             *(f"-I{path.parent}" for path in maps))
