@@ -36,6 +36,8 @@ struct Refill: Sendable {
 
     init(resuming installation: Installation?, now: UInt64) { (self.installation, movedAt) = (installation, now) }
 
+    var isInstalling: Bool { if case .begin = underWay { true } else { installation != nil } }
+
     /// Whether it has a snapshot open at a source, or is asking for one.
     func isActive(at now: UInt64) -> Bool {
         underWay != nil || (offer != nil || installation != nil) && now < movedAt + Self.patience

@@ -26,6 +26,9 @@ final class Refills: NodePart {
     var partitions: [PartitionID] { refills.keys.sorted() }
     var installations: [Installation] { partitions.compactMap { refills[$0]?.installation } }
 
+    /// Whether the replica lacks state, and has no part of a snapshot either.
+    func isEmpty(_ id: PartitionID) -> Bool { refills[id]?.isInstalling == false }
+
     func start(_ id: PartitionID, resuming installation: Installation?) {
         var installation = installation
         if let begun = installation, begun.pieces > 0 {
