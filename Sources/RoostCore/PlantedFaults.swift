@@ -37,6 +37,8 @@
     package static let sleepsOn = Self(bit: 26)
     /// A follower that waits for a snapshot counts towards a commit.
     package static let countsWithoutState = Self(bit: 64)
+    /// A leader goes on compacting while a follower takes over its base.
+    package static let baseNotKept = Self(bit: 68)
 
     // Membership.
     /// A node refutes its death without raising its incarnation.

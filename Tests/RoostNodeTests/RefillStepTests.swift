@@ -13,9 +13,10 @@ import Testing
         partition: 3, base: RaftBase(index: 20, term: 2), lastStamp: 1, pieces: 2, digest: 7)
 
     private func next(
-        _ refill: inout Refill, _ log: ClosedRange<UInt64> = 20...30, at seconds: UInt64 = 0, down: NodeID? = nil
+        _ refill: inout Refill, _ log: ClosedRange<UInt64> = 20...30, at seconds: UInt64 = 0, down: NodeID? = nil,
+        isLed: Bool = true
     ) -> Refill.Step? {
-        refill.next(members: [a, b].map { ($0, $0 != down) }, log: log, mayOpen: true, now: seconds * Self.second)
+        refill.next(members: [a, b].map { ($0, $0 != down) }, log: log, isLed: isLed, mayOpen: true, now: seconds * Self.second)
     }
 
     private func halfInstalled() -> Refill { Refill(resuming: Installation(header: header, pieces: 1), now: 0) }
@@ -61,6 +62,15 @@ import Testing
         #expect(next(&refill, at: 4, down: a) == .fetch(1, of: header, from: b))
         refill.closed(now: 4 * Self.second)
         #expect(next(&refill, at: 5, down: a) == .open(at: b, from: 20))
+    }
+
+    @Test func aGroupWithoutALeaderLeavesItsPlaceToOthers() {
+        var refill = Refill(resuming: nil, now: 0)
+        #expect(next(&refill, 10...15, isLed: false) == .open(at: a, from: 10))
+        refill.opened(header, now: 0)
+        #expect(next(&refill, 10...15, at: 5, isLed: false) == nil)
+        #expect(!refill.isActive(at: 5 * Self.second))
+        #expect(next(&refill, 10...15, at: 6) == .open(at: a, from: 10))
     }
 
     @Test func aSnapshotBelowTheBaseIsNotFinished() {

@@ -21,7 +21,7 @@ package import NIOCore
 /// 8. After a crash make a new group from what is synced (`RaftRestored`). A store that may have lost something synced
 ///    must not be used again under its store id; `peerRegressed` at a leader tells of one that did.
 /// 9. While the group `lacksState`, fetch a snapshot from at or after its base, `compact` to that, install it, and make a
-///    new group.
+///    new group. Begin no routine compaction while it `keepsBase`.
 ///
 /// Deviations from the dissertation: a follower may be put to sleep (`heartbeat` with `hibernate`); a learner that is
 /// asked for its vote answers, since only one who counts it as a voter asks (the entry that promotes it may not have
@@ -91,6 +91,8 @@ package struct RaftGroup: Sendable {
     /// The target of the last failed transfer. Other peers are tried first.
     var failedTarget: RaftPeer?
     var reads = RaftReads()
+    /// The newest base that was sent to a peer. See `keepsBase`.
+    var offeredBase: (index: UInt64, keptUntil: UInt64) = (0, 0)
 
     var hibernation = Hibernation.awake
     var isApplying = true

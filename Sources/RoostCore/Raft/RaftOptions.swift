@@ -46,4 +46,6 @@ package struct RaftOptions: Sendable {
 
     /// How long an append may stay unanswered before the leader asks again: half an election timeout.
     var retryAfter: UInt64 { electionTimeout / 2 }
+    /// How long a peer has to take over a base.
+    var baseKeptFor: UInt64 { electionTimeout * 5 }
 }

@@ -44,7 +44,9 @@ final class Compactor: NodePart {
         guard period > 0, tick % period == 0, links.spoken >= 2 else { return }
         tellProgress()
         guard !writer.isFull else { return }
-        for partition in replicas.all { review(partition) }
+        for partition in replicas.all where !partition.onCore({ [now] in $0.raft.keepsBase(at: now) }) {
+            review(partition)
+        }
         if !isSearching { searchNext() }
     }
 

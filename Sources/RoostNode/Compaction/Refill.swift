@@ -36,8 +36,6 @@ struct Refill: Sendable {
 
     init(resuming installation: Installation?, now: UInt64) { (self.installation, movedAt) = (installation, now) }
 
-    var isInstalling: Bool { if case .begin = underWay { true } else { installation != nil } }
-
     /// Whether it has a snapshot open at a source, or is asking for one.
     func isActive(at now: UInt64) -> Bool {
         underWay != nil || (offer != nil || installation != nil) && now < movedAt + Self.patience
@@ -46,9 +44,11 @@ struct Refill: Sendable {
     /// - Parameters:
     ///   - members: all other members, ascending, and whether they can be asked now.
     ///   - log: from the base to the last entry that is committed and synced here.
+    ///   - isLed: whether the group has a leader. Without one the log may never reach a snapshot, and asking again and
+    ///     again would hold places, here and at the source, that other partitions need.
     ///   - mayOpen: whether another snapshot may be under way to this node.
     mutating func next(
-        members: [(node: NodeID, isUp: Bool)], log: ClosedRange<UInt64>, mayOpen: Bool, now: UInt64
+        members: [(node: NodeID, isUp: Bool)], log: ClosedRange<UInt64>, isLed: Bool, mayOpen: Bool, now: UInt64
     ) -> Step? {
         guard underWay == nil, now >= notBefore else { return nil }
         if installation?.header.base.index != log.lowerBound { installation = nil }
@@ -63,7 +63,8 @@ struct Refill: Sendable {
         if let installation, !hasFailed || isPatient && members.contains(where: { !lacking.contains($0.node) }) {
             return start(.fetch(installation.pieces, of: installation.header, from: node), at: node)
         }
-        return mayOpen ? start(.open(at: node, from: log.lowerBound), at: node) : nil
+        guard mayOpen, isLed || source == nil else { return nil }
+        return start(.open(at: node, from: log.lowerBound), at: node)
     }
 
     private func nextSource(among nodes: [NodeID]) -> NodeID? {

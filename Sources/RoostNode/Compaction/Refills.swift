@@ -15,6 +15,7 @@ final class Refills: NodePart {
     private let replicas: Replicas
     private let writer: Writer
     private var refills: [PartitionID: Refill] = [:]
+    private var quietUntil: UInt64 = 0
 
     init(_ life: NodeLife, _ links: Links, _ leaders: LeaderCalls, _ replicas: Replicas, _ writer: Writer) {
         (self.life, self.links, self.leaders, self.replicas, self.writer) = (life, links, leaders, replicas, writer)
@@ -25,9 +26,6 @@ final class Refills: NodePart {
     /// Ascending.
     var partitions: [PartitionID] { refills.keys.sorted() }
     var installations: [Installation] { partitions.compactMap { refills[$0]?.installation } }
-
-    /// Whether the replica lacks state, and has no part of a snapshot either.
-    func isEmpty(_ id: PartitionID) -> Bool { refills[id]?.isInstalling == false }
 
     func start(_ id: PartitionID, resuming installation: Installation?) {
         var installation = installation
@@ -48,12 +46,13 @@ final class Refills: NodePart {
 
     private func advance(_ id: PartitionID) {
         guard let partition = replicas[id], !writer.isFull else { return }
-        let (nodes, log) = partition.onCore {
-            ($0.memberNodes, $0.raft.baseIndex...max($0.raft.baseIndex, $0.raft.syncedCommitIndex))
+        let (nodes, isLed, log) = partition.onCore {
+            let base = $0.raft.baseIndex
+            return ($0.memberNodes, $0.raft.leader != nil, base...max(base, $0.raft.syncedCommitIndex))
         }
         let members = Set(nodes).subtracting([me]).sorted().map { ($0, links.isUp($0)) }
         let mayOpen = refills.count { $0.key != id && $0.value.isActive(at: now) } < Self.atOnce
-        switch refills[id]?.next(members: members, log: log, mayOpen: mayOpen, now: now) {
+        switch refills[id]?.next(members: members, log: log, isLed: isLed, mayOpen: mayOpen, now: now) {
         case nil: break
         case .open(let node, let index): open(partition, at: node, from: index)
         case .begin(let header): begin(header, in: partition)
@@ -79,12 +78,21 @@ final class Refills: NodePart {
 
     private func open(_ partition: Partition, at node: NodeID, from index: UInt64) {
         let done = callback { (me, answer: Result<SnapshotHeader?, Rejection>) in
+            if case .failure = answer { me.noteRefusal(of: partition.id, by: node) }
             guard let header = try? answer.get(), header.partition == partition.id, header.base.index >= index else {
                 return me.ended(partition) { $0.failed(now: $1) }
             }
             me.ended(partition) { $0.opened(header, now: $1) }
         }
         leaders.ask(OpenSnapshotRead(from: index), of: partition.id, at: node, done)
+    }
+
+    /// At most once a minute.
+    private func noteRefusal(of id: PartitionID, by node: NodeID) {
+        guard now >= quietUntil else { return }
+        quietUntil = now + 60_000_000_000
+        context.logger.notice(
+            "\(node) has given no snapshot of partition \(id) yet; if that lasts, check that it has room for a copy")
     }
 
     private func begin(_ header: SnapshotHeader, in partition: Partition) {

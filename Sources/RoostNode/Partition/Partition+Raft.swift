@@ -44,16 +44,10 @@ extension Partition {
                     self?.onCore { $0.receive(.persisted(ticket: ticket)) }
                 }
             }
-        case .reset(let ticket, let hardState, let base):
+        case .reset(_, let hardState, let base):
             // The sweep before the snapshot deletes the rest of the log, in small steps.
             let write = PartitionWrite(partition: id, hardState: hardState, truncateFrom: base.index + 1, base: base)
-            node.onCore {
-                guard $0.keeper.refills.isEmpty(self.id) else { return $0.keeper.restart(self, after: write) }
-                // A restart loses the confirmation, and the leader may have a newer base each time that it asks again.
-                $0.writer.write(write, .now) { [weak self] in
-                    self?.onCore { $0.receive(.persisted(ticket: ticket)) }
-                }
-            }
+            node.onCore { $0.keeper.restart(self, after: write) }
         case .send(let message, let peer):
             let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
             node.onCore { $0.links.send(raft: envelope, to: peer) }

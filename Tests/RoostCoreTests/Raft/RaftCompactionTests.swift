@@ -99,6 +99,30 @@ import Testing
         #expect(!lab[2].group.lacksState && lab[2].group.lastIndex == 3)
     }
 
+    @Test func aPeerThatTakesNoBaseHoldsEachOneOnlyForAWhile() {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.receive(3, .storageFull)
+        for index in UInt64(2)...3 {
+            lab.propose(1, "a")
+            lab.run(milliseconds: 200)
+            lab[1].compact(through: index)
+            lab.run(milliseconds: 1_000)
+            #expect(lab[1].group.keepsBase(at: lab.now))
+            lab.run(milliseconds: 4_000)
+            #expect(!lab[1].group.keepsBase(at: lab.now))
+        }
+    }
+
+    @Test func aLaterBaseFromAnOlderTermIsRefused() {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.receive(1, .transferLeadership(to: RaftPeer(3)))
+        lab.run(milliseconds: 1_000)
+        lab.receive(2, .received(.base(term: 3, RaftBase(index: 9, term: 1)), from: RaftPeer(1)))
+        #expect(lab[2].group.hasDiverged && !lab[2].group.lacksState)
+    }
+
     @Test func aBaseThatContradictsWhatIsCommittedIsRefused() throws {
         var lab = RaftLab(voters: 3)
         lab.elect(1)
