@@ -190,9 +190,7 @@ extension SQLiteStore {
                 try LogRepair.write(try withoutRemoved(entry, partition, db), partition, to: log, at: now, db)
             }
             try log.append(write.entries, to: partition, at: now)
-            guard let step = write.install else { continue }
-            try SnapshotInstaller.write(step, partition, to: log, at: now, db)
-            if case .begin(let header) = step { try db.insert(.bases, partition, (write.base ?? header.base).encoded) }
+            if let step = write.install { try SnapshotInstaller.write(step, partition, to: log, at: now, db) }
         }
     }
 

@@ -69,8 +69,22 @@ import Testing
         #expect(try FileManager.default.contentsOfDirectory(atPath: directory.path).sorted() == files)
     }
 
+    private final class Clock: Sendable { let seconds = Atomic<Int64>(0) }
+
+    @Test func aCopyThatFoundNoRoomIsNotTriedAgainAtOnce() throws {
+        let (directory, clock) = (try TemporaryDirectory(), Clock())
+        var options = ApplyingReplica.options
+        options.wall = { clock.seconds.load(ordering: .relaxed) * 1_000_000 }
+        let store = try replica(messages: 1, on: SQLiteStore(directory: directory.path, options: options)).store
+        try FileManager.default.createDirectory(atPath: directory.path("roost.spool"), withIntermediateDirectories: false)
+        #expect(throws: StoreError.self) { try store.openSnapshot(of: partition, from: 0) }
+        try FileManager.default.removeItem(atPath: directory.path("roost.spool"))
+        #expect(throws: StoreError.self) { try store.openSnapshot(of: partition, from: 0) }
+        clock.seconds.store(30, ordering: .relaxed)
+        #expect(try store.openSnapshot(of: partition, from: 0) != nil)
+    }
+
     @Test func snapshotsAreSharedBoundedAndExpire() throws {
-        final class Clock: Sendable { let seconds = Atomic<Int64>(0) }
         let clock = Clock()
         var options = ApplyingReplica.options
         options.wall = { clock.seconds.load(ordering: .relaxed) * 1_000_000 }

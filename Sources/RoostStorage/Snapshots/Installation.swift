@@ -40,6 +40,7 @@ struct SnapshotInstaller {
         switch step {
         case .begin(let header):
             try db.run(CheckedTable.applied.delete, partition)
+            try db.insert(.bases, partition, header.base.encoded)
             try db.insert(.installations, partition, header.encoded, 0)
             // Any range stands for all that is to be cleared.
             try LogSweep(db, partition).note(1...1)

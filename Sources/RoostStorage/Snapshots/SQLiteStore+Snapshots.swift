@@ -6,6 +6,8 @@ import Synchronization
 /// The snapshots that can be read. Readers may share one, and their calls may come twice, so nobody counts them: a
 /// snapshot ends when it has not been used for a while. Times are in microseconds.
 struct OpenSnapshots {
+    typealias Made = (header: SnapshotHeader, spool: Spool)
+
     private struct Snapshot {
         var header: SnapshotHeader
         var spool: Spool
@@ -17,19 +19,20 @@ struct OpenSnapshots {
     }
 
     private static let maxOpen = 4
+    private static let pauseWithoutRoom: Int64 = 30_000_000
 
     private var snapshots: [Snapshot] = []
     /// One is made at a time, which leaves the other reader threads to the users.
     private var isMaking = false
+    /// Partitions that the disk had no room for. Each attempt fills it, which may stall the writer, so the next one waits.
+    private var tooLarge: [PartitionID: (error: StoreError, at: Int64)] = [:]
 
     var isEmpty: Bool { snapshots.isEmpty }
 
     mutating func expire(at now: Int64) { snapshots.removeAll { $0.isOver(at: now) } }
 
     /// The newest that is wanted.
-    mutating func use(at now: Int64, where isWanted: (SnapshotHeader) -> Bool) -> (
-        header: SnapshotHeader, spool: Spool
-    )? {
+    mutating func use(at now: Int64, where isWanted: (SnapshotHeader) -> Bool) -> Made? {
         expire(at: now)
         guard let place = snapshots.lastIndex(where: { isWanted($0.header) }) else { return nil }
         (snapshots[place].usedAt, snapshots[place].isClosed) = (now, false)
@@ -40,8 +43,9 @@ struct OpenSnapshots {
         for place in snapshots.indices where snapshots[place].header == header { snapshots[place].isClosed = true }
     }
 
-    /// False if there is no room for another.
-    mutating func beginMaking() -> Bool {
+    /// False if too many are open, or one is being made.
+    mutating func beginMaking(_ partition: PartitionID, at now: Int64) throws(StoreError) -> Bool {
+        if let last = tooLarge[partition], abs(now - last.at) < Self.pauseWithoutRoom { throw last.error }
         guard !isMaking else { return false }
         if snapshots.count >= Self.maxOpen {
             guard let closed = snapshots.firstIndex(where: \.isClosed) else { return false }
@@ -51,9 +55,10 @@ struct OpenSnapshots {
         return true
     }
 
-    mutating func endMaking(_ made: (header: SnapshotHeader, spool: Spool)?, at now: Int64) {
+    mutating func endMaking(_ partition: PartitionID, _ outcome: Result<Made?, StoreError>, at now: Int64) {
         isMaking = false
-        guard let made else { return }
+        if case .failure(.full(let text)) = outcome { tooLarge[partition] = (.full(text), now) }
+        guard case .success(let made?) = outcome else { return }
         snapshots.removeAll { $0.header == made.header }
         snapshots.append(Snapshot(header: made.header, spool: made.spool, usedAt: now))
     }
@@ -65,16 +70,19 @@ extension SQLiteStore {
         let open = snapshots.withLock { $0.use(at: now) { $0.partition == partition && $0.base.index >= index } }
         if let open { return open.header }
         guard distrusted.reason(partition) == nil, try appliedIndex(partition) >= index,
-            snapshots.withLock({ $0.beginMaking() })
+            try snapshots.withLock({ open throws(StoreError) in try open.beginMaking(partition, at: now) })
         else { return nil }
-        var made: (header: SnapshotHeader, spool: Spool)?
-        defer { snapshots.withLock { [made] in $0.endMaking(made, at: wall()) } }
+        let outcome = Result { () throws(StoreError) in try makeSnapshot(of: partition) }
+        snapshots.withLock { $0.endMaking(partition, outcome, at: wall()) }
+        return try outcome.get()?.header
+    }
+
+    private func makeSnapshot(of partition: PartitionID) throws(StoreError) -> OpenSnapshots.Made? {
         let spool = try Spool(directory: directory)
-        made = try readSnapshot { db in
+        return try readSnapshot { db in
             var export = SnapshotExport(db, partition, pieceBytes: pieceBytes, into: spool)
             return try export.run()
         }
-        return made?.header
     }
 
     package func snapshotPiece(_ number: UInt32, of snapshot: SnapshotHeader) throws(StoreError) -> ByteBuffer? {
