@@ -139,6 +139,16 @@ import Testing
         #expect(error?.message.contains("finish the upgrade") == true)
     }
 
+    @Test("An export blames the upgrade only if that is unfinished", arguments: [UInt16(1), 2])
+    func exportDuringAnUpgrade(speaks: UInt16) async throws {
+        let client = try ScriptedCluster(speaks: speaks).client { read in
+            if speaks == 2, read is RingRead { throw DataClient.Refusal(status: 503, detail: "no leader") }
+        }
+        var export = Export(from: client) { _ in }
+        let error = await #expect(throws: NodeRunError.self) { try await export.write(.cluster) }
+        #expect(error?.message.contains(speaks == 1 ? "finish the upgrade" : "not available") == true)
+    }
+
     // MARK: Trouble
 
     @Test("A snapshot that is lost on the way is taken again")

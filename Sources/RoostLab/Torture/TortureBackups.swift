@@ -35,7 +35,7 @@ struct TortureBackups {
         let manifest = try await Self.withClient(of: nodes.local) { [store, isUpgrade] client -> BackupManifest? in
             do {
                 return try await Backup.take(from: client, to: store).manifest
-            } catch let error as NodeRunError where isUpgrade && error == Backup.notUpgraded {
+            } catch let error as NodeRunError where isUpgrade && error == DataClient.notUpgraded {
                 return nil
             }
         }

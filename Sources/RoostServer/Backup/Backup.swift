@@ -6,11 +6,6 @@ internal import RoostProtocol
 /// `roost backup`: copies a snapshot of each partition of a running cluster, and the attachments. Decision 18 explains
 /// the order.
 package struct Backup {
-    /// The version of the peer protocol that has snapshots.
-    static let leastVersion: UInt16 = 2
-    package static let notUpgraded = NodeRunError(
-        .unavailable, "the cluster has nodes of version 1.0: finish the upgrade, or back it up with roost 1.0")
-
     private let client: DataClient
     private let store: BackupStore
     package private(set) var manifest: BackupManifest
@@ -29,7 +24,7 @@ package struct Backup {
             throw NodeRunError(
                 .cannotCreate, "\(store.location) has backups of the cluster \(other): use another place")
         }
-        try await requireSnapshots(of: client)
+        try await client.requireUpgraded()
         let earlier = isFull || last?.cluster != cluster ? [] : last?.parts ?? []
         var backup = Backup(
             client: client, store: store,
@@ -47,19 +42,6 @@ package struct Backup {
     }
 
     private var name: ObjectName? { try? ObjectName(of: manifest.json, in: manifest.number) }
-
-    private static func requireSnapshots(of client: DataClient) async throws {
-        do {
-            // Nodes that have just started may not have announced their version yet.
-            for _ in 0..<20 {
-                if try await client.ask(RingRead())?.speaks ?? 1 >= leastVersion { return }
-                try await client.pause(.milliseconds(250))
-            }
-        } catch let refusal as DataClient.Refusal where refusal.status == 400 {
-            // A node of 1.0 refuses the read.
-        }
-        throw notUpgraded
-    }
 
     private mutating func copy(buildingOn earlier: [BackupManifest.Part]) async throws {
         copies = manifest.cluster.partitionIDs.map { partition in

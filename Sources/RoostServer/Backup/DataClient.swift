@@ -24,6 +24,11 @@ package final class DataClient: Sendable {
         package var detail: String
     }
 
+    /// The version of the peer protocol that has snapshots and lists conversations.
+    static let leastVersion: UInt16 = 2
+    package static let notUpgraded = NodeRunError(
+        .unavailable, "the cluster has nodes of version 1.0: finish the upgrade, or run this command with roost 1.0")
+
     private let endpoints: [Endpoint]
     let bytesPerSecond: Double
     private let patience: Duration
@@ -46,6 +51,19 @@ package final class DataClient: Sendable {
     /// - Parameter purpose: for the audit log.
     func begin<Answer: Decodable>(_ purpose: String, as: Answer.Type = Cluster.self) async throws -> Answer {
         try await post("begin", ["purpose": purpose])
+    }
+
+    func requireUpgraded() async throws {
+        do {
+            // Nodes that have just started may not have announced their version yet.
+            for _ in 0..<20 {
+                if try await ask(RingRead())?.speaks ?? 1 >= Self.leastVersion { return }
+                try await pause(.milliseconds(250))
+            }
+        } catch let refusal as Refusal where refusal.status == 400 {
+            // A node of 1.0 refuses the read.
+        }
+        throw Self.notUpgraded
     }
 
     /// For a caller that is told to ask again. It does not wait if the client has no patience.

@@ -92,7 +92,7 @@ package struct Restore {
     /// No node of 1.0 could be filled from a snapshot, so the cluster does not wait to learn what its nodes speak.
     private static func upgraded(_ founding: Ring) -> Ring {
         var members = founding.members
-        for place in members.indices { members[place].speaks = Backup.leastVersion }
+        for place in members.indices { members[place].speaks = DataClient.leastVersion }
         return Ring(version: founding.version + 1, members: members)
     }
 

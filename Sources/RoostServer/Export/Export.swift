@@ -41,12 +41,10 @@ package struct Export {
         let partitions = try await client.begin("export of \(scope)").partitionIDs
         switch scope {
         case .cluster:
+            try await client.requireUpgraded()
             for partition in partitions { try await writeAccounts(of: partition) }
-            // A node of 1.0 refuses this read.
-            let hasWholeLogs = (try? await client.ask(RingRead()))?.speaks ?? 1 < 2
             for partition in partitions {
-                let ids = try await hasWholeLogs ? conversations(inLogOf: partition) : conversations(in: partition)
-                for id in ids { try await write(id, for: nil) }
+                for id in try await conversations(in: partition) { try await write(id, for: nil) }
             }
         case .user(let user):
             guard let account = try await client.ask(AccountRead(user)) else {
@@ -92,24 +90,6 @@ package struct Export {
             found += page
         } while !page.isEmpty
         return found
-    }
-
-    /// For a cluster with a node of 1.0, which has whole logs. Some of the conversations may have been refused.
-    private func conversations(inLogOf partition: PartitionID) async throws -> [ConversationID] {
-        var (found, page) = (Set<ConversationID>(), LogPage())
-        while !page.isLast {
-            page = try await client.ask(LogRead(after: page.entries.last?.index ?? 0), of: partition)
-            for entry in page.entries {
-                switch entry.stamped?.command {
-                case .send(let send): found.insert(send.conversation)
-                case .other(let command as SetBlockedCommand): found.insert(command.conversation)
-                case .other(let command as CreateConversationCommand): found.insert(command.id)
-                case .other(let command as ArchivedConversation): found.insert(command.id)
-                default: break
-                }
-            }
-        }
-        return found.sorted()
     }
 
     private func conversations(of user: UserID, in partition: PartitionID) async throws -> [ConversationID] {

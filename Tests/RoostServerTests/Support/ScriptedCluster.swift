@@ -76,14 +76,17 @@ final class ScriptedCluster: Sendable {
 
     @discardableResult
     func backUp(isFull: Bool = false, _ script: @escaping Script = { _ in }) async throws -> BackupManifest {
+        try await Backup.take(from: client(script), to: store, isFull: isFull).manifest
+    }
+
+    func client(_ script: @escaping Script = { _ in }) -> DataClient {
         let node: DataClient.Endpoint = { [self] _, target, body in
             let fields = (try? JSONDecoder().decode([String: String].self, from: Data(body ?? []))) ?? [:]
             let answer = try await answer(target, fields, script)
             bytesSent.withLockedValue { $0 += answer.1.count }
             return answer
         }
-        let client = DataClient([{ _, _, _ in (503, []) }, node], bytesPerSecond: 1e9, patience: .zero)
-        return try await Backup.take(from: client, to: store, isFull: isFull).manifest
+        return DataClient([{ _, _, _ in (503, []) }, node], bytesPerSecond: 1e9, patience: .zero)
     }
 
     private func answer(_ target: String, _ fields: [String: String], _ script: Script) async throws -> (Int, [UInt8]) {
