@@ -36,6 +36,7 @@ package final class TLSContext: @unchecked Sendable {
         verifiesClients = if case .nobody = trust { false } else { true }
         try restrict(to: versions)
         limitResumption()
+        if !verifiesClients { allowOwnSHA1() }
         try identity.map(show)
         try believe(trust)
         // An idle connection gives back 33 kB of buffers. We send the chain as it is in the file.
@@ -86,6 +87,20 @@ package final class TLSContext: @unchecked Sendable {
         roost_SSL_CTX_cache_no_sessions(native)
         SSL_CTX_set_num_tickets(native, verifiesClients ? 0 : 1)
         SSL_CTX_set_not_resumable_session_callback(native) { ssl, _ in SSL_version(ssl) < TLS1_3_VERSION ? 1 : 0 }
+    }
+
+    /// A public port may show a chain that is signed with SHA-1: its clients judge that. A chain that we are shown
+    /// is verified by the security level alone.
+    private func allowOwnSHA1() {
+        typealias Policy = @convention(c) (
+            OpaquePointer?, OpaquePointer?, Int32, Int32, Int32, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?
+        ) -> Int32
+        let standard: Policy? = SSL_CTX_get_security_callback(native)
+        SSL_CTX_set0_security_ex_data(native, unsafeBitCast(standard, to: UnsafeMutableRawPointer?.self))
+        SSL_CTX_set_security_callback(native) { ssl, context, question, bits, digest, subject, standard in
+            if question == SSL_SECOP_CA_MD, digest == NID_sha1 { return 1 }
+            return unsafeBitCast(standard, to: Policy?.self)?(ssl, context, question, bits, digest, subject, nil) ?? 0
+        }
     }
 
     private func show(_ identity: TLSIdentity) throws(TLSError) {

@@ -1,5 +1,6 @@
 import Foundation
 import NIOCore
+import RoostTLS
 import RoostTesting
 import Testing
 
@@ -44,6 +45,32 @@ import Testing
             #expect(result.text.contains("HTTP/1.1 404"))
             #expect(result.text.contains("not_found"))
         }
+    }
+
+    @Test(arguments: ["-tls1_2", "-tls1_3"])
+    func aCertificateSignedWithSHA1IsShownButNotBelieved(_ version: String) async throws {
+        let ca = try TestAuthority()
+        let files = try ca.issue("127.0.0.1")
+        let (old, key) = (ca.directory + "/old.pem", ca.directory + "/old.key")
+        _ = try await OpenSSL.run(
+            ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=old", "-keyout", key, "-out", old], input: "")
+        let (signed, sha1) = (ca.directory + "/signed.pem", ["-sha1", "-CA", old, "-CAkey", key, "-set_serial", "2"])
+        _ = try await OpenSSL.run(
+            [
+                "req", "-x509", "-key", files.key, "-subj", "/CN=own", "-addext", "subjectAltName=IP:127.0.0.1", "-out",
+                signed,
+            ] + sha1, input: "")
+        try await TestServer.run(tls: ListenerTLS(certificate: signed, key: files.key)) { server in
+            let lenient = [version, "-CAfile", old, "-cipher", "ALL:@SECLEVEL=0"]
+            let result = try await connect(server.client.port, ca.local, lenient)
+            #expect(result.text.contains("HTTP/1.1 404"))
+        }
+        let identity = try TLSIdentity(chain: TLSCertificate.readAll(signed), keyPEM: PrivateFile.read(files.key))
+        let server = try TLSContext(identity: identity, trust: .nobody)
+        let client = try TLSContext(trust: .only(TLSCertificate.readAll(old)))
+        let pair = try TLSPair(client: client.dialling(host: "127.0.0.1"), server: server.accepting())
+        try pair.talk()
+        #expect("\(pair.client.events)".contains("too weak"))
     }
 
     /// Old versions, and ciphers without forward secrecy or authentication.

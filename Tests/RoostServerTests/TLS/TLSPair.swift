@@ -53,6 +53,8 @@ struct TLSPair {
     let client: End
     let server: End
 
+    init(client: TLSHandler, server: TLSHandler) throws { (self.server, self.client) = try (End(server), End(client)) }
+
     /// - Parameters:
     ///   - name: in the server's certificate.
     ///   - host: which the client asks for.
