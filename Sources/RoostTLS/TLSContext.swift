@@ -92,9 +92,10 @@ package final class TLSContext: @unchecked Sendable {
     /// A public port may show a chain that is signed with SHA-1: its clients judge that. A chain that we are shown
     /// is verified by the security level alone.
     private func allowOwnSHA1() {
-        typealias Policy = @convention(c) (
-            OpaquePointer?, OpaquePointer?, Int32, Int32, Int32, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?
-        ) -> Int32
+        typealias Policy =
+            @convention(c) (
+                OpaquePointer?, OpaquePointer?, Int32, Int32, Int32, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?
+            ) -> Int32
         let standard: Policy? = SSL_CTX_get_security_callback(native)
         SSL_CTX_set0_security_ex_data(native, unsafeBitCast(standard, to: UnsafeMutableRawPointer?.self))
         SSL_CTX_set_security_callback(native) { ssl, context, question, bits, digest, subject, standard in

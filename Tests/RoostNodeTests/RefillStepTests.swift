@@ -16,7 +16,8 @@ import Testing
         _ refill: inout Refill, _ log: ClosedRange<UInt64> = 20...30, at seconds: UInt64 = 0, down: NodeID? = nil,
         isLed: Bool = true
     ) -> Refill.Step? {
-        refill.next(members: [a, b].map { ($0, $0 != down) }, log: log, isLed: isLed, mayOpen: true, now: seconds * Self.second)
+        refill.next(
+            members: [a, b].map { ($0, $0 != down) }, log: log, isLed: isLed, mayOpen: true, now: seconds * Self.second)
     }
 
     private func halfInstalled() -> Refill { Refill(resuming: Installation(header: header, pieces: 1), now: 0) }

@@ -134,7 +134,8 @@ import Testing
     }
 
     /// The leader could compact several times while the replica syncs one base.
-    @Test(arguments: [false, true]) func aSlowReplicaIsFilledWhileTrafficAndCompactionNeverPause(isPlanted: Bool) throws {
+    @Test(arguments: [false, true]) func aSlowReplicaIsFilledWhileTrafficAndCompactionNeverPause(isPlanted: Bool) throws
+    {
         let world = try World(seed: 1, partitions: 1) {
             ($0.durability.compactionMilliseconds, $0.durability.logHoldSeconds) = (100, 0)
             $0.planted = isPlanted ? .baseNotKept : []
@@ -163,7 +164,8 @@ import Testing
 
     private static func account(_ name: String) -> Command {
         Command(
-            AccountRecord(user: UserID(foldedUsername: name), username: name, passwordHash: "-", role: .user, createdAt: 1))
+            AccountRecord(
+                user: UserID(foldedUsername: name), username: name, passwordHash: "-", role: .user, createdAt: 1))
     }
 
     // MARK: Damage

@@ -76,7 +76,8 @@ import Testing
         var options = ApplyingReplica.options
         options.wall = { clock.seconds.load(ordering: .relaxed) * 1_000_000 }
         let store = try replica(messages: 1, on: SQLiteStore(directory: directory.path, options: options)).store
-        try FileManager.default.createDirectory(atPath: directory.path("roost.spool"), withIntermediateDirectories: false)
+        try FileManager.default.createDirectory(
+            atPath: directory.path("roost.spool"), withIntermediateDirectories: false)
         #expect(throws: StoreError.self) { try store.openSnapshot(of: partition, from: 0) }
         try FileManager.default.removeItem(atPath: directory.path("roost.spool"))
         #expect(throws: StoreError.self) { try store.openSnapshot(of: partition, from: 0) }

@@ -53,7 +53,8 @@ import Testing
         let files = try ca.issue("127.0.0.1")
         let (old, key) = (ca.directory + "/old.pem", ca.directory + "/old.key")
         _ = try await OpenSSL.run(
-            ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=old", "-keyout", key, "-out", old], input: "")
+            ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=old", "-keyout", key, "-out", old],
+            input: "")
         let (signed, sha1) = (ca.directory + "/signed.pem", ["-sha1", "-CA", old, "-CAkey", key, "-set_serial", "2"])
         _ = try await OpenSSL.run(
             [
