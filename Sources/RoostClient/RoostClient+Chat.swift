@@ -137,7 +137,7 @@ extension RoostClient {
         _ text: String, in id: ConversationID? = nil, cursor: String? = nil, partial: Bool = false, token: String
     ) async throws(RoostError) -> SearchResults {
         let query = [("q", text), ("conversation_id", id?.description), ("cursor", cursor)]
-        return try await get("/api/search", query + [("partial", partial ? "true" : nil)], token)
+        return try await get("/api/search", query + [("partial", String(partial))], token)
     }
 
     private static func text(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }

@@ -95,11 +95,11 @@ public final class RoostClient: Sendable {
     }
 
     /// The user's conversations, most recently active first, at most 100 per page. Pass the last page's `nextCursor`.
-    /// With `partial`, a cluster that is partly down gives what it can, in a page that `isIncomplete`.
+    /// With `partial`, a cluster that is partly down gives what it can, in a page that `isIncomplete`, instead of failing.
     public func conversations(
         cursor: String? = nil, limit: Int = 50, partial: Bool = false, token: String
     ) async throws(RoostError) -> ConversationPage {
-        let query = [("limit", String(limit)), ("cursor", cursor), ("partial", partial ? "true" : nil)]
+        let query = [("limit", String(limit)), ("cursor", cursor), ("partial", String(partial))]
         return try await get("/api/conversations", query, token)
     }
 
@@ -137,7 +137,7 @@ public final class RoostClient: Sendable {
         user: UserID, since: Double, cursor: String? = nil, limit: Int? = nil, partial: Bool = false, token: String
     ) async throws(RoostError) -> SyncPage {
         let query = [("user_id", "\(user)"), ("since", "\(since)"), ("cursor", cursor), ("limit", limit?.description)]
-        return try await get("/api/sync", query + [("partial", partial ? "true" : nil)], token)
+        return try await get("/api/sync", query + [("partial", String(partial))], token)
     }
 
     public func presence(of user: UserID, token: String) async throws(RoostError) -> [DevicePresence] {

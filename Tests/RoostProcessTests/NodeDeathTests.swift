@@ -185,6 +185,55 @@ extension ProcessSuite {
             }
         }
 
+        @Test("Two of five: all of 30 users get their list, whole or marked as incomplete", .timeLimit(.minutes(6)))
+        func lists() async throws {
+            try await ProcessCluster.run(nodes: 5) { cluster in
+                // The first two nodes will be killed.
+                func isDown(_ partition: JSON) -> Bool {
+                    partition["replicas"].array.count { cluster.index(of: $0["node_id"].string) ?? 2 < 2 } == 2
+                }
+                var users: [(account: Account, talk: String)] = []
+                for number in 0..<30 {
+                    let account = try await cluster.account("user-\(number)", at: 2)
+                    users.append((account, try await cluster.conversation("group", account, with: [], at: 2)))
+                }
+                var down: Set<Int> = []
+                for node in 0..<5 {
+                    let partitions = try await cluster.admin(node, "/admin/partitions").json.array
+                    down.formUnion(partitions.filter(isDown).compactMap { $0["id"].int })
+                }
+                var expected: [(isHomeless: Bool, isReadable: Bool)] = []
+                for (account, talk) in users {
+                    let home = try await cluster.admin(2, "/admin/users/\(account.id)").json["partition"].int
+                    let place = try await cluster.admin(2, "/admin/conversations/\(talk)").json["partition"].int
+                    expected.append((down.contains(home ?? -1), !down.contains(place ?? -1)))
+                }
+                let leaver = try expected.firstIndex { $0.isHomeless }.orThrow("no account is in a partition that fails")
+                let login = ProcessCluster.credentials(users[leaver].account.name)
+                let ended = try await cluster.api(2, "POST", "login", body: login).json["access_token"].string
+                #expect(try await cluster.api(2, "POST", "logout", token: ended).status == 200)
+                // By then footprints are complete, replicas have applied everything, and nodes remember no account.
+                for node in 0..<5 {
+                    try await eventually("the partitions are at rest", within: .seconds(30)) {
+                        let partitions = try await cluster.admin(node, "/admin/partitions").json.array
+                        return partitions.allSatisfy { $0["hibernating"].bool == true || $0["last_index"].int == 0 }
+                    }
+                }
+                try await cluster.kill([0, 1])
+
+                for (number, (account, talk)) in users.enumerated() {
+                    let (node, (isHomeless, isReadable)) = (2 + number % 3, expected[number])
+                    let list = try await cluster.api(node, "GET", "conversations", token: account.token)
+                    #expect(list.status == 200, "\(account.name)")
+                    #expect(list.json["conversations"].array.map { $0["id"].string } == (isReadable ? [talk] : []))
+                    #expect((list.json["incomplete"].bool == true) == (isHomeless || !isReadable), "\(account.name)")
+                    let page = try await cluster.api(node, "GET", "conversations/\(talk)", token: account.token)
+                    #expect(!isReadable || page.status == 200, "\(account.name)")
+                }
+                #expect(try await cluster.api(3, "GET", "conversations", token: ended).status == 401)
+            }
+        }
+
         @Test("A leader that stands still for 5 s accepts nothing when it wakes up", .timeLimit(.minutes(6)))
         func staleLeader() async throws {
             try await ProcessCluster.run { cluster in

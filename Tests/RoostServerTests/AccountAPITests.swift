@@ -212,6 +212,29 @@ import Testing
         }
     }
 
+    @Test func theLastKnownAccountAdmitsOnlyCallsThatRead() async throws {
+        try await TestServer.run { server in
+            let (alice, bob) = (try await server.user("alice"), try await server.user("bob"))
+            let cyd = try await server.user("cyd")
+            let connection = try await server.connect()
+            server.node.state.withLockedValue {
+                $0.accounts[bob.id]?.disabled = true
+                $0.accounts[cyd.id]?.revocations.revokeAll()
+                $0.wall += 2_000_000
+                $0.onRead = { if $0.read is AccountRead { .failure(.unavailable) } else { nil } }
+                ($0.hasSurvivors, $0.proposals) = (true, [])
+            }
+            for (user, status) in [(alice, 200), (bob, 401), (cyd, 401)] {
+                #expect(try await connection.call("GET", "/api/conversations", token: user.token).status == status)
+            }
+            for path in ["/api/conversations", "/api/logout"] {
+                let answer = try await connection.call("POST", path, token: alice.token, body: #"{"type":"group"}"#)
+                #expect(answer.status == 503, "\(path)")
+            }
+            #expect(server.node.state.withLockedValue { $0.proposals.isEmpty })
+        }
+    }
+
     @Test func aDisabledAccountsTokenIsRefusedWithinASecond() async throws {
         try await TestServer.run { server in
             let user = try await server.user("alice")

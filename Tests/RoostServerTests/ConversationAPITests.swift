@@ -206,13 +206,14 @@ import Testing
                 $0.onReadAll = { partition, _ in partition == 2 ? .failure(.unavailable) : nil }
             }
             let connection = try await server.connect()
-            #expect(try await connection.call("GET", "/api/conversations", token: alice.token).status == 503)
+            let whole = try await connection.call("GET", "/api/conversations?partial=false", token: alice.token)
+            #expect(whole.status == 503)
             #expect(try await connection.call("GET", "/api/sync", token: alice.token).status == 503)
         }
     }
 
     @Test(arguments: ["/api/conversations?", "/api/sync?", "/api/search?q=a&"])
-    func aPartIsGivenOnRequestAndMarked(path: String) async throws {
+    func aPartIsMarkedAndSyncGivesItOnlyOnRequest(path: String) async throws {
         try await TestServer.run { server in
             let alice = try await server.user("alice")
             let connection = try await server.connect()
@@ -227,6 +228,7 @@ import Testing
             }
             #expect(try await get("partial=false") == (503, nil))
             #expect(try await get("partial=true") == (200, true))
+            #expect(try await get("") == (path.hasPrefix("/api/sync") ? (503, nil) : (200, true)))
             server.node.state.withLockedValue { $0.footprint = PartitionSet([1, 3]) }
             #expect(try await get("partial=false") == (200, nil))
         }

@@ -52,7 +52,7 @@ export class Catalog {
   /** @param {string | null} cursor @param {boolean} isFurther than the list has been loaded so far */
   async #loadPage(cursor, isFurther) {
     /** @type {Page} */
-    const page = await this.#core.http.get('/conversations', { limit: PAGE, cursor, partial: 'true' })
+    const page = await this.#core.http.get('/conversations', { limit: PAGE, cursor })
     this.#tellReadMarks(page.conversations)
     this.#core.learn([
       ...page.conversations.map(conversation => ({ op: 'conversation', conversation })),

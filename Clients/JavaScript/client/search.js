@@ -11,7 +11,7 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
    * }}
    */
   const page = await core.http.get('/search', {
-    q: text, conversation_id: conversationId, limit, cursor, partial: partial ? 'true' : null,
+    q: text, conversation_id: conversationId, limit, cursor, partial: partial ? 'true' : 'false',
   })
   const ids = new Set(page.messages.map(message => message.conversation_id))
   await Promise.all([...ids].map(id => core.catalog.know(id)))

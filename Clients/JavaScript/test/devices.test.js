@@ -370,7 +370,7 @@ suite('the devices of a real cluster', { skip }, () => {
       : response
     await bob.restart({ answer })
     await eventually(() => urls.length === 2)
-    assert.match(urls[0], /partial=true/)
+    assert.doesNotMatch(urls[0], /partial=false/)
     assert.equal(bob.roost.conversations().get(id).role, 'member')
   })
 

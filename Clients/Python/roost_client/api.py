@@ -45,16 +45,16 @@ class Api:
         return await self._http.call(method, path, body, query=query, token=token)
 
     async def pages(
-        self, path: str, items: str, *, cursor: str = "cursor", partial: bool = False, **query: str | int | None
+        self, path: str, items: str, *, cursor: str = "cursor", **query: str | int | None
     ) -> AsyncIterator[Frame]:
         """What a list with `next_cursor` contains, from all of its pages.
 
-        With `partial`, pages may lack what cannot be read just now. If one did, this raises after the last item.
+        If a page was `incomplete`, this raises after the last item.
         """
         following: str | None = None
         is_whole = True
         while True:
-            page = await self.get(path, **query, **{cursor: following}, partial="true" if partial else None)
+            page = await self.get(path, **query, **{cursor: following})
             is_whole = is_whole and not page.get("incomplete")
             for item in page[items]:
                 yield item

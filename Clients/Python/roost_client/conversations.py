@@ -37,7 +37,8 @@ class Conversations:
 
         With `partial`, a cluster that is partly down gives what it can, and then the error `incomplete`.
         """
-        async for conversation in self._api.pages("/conversations", "conversations", limit=100, partial=partial):
+        listed = self._api.pages("/conversations", "conversations", limit=100, partial=str(partial).lower())
+        async for conversation in listed:
             yield Conversation.of(conversation)
 
     async def get(self, conversation_id: str) -> Conversation:

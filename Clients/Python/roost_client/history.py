@@ -41,7 +41,9 @@ class History:
 
         The `excerpt` of each shows where it matches. `partial` is as for `Conversations.all`.
         """
-        found = self._api.pages("/search", "messages", q=words, conversation_id=conversation_id, partial=partial)
+        found = self._api.pages(
+            "/search", "messages", q=words, conversation_id=conversation_id, partial=str(partial).lower()
+        )
         async for message in found:
             yield Message.of(message)
 

@@ -7,7 +7,7 @@ enum AccountsFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, ContactsRead.self,
-        LeftoversRead.self, SignaturesRead.self, LastKnownPeopleRead.self,
+        LeftoversRead.self, SignaturesRead.self, LastKnownPeopleRead.self, LastKnownAccountRead.self,
     ]
     static let tables: [CheckedTable] = [.accounts, .names]
 

@@ -44,6 +44,7 @@ extension RaftGroup {
     mutating func take(_ base: RaftBase, from peer: RaftPeer, _ now: UInt64, _ actions: inout [Action]) {
         hibernation = .awake
         armElection(now)
+        isInStep = false
         let isSound = base.configuration.map { $0.index <= base.index && $0.configuration != nil } ?? true
         guard base.index < UInt64.max / 2, base.term <= term, isSound else {
             fault = "malformed base \(base.index) from \(peer.node)"

@@ -126,6 +126,7 @@ extension RaftGroup {
     private mutating func becomeLeader(_ now: UInt64, _ actions: inout [Action]) {
         role = .leader
         leader = me
+        isInStep = true
         grants = []
         electionDeadline = nil
         hibernation = .awake
@@ -164,6 +165,7 @@ extension RaftGroup {
 
     /// Handles an append or heartbeat from this or a later term. False if the sender cannot be the leader.
     mutating func follow(_ peer: RaftPeer, term leaderTerm: UInt64, _ now: UInt64, _ actions: inout [Action]) -> Bool {
+        if leaderTerm > term || leader != peer || isLeaderLost { isInStep = false }
         if leaderTerm > term || role == .preCandidate || role == .candidate || leader == nil && role == .follower {
             becomeFollower(term: leaderTerm, leader: peer, now, &actions)
         }

@@ -7,6 +7,8 @@ extension RaftGroup {
         if hibernate {
             hibernation = .asleep
             electionDeadline = nil
+            // A leader sleeps only when those whom it tells have its whole log.
+            isInStep = true
         } else {
             hibernation = .awake
             armElection(now)
@@ -21,6 +23,7 @@ extension RaftGroup {
     ) {
         hibernation = .awake
         armElection(now)
+        isInStep = false
         if isStorageFull, !entries.isEmpty { return }
         guard isWellFormed(entries, after: prevIndex, prevTerm) else {
             fault = "malformed append after \(prevIndex) from \(peer.node)"
@@ -41,6 +44,7 @@ extension RaftGroup {
         let last = prevIndex + UInt64(entries.count)
         guard take(entries, &actions) else { return }
         commitTo(min(commit, last))
+        isInStep = commit <= last
         confirm(last, to: peer, &actions)
     }
 

@@ -38,6 +38,8 @@ package struct RaftGroup: Sendable {
     package internal(set) var appliedIndex: UInt64
     /// The entries through the base cannot be applied, so none can: see `RaftGroup+Compaction.swift`.
     package internal(set) var lacksState: Bool
+    /// The log had everything that was committed when this peer last led or heard from a leader, in this run.
+    package internal(set) var isInStep = false
     package var term: UInt64 { hardState.term }
     package var vote: RaftPeer? { hardState.vote }
     package var lastIndex: UInt64 { log.lastIndex }
@@ -186,6 +188,12 @@ package struct RaftGroup: Sendable {
         appendAsLeader(entries, now, &actions)
         finish(now, &actions)
         return Array(first...log.lastIndex)
+    }
+
+    /// The rest of the log. Nil if that is larger than `maxBytes`, or not all in memory.
+    package func entries(after index: UInt64, maxBytes: Int) -> [RaftEntry]? {
+        let found = log.entries(from: index + 1, through: log.lastIndex, maxBytes: maxBytes).entries
+        return index + UInt64(found.count) == log.lastIndex ? found : nil
     }
 
     /// When `tick` is due; nil if nothing is.

@@ -101,6 +101,20 @@ final class LeaderCalls: NodePart {
         }
     }
 
+    /// Asks the nodes at once. The outcomes are in their order.
+    func callEach(
+        of nodes: [NodeID], _ request: ReadRequest, deadline: UInt64?,
+        _ completion: @escaping @Sendable ([CallOutcome]) -> Void
+    ) {
+        guard !nodes.isEmpty else { return completion([]) }
+        let gathering = Gathering(nodes.count, context: context, done: completion)
+        for (place, node) in nodes.enumerated() {
+            call(.read(request), to: node, deadline: deadline) { outcome in
+                gathering.assumeIsolated { $0.take(outcome, at: place) }
+            }
+        }
+    }
+
     private func dispatch(_ id: UInt64) {
         guard let call = calls[id], let leader = call.target ?? streams.leader(of: call.partition),
             links.isReachable(leader)

@@ -7,13 +7,15 @@ struct NodeFeatures {
     let push: PushNotifier
     let webhooks: WebhookPoster
     let files: FileKeeper
+    let witness: AccountWitness
     let all: [any NodeFeature]
     let screening: Screening
     private let context: NodeContext
 
     init(_ parts: FeatureParts) {
         (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
-        all = [push, webhooks, files]
+        witness = AccountWitness(parts)
+        all = [push, webhooks, files, witness]
         screening = Screening(parts.life, parts.leaders, by: all)
         context = parts.life.context
     }

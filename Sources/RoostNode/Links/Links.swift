@@ -39,6 +39,8 @@ final class Links: NodePart {
     var linked: [NodeID] { others.filter(isUp) }
     var hasOthers: Bool { peers.count > 1 }
     var count: Int { peers.count }
+    /// Of all nodes, counting this one and those behind a relay.
+    var reachesMajority: Bool { 2 * peers.values.count { $0.onCore { $0.isReachable } } > peers.count }
 
     func knows(_ node: NodeID) -> Bool { peers[node] != nil }
     func isUp(_ node: NodeID) -> Bool { peers[node]?.onCore { $0.isUp } ?? false }

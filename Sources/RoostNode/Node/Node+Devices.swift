@@ -36,12 +36,14 @@ extension Node {
 
     /// Called when an applied entry disables an account.
     func signOut(_ user: UserID, everywhere: Bool) {
+        features.witness.heard(ofRevoked: user, generation: nil)
         users.connected(user)?.onCore { $0.signOut() }
         if everywhere { links.broadcast(stream: .revoked(RevokedUsers([user]))) }
     }
 
     /// Called when an applied entry revokes some of a user's tokens.
     func revoke(_ revoked: UserRevocations, everywhere: Bool) {
+        features.witness.heard(ofRevoked: revoked.user, generation: revoked.revocations.generation)
         users.connected(revoked.user)?.onCore { $0.judge(revoked.revocations) }
         if everywhere { links.broadcast(stream: .tokensRevoked([revoked])) }
     }

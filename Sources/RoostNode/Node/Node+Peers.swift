@@ -123,7 +123,10 @@ extension Node {
         case .deliver(let batches): for batch in batches { streams.received(batch, from: node) }
         case .footprints(let list): for news in list { streams.received(news, from: node) }
         case .streamStatus(let list):
-            for status in list where streams.received(status, from: node) { leaders.resend(of: status.partition) }
+            for status in list {
+                features.witness.heard(ofLeader: node, of: status.partition)
+                if streams.received(status, from: node) { leaders.resend(of: status.partition) }
+            }
         case .acks(let batches):
             for batch in batches { replicas[batch.partition]?.onCore { $0.acknowledge(batch.cursors) } }
         case .revoked(let revoked): for user in revoked.users { signOut(user, everywhere: false) }

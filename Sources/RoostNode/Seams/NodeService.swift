@@ -23,6 +23,9 @@ package protocol NodeService: Sendable {
     func readHome<Read: HomeRead>(
         _ read: Read, _ patience: Patience
     ) async -> Result<HomeAnswer<Read.Answer>, Rejection>
+    /// The account as the remaining replicas have it, while its partition has no leader. Nil if any node has a sign that
+    /// a revocation is missing from it.
+    func lastKnownAccount(of user: UserID) async -> AccountRecord?
     /// The state of an entry on a node's replica. Nil if the node has no replica or does not answer in time.
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus?
     /// Asks one node, whoever leads. `.unavailable` if it does not answer in time.

@@ -4,7 +4,7 @@ internal import RoostModel
 internal import RoostNode
 
 /// Caches for under a second whether an account is disabled and which tokens are revoked, because a valid signature
-/// says neither. Older knowledge is never used: while the account's partition has no leader, calls wait or get 503.
+/// says neither. While the account's partition has no leader, only calls that read go on, by its last known state.
 final class AccountGate: Sendable {
     /// In microseconds from the start of the lookup, so that a revocation takes effect within a second.
     private static let lifetime: Int64 = 800_000
@@ -32,9 +32,8 @@ final class AccountGate: Sendable {
 
     /// Returns the user's footprint if it has just been read.
     /// - Throws: 401 for a disabled account or one that does not exist, and for a revoked token.
-    @discardableResult
-    func check(_ caller: Caller) async throws(Problem) -> PartitionSet? {
-        let standing = try await account(caller.user)
+    func check(_ caller: Caller, onlyReading: Bool) async throws(Problem) -> PartitionSet? {
+        let standing = try await account(caller.user, onlyReading: onlyReading)
         try Self.check(caller, against: standing)
         return standing?.footprint
     }
@@ -57,13 +56,18 @@ final class AccountGate: Sendable {
     }
 
     /// Nil if there is no such account.
-    func account(_ user: UserID) async throws(Problem) -> Standing? {
+    func account(_ user: UserID, onlyReading: Bool) async throws(Problem) -> Standing? {
         let now = node.wall()
         if let entry = entries.withLockedValue({ $0[user] }), abs(now - entry.readAt) < Self.lifetime {
             return entry.standing
         }
-        // A missing account is not remembered: it may be created at any moment, even by a call that is running now.
-        let answer = try await node.readHome(AccountRead(user), .skipsLeaderless).mapError(Problem.init).get()
+        let found = await node.readHome(AccountRead(user), .skipsLeaderless)
+        // Not remembered, because no other call may rely on it.
+        if onlyReading, case .failure(.unavailable) = found, let known = await node.lastKnownAccount(of: user) {
+            return Self.standing(of: known)
+        }
+        let answer = try found.mapError(Problem.init).get()
+        // Nor is a missing account: it may be created at any moment, even by a call that is running now.
         guard var standing = answer.value.map(Self.standing) else { return nil }
         entries.withLockedValue {
             if $0.count >= Self.capacity { $0.removeAll(keepingCapacity: true) }

@@ -15,10 +15,9 @@ extension Request {
         return partitions
     }
 
-    /// Whether the answer lacks something. Only a client that asks with `partial=true` gets such an answer, because
-    /// any other would take it for the whole.
-    func isIncomplete(_ failure: Rejection?) throws(Problem) -> Bool {
-        let partial = query("partial") ?? "false"
+    /// Whether the answer lacks something. With `partial=false`, that is a 503.
+    func isIncomplete(_ failure: Rejection?, partialByDefault: Bool = true) throws(Problem) -> Bool {
+        let partial = query("partial") ?? String(partialByDefault)
         guard partial == "true" || partial == "false" else { throw .invalid("partial must be true or false") }
         guard let failure else { return false }
         guard failure == .unavailable, partial == "true" else { throw Problem(failure) }

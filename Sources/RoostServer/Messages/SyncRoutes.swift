@@ -42,7 +42,8 @@ struct SyncRoutes: FeaturePart {
         let wanted = SyncRequest(
             user: caller.user, after: max(1, since) - 1, conversations: conversations.sorted(), limit: limit)
         try await fill(&page, with: wanted, from: request.footprint(at: node))
-        let isIncomplete = try request.isIncomplete(page.failure)
+        // A client that knows nothing of `incomplete` would move its `since` past what it has missed.
+        let isIncomplete = try request.isIncomplete(page.failure, partialByDefault: false)
         guard let next = SealedText.seal(page.cursor.bytes, by: keys) else {
             throw Problem.unavailable("the cluster has no signing key yet")
         }

@@ -42,7 +42,7 @@ struct TurnMiddleware: Middleware {
         let caller = try request.caller()
         return try await gate.run(for: caller.user) {
             var request = request
-            request.footprint = try await accounts.check(caller)
+            request.footprint = try await accounts.check(caller, onlyReading: request.isRead)
             try await limits.spaceCall(of: caller.user)
             let response = try await next(request)
             limits.charge(caller.user, calls: response.body.readableBytes / Self.bytesOfACall)

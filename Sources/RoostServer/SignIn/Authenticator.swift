@@ -29,10 +29,10 @@ struct Authenticator: Sendable {
 
     /// - Parameters:
     ///   - user: the header `Roost-As`.
-    ///   - scope: what an API key needs for the call.
+    ///   - scope: what an API key needs for the call. `.read` only for a call that changes nothing.
     func caller(_ token: String, as user: String?, needing scope: APIKey.Scope) async throws(Problem) -> Caller {
         if token.hasPrefix(APIKey.prefix) { return try await caller(apiKeys.key(token), as: user, needing: scope) }
-        let caller = try await verify(token)
+        let caller = try await verify(token, onlyReading: scope == .read)
         guard user == nil else { throw .forbidden("Roost-As needs an API key") }
         return caller
     }
@@ -40,9 +40,9 @@ struct Authenticator: Sendable {
     func caller(_ key: APIKey, as name: String?, needing scope: APIKey.Scope) async throws(Problem) -> Caller {
         try key.require(scope)
         guard let name else { throw .missing("the header Roost-As") }
-        guard let user = UsernameRules.userID(named: name), let account = try await accounts.account(user) else {
-            throw Problem(.unknownUser)
-        }
+        guard let user = UsernameRules.userID(named: name),
+            let account = try await accounts.account(user, onlyReading: scope == .read)
+        else { throw Problem(.unknownUser) }
         if account.role == .admin { try key.require(.admin) }
         guard !account.disabled else { throw .forbidden("the account is disabled") }
         let now = node.wall() / 1_000_000
@@ -55,7 +55,7 @@ struct Authenticator: Sendable {
             credential: .apiKey(key))
     }
 
-    private func verify(_ text: String) async throws(Problem) -> Caller {
+    private func verify(_ text: String, onlyReading: Bool) async throws(Problem) -> Caller {
         guard !providers.isEmpty, let token = ProviderToken(text), token.issuer != TokenAuthority.issuer else {
             return try await tokens.verify(text)
         }
@@ -65,7 +65,7 @@ struct Authenticator: Sendable {
         let identity = try token.identity(by: provider.issuer, now: Double(node.wall()) / 1e6)
         try await provider.verifySignature(of: token)
         let user = identity.caller.user
-        if try await accounts.account(user) == nil {
+        if try await accounts.account(user, onlyReading: onlyReading) == nil {
             try await node.ensureAccount(user, username: identity.username, name: identity.name)
         }
         return identity.caller

@@ -36,6 +36,8 @@ final class FakeNode: NodeService {
         var reads: [ReadRequest] = []
         /// Of every user. Nil: all partitions.
         var footprint: PartitionSet?
+        /// Replicas speak for the accounts where `onRead` refuses.
+        var hasSurvivors = false
         var revoked: [UserID] = []
         var drained = false
         var leaving: [NodeID] = []
@@ -168,6 +170,10 @@ final class FakeNode: NodeService {
     ) async -> Result<HomeAnswer<Read.Answer>, Rejection> {
         let footprint = state.withLockedValue(\.footprint) ?? PartitionSet(count: configuration.partitions)
         return await read(question).map { HomeAnswer($0, footprint: footprint) }
+    }
+
+    func lastKnownAccount(of user: UserID) async -> AccountRecord? {
+        state.withLockedValue { $0.hasSurvivors ? $0.accounts[user] : nil }
     }
 
     func read(

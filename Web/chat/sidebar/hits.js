@@ -14,6 +14,8 @@ const EXPIRY_CHECK_MS = 1000
  */
 export class Hits {
   isAnswered = false
+  /** Some conversations could not be searched. */
+  isIncomplete = false
   /** @type {unknown} Why the last request has failed. */
   problem = null
   /** @type {Found[]} */
@@ -93,8 +95,9 @@ export class Hits {
     this.#isLoading = true
     try {
       do {
-        const options = { conversationId: this.#conversationId, limit: count, cursor: this.#cursor }
-        const { messages, cursor } = await roost.searchPage(this.#text, options)
+        const options = { conversationId: this.#conversationId, limit: count, cursor: this.#cursor, partial: true }
+        const { messages, cursor, incomplete } = await roost.searchPage(this.#text, options)
+        if (incomplete) this.isIncomplete = true
         this.#found = [...this.#found, ...messages.filter(message => !this.#isGone(message))]
         this.#cursor = cursor
         count -= messages.length

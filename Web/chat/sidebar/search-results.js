@@ -115,8 +115,9 @@ export class SearchResults extends HTMLElement {
   }
 }
 
-function remark({ problem, isFull, hasMore }, isEmpty) {
+function remark({ problem, isIncomplete, isFull, hasMore }, isEmpty) {
   if (problem && (isEmpty || problem.retryable)) return explain(problem)
+  if (isIncomplete) return 'Some chats cannot be searched right now.'
   if (isFull) return 'There are more. Add a word to find older ones.'
   return isEmpty && !hasMore ? 'Nothing found.' : ''
 }

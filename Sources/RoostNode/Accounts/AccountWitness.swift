@@ -1,0 +1,102 @@
+package import RoostChat
+package import RoostCore
+import RoostModel
+
+/// Tells what this node knows of an account whose partition has no leader, so that its user can still read. A replica
+/// that may have missed a revocation gives no record: see decision 0014.
+final class AccountWitness: NodeFeature {
+    /// In nanoseconds. After a pause this long, and for as long again, what arrives may be old.
+    private static let longPause: UInt64 = 3_000_000_000
+    /// Once a leader has outlived a revocation by so many nanoseconds, its replicas have it or know that they lag.
+    private static let remembered: UInt64 = 10_000_000_000
+    private static let maxRemembered = 16_384
+    /// Bytes of a log's unapplied entries, which each answer looks through.
+    private static let maxUnapplied = 1 << 20
+
+    let life: NodeLife
+    private let links: Links
+    private let replicas: Replicas
+    /// Those whose replica here followed the last leader that was heard of. Since then this node has been in touch with
+    /// a majority of the nodes, through which it would have heard of a later one.
+    private var followed = PartitionSet()
+    /// By partition. Like all times here, on the node's clock.
+    private var leaderHeardAt: [PartitionID: UInt64] = [:]
+    private var tickedAt: UInt64
+    private var distrustsUntil: UInt64 = 0
+    /// Leaders tell all nodes of a revocation, and that may overtake its entry.
+    private var revocations: [UserID: (generation: UInt64, at: UInt64)] = [:]
+
+    init(_ parts: FeatureParts) {
+        (life, links, replicas) = (parts.life, parts.links, parts.replicas)
+        tickedAt = parts.life.context.clock.now()
+    }
+
+    static func of(_ node: isolated Node) -> AccountWitness { node.features.witness }
+
+    var metrics: [MetricsView.Family] { [] }
+    func duties(seeds: inout SeededGenerator) -> [any AnyAssignment] { [] }
+    func stop() {}
+
+    // MARK: What the node hears
+
+    func heard(ofLeader node: NodeID, of partition: PartitionID) {
+        let now = now
+        leaderHeardAt[partition] = now
+        guard let replica = replicas[partition] else { return }
+        followed[partition] =
+            now >= distrustsUntil && links.isUp(node) && replica.onCore { $0.raft.leader?.node == node }
+    }
+
+    /// - Parameter generation: the account's after the revocation. Nil if it was disabled.
+    func heard(ofRevoked user: UserID, generation: UInt64?) {
+        guard revocations.count < Self.maxRemembered || revocations[user] != nil else { return }
+        revocations[user] = (max(generation ?? .max, revocations[user]?.generation ?? 0), now)
+    }
+
+    func tick(_ tick: UInt64) {
+        let now = now
+        if now > exchange(&tickedAt, with: now) + Self.longPause { distrustsUntil = now + Self.longPause }
+        if now < distrustsUntil || !links.reachesMajority { followed = PartitionSet() }
+        guard tick % 10 == 0, !revocations.isEmpty else { return }
+        revocations = revocations.filter {
+            $1.at + Self.remembered > leaderHeardAt[context.partition(of: $0)] ?? 0
+        }
+    }
+
+    // MARK: Answering
+
+    func answer(_ call: ReadCall, from origin: NodeID) -> Bool {
+        guard let read = call.request.read as? LastKnownAccountRead else { return false }
+        let replica = replicas[call.partition]
+        let done = callback { (witness, account: AccountRecord?) in
+            let testimony = witness.testimony(of: read.user, stored: account, in: replica)
+            witness.links.answer(call.id, of: origin, with: read.answer(testimony))
+        }
+        if let replica { replica.onCore { $0.perform(read.record) { done(try? $1?.get()) } } } else { done(nil) }
+        return true
+    }
+
+    private func testimony(of user: UserID, stored: AccountRecord?, in replica: Partition?) -> AccountTestimony {
+        guard !configuration.planted.contains(.survivorAlwaysBelieved) else {
+            return AccountTestimony(account: stored, generation: 0)
+        }
+        let generation = max(revocations[user]?.generation ?? 0, stored?.revocations.generation ?? 0)
+        guard let replica, followed[replica.id], replica.onCore({ $0.raft.isInStep }),
+            let unapplied = replica.onCore({ $0.raft.entries(after: $0.state.appliedIndex, maxBytes: Self.maxUnapplied) })
+        else { return AccountTestimony(account: nil, generation: generation) }
+        // They may have been committed without this replica's knowledge.
+        let mayRevoke = unapplied.contains { $0.stamped?.command.mayRevoke(user) == true }
+        return AccountTestimony(account: stored, generation: mayRevoke ? .max : generation)
+    }
+}
+
+extension Node {
+    package func lastKnownAccount(of user: UserID) async -> AccountRecord? {
+        guard streams.isLeaderless(context.partition(of: user)) else { return nil }
+        let (read, nodes) = (LastKnownAccountRead(user), links.nodes.filter(links.isReachable))
+        let outcomes = await withCheckedContinuation { continuation in
+            leaders.callEach(of: nodes, read.request, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
+        }
+        return (try? outcomes.map { try read.result($0.answer).get() }).flatMap(AccountTestimony.agreed)
+    }
+}
