@@ -208,7 +208,8 @@ extension ProcessSuite {
                     let place = try await cluster.admin(2, "/admin/conversations/\(talk)").json["partition"].int
                     expected.append((down.contains(home ?? -1), !down.contains(place ?? -1)))
                 }
-                let leaver = try expected.firstIndex { $0.isHomeless }.orThrow("no account is in a partition that fails")
+                let leaver = try expected.firstIndex { $0.isHomeless }.orThrow(
+                    "no account is in a partition that fails")
                 let login = ProcessCluster.credentials(users[leaver].account.name)
                 let ended = try await cluster.api(2, "POST", "login", body: login).json["access_token"].string
                 #expect(try await cluster.api(2, "POST", "logout", token: ended).status == 200)
@@ -227,8 +228,10 @@ extension ProcessSuite {
                     #expect(list.status == 200, "\(account.name)")
                     #expect(list.json["conversations"].array.map { $0["id"].string } == (isReadable ? [talk] : []))
                     #expect((list.json["incomplete"].bool == true) == (isHomeless || !isReadable), "\(account.name)")
-                    let page = try await cluster.api(node, "GET", "conversations/\(talk)", token: account.token)
-                    #expect(!isReadable || page.status == 200, "\(account.name)")
+                    guard isReadable else { continue }
+                    let history = try await cluster.api(
+                        node, "GET", "conversations/\(talk)/messages", token: account.token)
+                    #expect(history.status == 200, "\(account.name)")
                 }
                 #expect(try await cluster.api(3, "GET", "conversations", token: ended).status == 401)
             }

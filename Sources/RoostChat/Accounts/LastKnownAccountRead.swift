@@ -24,7 +24,9 @@ package struct AccountTestimony: Sendable, Equatable, WireRecord {
     /// The highest generation of revocations that the node knows of. `UInt64.max` if it is not known how high.
     package var generation: UInt64
 
-    package init(account: AccountRecord?, generation: UInt64) { (self.account, self.generation) = (account, generation) }
+    package init(account: AccountRecord?, generation: UInt64) {
+        (self.account, self.generation) = (account, generation)
+    }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.account, $0.generation) }, Self.init) }
 

@@ -82,7 +82,9 @@ final class AccountWitness: NodeFeature {
         }
         let generation = max(revocations[user]?.generation ?? 0, stored?.revocations.generation ?? 0)
         guard let replica, followed[replica.id], replica.onCore({ $0.raft.isInStep }),
-            let unapplied = replica.onCore({ $0.raft.entries(after: $0.state.appliedIndex, maxBytes: Self.maxUnapplied) })
+            let unapplied = replica.onCore({
+                $0.raft.entries(after: $0.state.appliedIndex, maxBytes: Self.maxUnapplied)
+            })
         else { return AccountTestimony(account: nil, generation: generation) }
         // They may have been committed without this replica's knowledge.
         let mayRevoke = unapplied.contains { $0.stamped?.command.mayRevoke(user) == true }
@@ -95,7 +97,9 @@ extension Node {
         guard streams.isLeaderless(context.partition(of: user)) else { return nil }
         let (read, nodes) = (LastKnownAccountRead(user), links.nodes.filter(links.isReachable))
         let outcomes = await withCheckedContinuation { continuation in
-            leaders.callEach(of: nodes, read.request, deadline: CallDeadline.current) { continuation.resume(returning: $0) }
+            leaders.callEach(of: nodes, read.request, deadline: CallDeadline.current) {
+                continuation.resume(returning: $0)
+            }
         }
         return (try? outcomes.map { try read.result($0.answer).get() }).flatMap(AccountTestimony.agreed)
     }
