@@ -14,23 +14,34 @@ import Testing
         func words(_ count: ClosedRange<UInt64>) -> [String] {
             (0..<number(count)).map { _ in vocabulary[Int(number(0...9))] }
         }
+        /// Rare words are in few blocks, and long ones fill the blocks.
+        func text() -> [String] {
+            number(0...5) == 0 ? [] : words(0...5) + ["rare\(number(0...999))", String(repeating: "x", count: 500)]
+        }
+        func buffer(_ words: [String]) -> ByteBuffer { ByteBuffer(string: words.map { " " + $0 }.joined()) }
         let index = SearchIndex(directory: nil)
         var texts: [UInt64: [String]] = [:]
-        for _ in 0..<30 {
+        var floor: UInt64 = 0
+        for round in 0..<60 {
             var update = ConversationIndex.Update(key: 7, place: try index.read(7) { try $0.place() })
-            var seqs = Set((0..<20).compactMap { _ in update.place.seq > 0 ? number(1...update.place.seq) : nil })
+            if round % 10 == 9 {
+                floor = number(floor...max(floor, update.place.seq / 2))
+                (update.floor, texts) = (floor, texts.filter { $0.key > floor })
+            }
             for _ in 0..<number(1...120) {
                 update.place.seq += number(1...12)
-                seqs.insert(update.place.seq)
+                let own = text()
+                texts[update.place.seq] = own
+                update.added.append(update.place.seq) { $0.writeImmutableBuffer(buffer(own)) }
             }
-            for seq in seqs.sorted() {
-                let own = words(0...5)
-                texts[seq] = own
-                update.texts.append((seq, ByteBuffer(string: own.map { " " + $0 }.joined())))
+            for _ in 0..<20 {
+                let (seq, own) = (number(floor + 1...update.place.seq), text())
+                (texts[seq], update.replaced[seq]) = (own, buffer(own))
             }
             try index.write([update])
 
-            let (query, limit) = (Set(words(1...3)), Int(number(1...1_000)))
+            let query = Set(round % 2 == 0 ? words(1...3) : words(0...1) + ["rare\(number(0...999))"])
+            let limit = Int(number(1...1_000))
             let edges = (0..<4).map { _ in number(0...update.place.seq) }.sorted()
             let ranges = [SeqRange(after: edges[0], through: edges[1]), SeqRange(after: edges[2], through: nil)]
             let last = number(0...1) == 0 ? edges[3] : .max
@@ -41,5 +52,33 @@ import Testing
             let found = try index.read(7) { try $0.seqs(query, in: ranges, through: last, limit: limit) }
             #expect(found == Array(expected.keys.sorted(by: >).prefix(limit)), "seed \(seed)")
         }
+        #expect(try index.read(7) { try $0.db.firstInteger("SELECT count(*) FROM digests WHERE shard = 0") } ?? 0 > 1)
+    }
+
+    @Test func aDigestKeepsNoTraceOfRemovedWords() throws {
+        func prints(_ changes: (inout ConversationIndex.Update) -> Void) throws -> [ByteBuffer] {
+            let index = SearchIndex(directory: nil)
+            var update = ConversationIndex.Update(key: 7, place: ConversationIndex.Place())
+            update.place.seq = 3
+            update.added.append(1) { $0.writeString(" first") }
+            update.added.append(2) { $0.writeString(String(repeating: " filler", count: 50_000)) }
+            update.added.append(3) { $0.writeString(" secret") }
+            try index.write([update])
+            update = ConversationIndex.Update(key: 7, place: try index.read(7) { try $0.place() })
+            changes(&update)
+            try index.write([update])
+            return try index.read(7) { index in
+                let rows = try index.db.rows("SELECT prints FROM digests ORDER BY shard")
+                var prints: [ByteBuffer] = []
+                while let row = try rows.next() { prints.append(try row.buffer(0)) }
+                return prints
+            }
+        }
+        var filler = WordDigest()
+        Array(" filler".utf8).withUnsafeBytes { filler.insert($0) }
+        let expected = (0..<WordDigest.shards).map(filler.prints)
+        #expect(try prints { _ in } != expected)
+        #expect(try prints { ($0.floor, $0.replaced) = (1, [3: ByteBuffer()]) } == expected)
+        #expect(try prints { $0.floor = 3 }.isEmpty)
     }
 }

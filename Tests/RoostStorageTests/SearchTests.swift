@@ -107,7 +107,9 @@ struct SearchTests {
         let everyCharacter = (UInt8(0)..<128).map { "w\($0)\(Unicode.Scalar($0))X" }.joined(separator: " ")
         for text in ["", everyCharacter, String(repeating: "Long", count: 30)] {
             let tokens = SearchWords.tokens(of: SearchWords.of(text))
-            #expect(SearchWords.joined(text) == tokens.map { " " + $0 }.joined())
+            var written = ByteBuffer()
+            SearchWords.write(text, into: &written)
+            #expect(String(buffer: written) == tokens.map { " " + $0 }.joined())
         }
     }
 
@@ -200,7 +202,6 @@ struct SearchTests {
         var replica = try Replica(SQLiteStore(directory: directory.path))
         defer { try? replica.store.close() }
         let filler = (0..<40).map { "filler\($0)" }.joined(separator: " ")
-        // Most are filed, and the last are loose.
         for seq in 1...110 { try replica.send("\"\(mark)\(10_000 + seq) \(filler)\"") }
         try replica.index()
         for seq: UInt64 in [50, 109] { try replica.change(seq, .delete) }

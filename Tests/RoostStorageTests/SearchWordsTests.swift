@@ -33,7 +33,9 @@ import Testing
 
     /// What the index answers.
     private func isCandidate(_ text: String, for pattern: SearchPattern) -> Bool {
-        let tokens = SearchWords.joined(text).utf8.split(separator: UInt8(ascii: " "))
+        var written = ByteBuffer()
+        SearchWords.write(text, into: &written)
+        let tokens = written.readableBytesView.split(separator: UInt8(ascii: " "))
         return pattern.beginnings.allSatisfy { beginning in tokens.contains { $0.starts(with: beginning.utf8) } }
     }
 

@@ -95,19 +95,23 @@ import Testing
 
     @Test func theSearchIndexShrinks() throws {
         let index = SearchIndex(directory: directory.path)
-        func write(_ seqs: ClosedRange<UInt64>, words: Int) throws {
+        func write(_ change: (inout ConversationIndex.Update) -> Void) throws {
             var update = ConversationIndex.Update(key: 1, place: try index.read(1) { try $0.place() })
             update.place.seq = Self.count
-            update.texts = seqs.map { seq in (seq, ByteBuffer(string: (0..<words).map { " w\(seq)x\($0)" }.joined())) }
+            change(&update)
             try index.write([update])
         }
-        try write(1...Self.count, words: 60)
+        try write { update in
+            for seq in 1...Self.count {
+                update.added.append(seq) { $0.writeString((0..<120).map { " w\(seq)x\($0)" }.joined()) }
+            }
+        }
         index.close()
         let before = try size("search.db")
 
-        try write(1...10, words: 0)
+        try write { $0.floor = 10 }
         #expect(try !index.tidy(), "a few deletions are not worth moving pages")
-        try write(1...Self.count - 1, words: 0)
+        try write { $0.floor = Self.count - 1 }
         while try index.tidy() {}
         #expect(try size("search.db") + size("search.db-wal") < before / 5)
         let all = [SeqRange(after: 0, through: nil)]

@@ -56,7 +56,7 @@ package struct JSONBody: Sendable, JSONReadable {
     /// What people read of a message: a content that is a string, or the field `text` of an object.
     package static func text(of content: ByteBuffer) -> String? {
         content.withUnsafeReadableBytes { bytes in
-            if let object = try? JSONObject(bytes) { return object["text"]?.string }
+            if bytes.first != UInt8(ascii: "\""), let object = try? JSONObject(bytes) { return object["text"]?.string }
             return try? JSONNode.root(of: bytes).string
         }
     }

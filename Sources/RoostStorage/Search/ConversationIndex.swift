@@ -2,43 +2,53 @@ import GRDB
 import NIOCore
 internal import RoostChat
 
-/// One conversation's rows in `search.db`. Whatever is removed is deleted in place, at a cost that depends only on its
-/// own words.
+/// One conversation's rows in `search.db`. Whatever is removed is deleted in place, in steps of a bounded size.
 ///
-/// `texts` has the words of each message. The newest are *loose*: a search reads them all. When there are enough, they
-/// are *filed* in `postings` together, because that writes pages all over their block.
+/// `texts` has the words of the messages, many in a row, and a search reads through them. In a long conversation they are
+/// divided into *blocks*, each with a `WordDigest`, and a search skips the blocks that lack one of its words. Indexing a
+/// message thus takes no statement of its own.
 struct ConversationIndex {
     /// How far a conversation is indexed.
     struct Place: Equatable {
         /// The last event that the index reflects. Its time tells it from an event of another history.
         var seq: UInt64 = 0
         var sentAt: Int64 = 0
-        /// Messages up to this seq are in `postings`.
+        /// The end of the last block, and the bytes of words after it.
         fileprivate var filed: UInt64 = 0
         fileprivate var looseBytes = 0
     }
 
+    /// Its parts take effect in this order.
     struct Update {
         var key: Int64
         var place: Place
-        /// Messages and their words, as `SearchWords.joined` gives them. No words remove the message.
-        var texts: [(seq: UInt64, words: ByteBuffer)] = []
+        /// Messages up to this seq are removed.
+        var floor: UInt64 = 0
+        /// Messages above all that are indexed.
+        var added = WordList()
+        /// Other words for earlier messages. No words remove the message.
+        var replaced: [UInt64: ByteBuffer] = [:]
+
+        var removes: Bool { floor > 0 || !replaced.isEmpty }
     }
 
     static let tables = """
         CREATE TABLE places (
             conversation INTEGER PRIMARY KEY, seq INTEGER NOT NULL, sent_at INTEGER NOT NULL, filed INTEGER NOT NULL,
             loose_bytes INTEGER NOT NULL);
-        -- id: the conversation's key, then the seq.
+        -- id: the conversation's key, then the last seq in the row. words: see WordList.
         CREATE TABLE texts (id INTEGER PRIMARY KEY, words BLOB NOT NULL);
-        \(Postings.table)
+        -- Of the messages above `after`, up to `last`. No row of `texts` is in two blocks.
+        CREATE TABLE digests (
+            conversation INTEGER NOT NULL, shard INTEGER NOT NULL, last INTEGER NOT NULL, after INTEGER NOT NULL,
+            prints BLOB, PRIMARY KEY (conversation, shard, last)) WITHOUT ROWID;
         """
 
     private static let seqBits: Int64 = 36
     static let maxSeq: UInt64 = 1 << seqBits - 1
-    private static let maxLooseBytes = 16 << 10
-    /// A row costs as much as this many bytes of words.
-    static let rowBytes = 16
+    /// The last row is extended until it has the lower size. A row that is written at once may have the upper one.
+    private static let rowBytes = 1_024...32_768
+    private static let blockBytes = 256 << 10
 
     let db: Database
     let key: Int64
@@ -51,84 +61,185 @@ struct ConversationIndex {
         } ?? Place()
     }
 
-    /// The first messages up to `last`, with about `maxBytes` of words.
-    func messages(through last: UInt64, maxBytes: Int) throws -> (seqs: [UInt64], bytes: Int) {
-        let rows = try db.rows("SELECT id, length(words) FROM texts WHERE id BETWEEN ? AND ?", id(0), id(last))
-        var (seqs, bytes) = ([UInt64](), 0)
-        while bytes < maxBytes, let row = try rows.next() {
-            seqs.append(try row.bits(0) & Self.maxSeq)
-            bytes += Self.rowBytes + Int(try row.integer(1))
+    /// The first messages up to `last`, with about `maxBytes` of words. `through` is 0 if there are none.
+    func messages(through last: UInt64, maxBytes: Int) throws -> (through: UInt64, bytes: Int) {
+        var found = (through: UInt64(0), bytes: 0)
+        let rows = try rows(above: 0, through: .max)
+        var hasMore = true
+        while hasMore, found.bytes < maxBytes, let row = try rows.next() {
+            row.forEachEntry {
+                hasMore = $0.seq <= last
+                if hasMore { found = ($0.seq, found.bytes + WordList.entryBytes + $0.words.count) }
+            }
         }
-        return (seqs, bytes)
+        return found
     }
 
-    /// Returns whether any words were removed.
-    func write(_ update: Update) throws -> Bool {
-        let known = try place().seq
+    private func rows(above seq: UInt64, through last: UInt64) throws -> RowCursor {
+        try db.rows("SELECT id, words FROM texts WHERE id > ? AND id <= ? ORDER BY id", id(seq), id(last))
+    }
+
+    // MARK: Writing
+
+    func write(_ update: Update) throws {
         var place = update.place
-        var (removed, added) = (Postings(db, key), Postings(db, key))
-        var hasRemoved = false
-        var insert = try BoundStatement(db, "INSERT OR REPLACE INTO texts VALUES (?, ?)")
-        for (seq, words) in update.texts {
-            if seq <= known, let former = try take(seq) {
-                hasRemoved = true
-                if seq <= place.filed { removed.append(former, of: seq) }
-            }
-            guard words.readableBytes > 0 else { continue }
-            insert.reset()
-            try insert.bind(id(seq))
-            try insert.bind(words)
-            try insert.run()
-            if seq <= place.filed {
-                added.append(words, of: seq)
-            } else {
-                place.looseBytes += Self.rowBytes + words.readableBytes
-            }
+        var changed: Set<Block> = []
+        if update.floor > 0 {
+            try db.run("DELETE FROM texts WHERE id BETWEEN ? AND ?", id(0), id(update.floor))
+            try rewriteRow(from: update.floor + 1, through: .max, without: update.floor, [])
+            if let first = try block(of: 0), first.last <= update.floor { try dropBlocks(through: update.floor) }
+            if let first = try block(of: update.floor) { changed.insert(first) }
         }
-        if place.looseBytes >= Self.maxLooseBytes {
-            let rows = try db.rows("SELECT id, words FROM texts WHERE id > ? AND id <= ?", id(place.filed), id(.max))
-            while let row = try rows.next() { added.append(try row.buffer(1), of: try row.bits(0) & Self.maxSeq) }
+        try append(update.added, above: place.filed)
+        place.looseBytes += update.added.size
+        var replaced = update.replaced.sorted { $0.key < $1.key }.map { (seq: $0.key, words: $0.value) }[...]
+        while let first = replaced.first {
+            let block = try block(of: first.seq)
+            if let block { changed.insert(block) }
+            let done = try rewriteRow(from: first.seq, through: block?.last ?? .max, without: 0, replaced)
+            replaced = replaced.drop { $0.seq <= done }
+        }
+        if place.looseBytes >= Self.blockBytes, place.seq < Self.maxSeq {
+            changed.insert(Block(after: place.filed, last: place.seq))
             (place.filed, place.looseBytes) = (place.seq, 0)
         }
-        try removed.delete()
-        try added.insert()
+        for block in changed.sorted(by: { $0.last < $1.last }) { try file(block) }
         try db.run(
             "INSERT OR REPLACE INTO places VALUES (?, ?, ?, ?, ?)", key, place.seq, place.sentAt, place.filed,
             place.looseBytes)
-        return hasRemoved
     }
 
-    /// Deletes a message's row, and returns its words.
-    private func take(_ seq: UInt64) throws -> ByteBuffer? {
-        let words = try db.rows("SELECT words FROM texts WHERE id = ?", id(seq)).next()?.buffer(0)
-        if words != nil { try db.run("DELETE FROM texts WHERE id = ?", id(seq)) }
-        return words
+    private func append(_ added: WordList, above filed: UInt64) throws {
+        guard added.size > 0 else { return }
+        var list = WordList()
+        let last = try db.rows(
+            "SELECT id, length(words) FROM texts WHERE id > ? AND id <= ? ORDER BY id DESC", id(filed), id(.max)
+        ).next().map { try (seq: $0.bits(0) & Self.maxSeq, size: $0.integer(1)) }
+        if let last, last.size < Self.rowBytes.lowerBound {
+            try rows(above: last.seq - 1, through: last.seq).next()?.forEachEntry { list.append($0) }
+            try db.run("DELETE FROM texts WHERE id = ?", id(last.seq))
+        }
+        try added.forEach {
+            list.append($0)
+            try store(&list, ifAbove: Self.rowBytes.upperBound)
+        }
+        try store(&list, ifAbove: 0)
     }
+
+    /// Rewrites the row that has the place of `seq`, or makes one. Returns the last seq that it has dealt with.
+    @discardableResult
+    private func rewriteRow(
+        from seq: UInt64, through last: UInt64, without floor: UInt64,
+        _ replaced: ArraySlice<(seq: UInt64, words: ByteBuffer)>
+    ) throws -> UInt64 {
+        let row = try rows(above: seq - 1, through: last).next().map { try ($0.bits(0) & Self.maxSeq, $0.buffer(1)) }
+        let (end, former) = row ?? (last, ByteBuffer())
+        if row != nil { try db.run("DELETE FROM texts WHERE id = ?", id(end)) }
+        var (list, replaced) = (WordList(), replaced)
+        /// Returns whether `seq` itself was among them.
+        func takeReplaced(through seq: UInt64) throws -> Bool {
+            var taken: UInt64?
+            while let next = replaced.first, next.seq <= seq {
+                list.append(next.seq) { $0.writeImmutableBuffer(next.words) }
+                try store(&list, ifAbove: Self.rowBytes.upperBound)
+                taken = replaced.removeFirst().seq
+            }
+            return taken == seq
+        }
+        try former.withUnsafeReadableBytes {
+            try WordList.forEach(in: $0) { if try !takeReplaced(through: $0.seq), $0.seq > floor { list.append($0) } }
+        }
+        _ = try takeReplaced(through: end)
+        try store(&list, ifAbove: 0)
+        return end
+    }
+
+    private func store(_ list: inout WordList, ifAbove size: Int) throws {
+        guard list.size > size else { return }
+        try db.run("INSERT OR REPLACE INTO texts VALUES (?, ?)", id(list.lastSeq), list.bytes)
+        list = WordList()
+    }
+
+    // MARK: Blocks
+
+    private struct Block: Hashable {
+        var after: UInt64
+        var last: UInt64
+    }
+
+    /// The first that ends at `seq` or later. Nil if `seq` is loose.
+    private func block(of seq: UInt64) throws -> Block? {
+        try db.rows(
+            "SELECT after, last FROM digests WHERE conversation = ? AND shard = 0 AND last >= ? ORDER BY last", key, seq
+        ).next().map { try Block(after: $0.bits(0), last: $0.bits(1)) }
+    }
+
+    private func dropBlocks(through last: UInt64) throws {
+        for shard in 0..<WordDigest.shards {
+            try db.run("DELETE FROM digests WHERE conversation = ? AND shard = ? AND last <= ?", key, shard, last)
+        }
+    }
+
+    /// Writes the block's digest anew, so that it has no trace of removed words.
+    private func file(_ block: Block) throws {
+        var digest = WordDigest()
+        let rows = try rows(above: block.after, through: block.last)
+        while let row = try rows.next() { row.forEachEntry { digest.insert($0.words) } }
+        for shard in 0..<WordDigest.shards {
+            try db.run(
+                "INSERT OR REPLACE INTO digests VALUES (?, ?, ?, ?, ?)", key, shard, block.last, block.after,
+                digest.prints(of: shard))
+        }
+    }
+
+    // MARK: Searching
 
     /// Seqs of messages that have words with all these beginnings, within `ranges` and up to `last`, highest first.
     func seqs(_ beginnings: Set<String>, in ranges: [SeqRange], through last: UInt64, limit: Int) throws -> [UInt64] {
-        let filed = try place().filed
         // The longest is likely the rarest.
         let beginnings = beginnings.sorted { ($1.utf8.count, $0) < ($0.utf8.count, $1) }
+        let (patterns, prints) = (beginnings.map { (" " + $0).utf8CString }, beginnings.map(WordDigest.place))
+        let (first, last) = (ranges.first?.after ?? .max, min(last, ranges.last?.through ?? .max, Self.maxSeq))
         var seqs: [UInt64] = []
-        for range in ranges.reversed() where seqs.count < limit {
-            let through = min(range.through ?? last, last)
-            seqs += try loose(beginnings, after: max(range.after, filed), through: through, limit: limit - seqs.count)
-            guard range.after < min(through, filed) else { continue }
-            seqs += try Postings(db, key).seqs(
-                beginnings, in: range.after + 1...min(through, filed), limit: limit - seqs.count)
+        func search(_ block: Block) throws {
+            let rows = try db.rows(
+                "SELECT id, words FROM texts WHERE id > ? AND id <= ? ORDER BY id DESC", id(max(first, block.after)),
+                id(block.last))
+            while seqs.count < limit, let row = try rows.next() {
+                let start = seqs.count
+                row.forEachEntry { entry in
+                    guard entry.seq <= last, entry.has(patterns), ranges.contains(where: { $0.contains(entry.seq) })
+                    else { return }
+                    seqs.append(entry.seq)
+                }
+                seqs[start...].reverse()
+            }
         }
-        return seqs
+        let filed = try place().filed
+        if filed < last { try search(Block(after: filed, last: .max)) }
+        guard let rarest = prints.first, first < filed else { return Array(seqs.prefix(limit)) }
+        let blocks = try db.rows(
+            """
+            SELECT after, last FROM digests WHERE conversation = ? AND shard = ? AND last > ? AND after < ?
+            AND instr(prints, ?) ORDER BY last DESC
+            """, key, rarest.shard, first, last, rarest.print)
+        while seqs.count < limit, let row = try blocks.next() {
+            let block = try Block(after: row.bits(0), last: row.bits(1))
+            if try prints.dropFirst().allSatisfy({ try has($0, block) }) { try search(block) }
+        }
+        return Array(seqs.prefix(limit))
     }
 
-    private func loose(_ beginnings: [String], after: UInt64, through: UInt64, limit: Int) throws -> [UInt64] {
-        guard after < through else { return [] }
-        let conditions = String(repeating: " AND instr(words, ?)", count: beginnings.count)
-        let rows = try db.rows(
-            "SELECT id FROM texts WHERE id > ? AND id <= ?\(conditions) ORDER BY id DESC", id(after), id(through),
-            beginnings.map { Cell.blob(ByteBuffer(string: " " + $0)) })
-        var seqs: [UInt64] = []
-        while seqs.count < limit, let row = try rows.next() { seqs.append(try row.bits(0) & Self.maxSeq) }
-        return seqs
+    private func has(_ place: (shard: Int, print: ByteBuffer), _ block: Block) throws -> Bool {
+        try db.firstInteger(
+            "SELECT instr(prints, ?) FROM digests WHERE conversation = ? AND shard = ? AND last = ?", place.print, key,
+            place.shard, block.last) ?? 0 > 0
+    }
+}
+
+extension Row {
+    /// Of a row of `texts`.
+    fileprivate func forEachEntry(_ body: (WordList.Entry) -> Void) {
+        if case .blob(let stored) = self[1] { WordList.forEach(in: stored, body) }
     }
 }

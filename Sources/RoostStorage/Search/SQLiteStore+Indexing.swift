@@ -77,6 +77,8 @@ extension SQLiteStore {
 private struct IndexingStep {
     /// What looking at a conversation costs.
     static let visitBytes = 256
+    /// What replacing a message's words costs: its row is rewritten, and perhaps the digest of its block.
+    private static let replacementBytes = 1_024
     private static let logColumn = CheckedTable.messages.columns.count + 1
     private static let selectEvents = LogRow.selectMessages + " AND m.seq > ?3 ORDER BY m.seq"
 
@@ -102,7 +104,7 @@ private struct IndexingStep {
         var update = ConversationIndex.Update(key: key, place: place)
         defer {
             bytes += Self.visitBytes
-            if update.place != place || !update.texts.isEmpty { updates.append(update) }
+            if update.place != place || update.removes { updates.append(update) }
         }
         let stored = try Self.conversation(key, db)
         if let (partition, floor) = stored, try place.seq <= floor || Self.has(place, key, partition, db) {
@@ -114,7 +116,7 @@ private struct IndexingStep {
         // whatever the tables have next.
         update.place.seq = ConversationIndex.maxSeq
         try remove(through: .max, &update)
-        if update.texts.isEmpty { update.place = ConversationIndex.Place() }
+        if update.floor == 0 { (update.place, update.floor) = (ConversationIndex.Place(), ConversationIndex.maxSeq) }
         return false
     }
 
@@ -134,9 +136,9 @@ private struct IndexingStep {
     }
 
     private mutating func remove(through last: UInt64, _ update: inout ConversationIndex.Update) throws {
-        let room = maxBytes - bytes
+        let room = max(1, maxBytes - bytes)
         let found = try index.read(update.key) { try $0.messages(through: last, maxBytes: room) }
-        update.texts += found.seqs.map { ($0, ByteBuffer()) }
+        update.floor = found.through
         bytes += found.bytes
     }
 
@@ -151,11 +153,16 @@ private struct IndexingStep {
             try row.check(.messages, of: partition)
             let (seq, target) = (try row.bits(1), try row.bits(6))
             (update.place.seq, update.place.sentAt) = (seq, try row.integer(3))
-            bytes += ConversationIndex.rowBytes
-            guard try target == 0 || target > floor && Self.replacesText(seq, of: target, update.key, db) else {
-                continue
+            bytes += WordList.entryBytes
+            if target == 0 {
+                let send = try send(row, partition)
+                update.added.append(seq) { send?.writeWords(into: &$0) }
+            } else if try target > floor && Self.replacesText(seq, of: target, update.key, db) {
+                var words = ByteBuffer()
+                try send(row, partition)?.writeWords(into: &words)
+                update.replaced[target] = words
+                bytes += Self.replacementBytes
             }
-            update.texts.append((target == 0 ? seq : target, try words(row, partition)))
         }
         return false
     }
@@ -167,19 +174,22 @@ private struct IndexingStep {
         return [ChangeKind.edit, .delete].contains { Int64($0.rawValue) == kind }
     }
 
-    /// None for a deletion, and for text that is gone.
-    private mutating func words(_ row: Row, _ partition: PartitionID) throws -> ByteBuffer {
+    /// Nil for a deletion, and for text that is gone.
+    private mutating func send(_ row: Row, _ partition: PartitionID) throws -> SendCommand? {
         let position = LogPosition(partition, try row.bits(2))
-        let send: SendCommand
         do throws(StoreError) {
-            send = try SendCommand(row, position: position, first: Self.logColumn)
+            let send = try SendCommand(row, position: position, first: Self.logColumn)
+            bytes += send.content.readableBytes
+            return send.removedHash == nil && send.change?.kind != .delete ? send : nil
         } catch {
             damage = error
-            return ByteBuffer()
+            return nil
         }
-        guard send.removedHash == nil, send.change?.kind != .delete else { return ByteBuffer() }
-        bytes += send.content.readableBytes
-        return ByteBuffer(
-            string: SearchWords.joined(SearchPattern.texts(send.content, send.details).joined(separator: " ")))
+    }
+}
+
+extension SendCommand {
+    fileprivate func writeWords(into buffer: inout ByteBuffer) {
+        for text in SearchPattern.texts(content, details) { SearchWords.write(text, into: &buffer) }
     }
 }

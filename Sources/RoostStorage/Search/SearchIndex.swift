@@ -9,7 +9,7 @@ import Synchronization
 /// rebuilt. `ConversationIndex` reads and writes its rows.
 final class SearchIndex: Sendable {
     /// Raise it when the tables change, or `SearchWords` gives other tokens. A file of another format is deleted.
-    private static let format = 2
+    private static let format = 3
     private static let name = "search.db"
     private static let pagesAStep = 256
 
@@ -37,8 +37,9 @@ final class SearchIndex: Sendable {
         guard !updates.isEmpty else { return }
         try use { db in
             try Transaction(db, writing: true).run(in: db) {
-                for update in updates where try ConversationIndex(db: db, key: update.key).write(update) {
-                    hasRemoved.store(true, ordering: .relaxed)
+                for update in updates {
+                    try ConversationIndex(db: db, key: update.key).write(update)
+                    if update.removes { hasRemoved.store(true, ordering: .relaxed) }
                 }
             }
         }

@@ -33,7 +33,9 @@ package struct SearchPattern: Sendable {
 
     /// What is searched of a message: its text, and the names of its files.
     static func texts(_ content: ByteBuffer, _ details: MessageDetails?) -> [String] {
-        [JSONBody.text(of: content) ?? ""] + (details?.attachments ?? []).map(\.name)
+        var texts = [JSONBody.text(of: content) ?? ""]
+        if let details { texts += details.attachments.map(\.name) }
+        return texts
     }
 
     func matches(_ texts: [String]) -> Bool {

@@ -1,3 +1,5 @@
+import NIOCore
+
 /// Splits a text into the units of a search, ignoring case, accents and width: words where a script has spaces, and
 /// single glyphs where it has none.
 enum SearchWords {
@@ -69,32 +71,37 @@ enum SearchWords {
         }
     }
 
-    /// The tokens, each after a space. A token may occur more than once.
-    static func joined(_ text: String) -> String {
+    /// Writes the tokens, each after a space. A token may occur more than once.
+    static func write(_ text: String, into buffer: inout ByteBuffer) {
         var text = text
-        let ascii = text.withUTF8 { $0.reduce(0, |) < 0x80 ? joined(ascii: $0) : nil }
-        return ascii ?? tokens(of: of(text)).map { " " + $0 }.joined()
+        if text.withUTF8({ write(ascii: $0, into: &buffer) }) { return }
+        for token in tokens(of: of(text)) {
+            buffer.writeInteger(UInt8(ascii: " "))
+            buffer.writeString(token)
+        }
     }
 
-    /// The same as for any other text, without a value for each word.
-    private static func joined(ascii text: UnsafeBufferPointer<UInt8>) -> String {
+    /// The same as for any other text, without a value for each word. False if it is another text.
+    private static func write(ascii text: UnsafeBufferPointer<UInt8>, into buffer: inout ByteBuffer) -> Bool {
+        guard text.reduce(0, |) < 0x80 else { return false }
         // Each space but the first stands for a gap.
-        String(unsafeUninitializedCapacity: text.count + 1) { words in
+        buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: text.count + 1) { words in
             var (count, length) = (0, 0)
-            func append(_ byte: UInt8) {
-                words[count] = byte
-                count += 1
-            }
             for byte in text {
                 guard let letter = folded(ascii: byte) else {
                     length = 0
                     continue
                 }
-                if length == 0 { append(UInt8(ascii: " ")) }
-                if length < maxToken { append(letter) }
-                length += 1
+                guard length < maxToken else { continue }
+                if length == 0 {
+                    words[count] = UInt8(ascii: " ")
+                    count &+= 1
+                }
+                words[count] = letter
+                (count, length) = (count &+ 1, length &+ 1)
             }
             return count
         }
+        return true
     }
 }

@@ -1,0 +1,54 @@
+import NIOCore
+
+/// Which beginnings of words occur in a block of messages, by 21 bits of their hashes. It errs only by claiming one too
+/// many, for ordinary text about once in a hundred times.
+///
+/// Five of the bits choose a *shard*, which is a row of its own, and the others are the *print* that is stored there. So
+/// a search reads a thirty-second of each digest.
+struct WordDigest {
+    static let shards = 32
+    /// A bit for each length that is filed, in bytes. Other beginnings are looked up by the next shorter one.
+    private static let lengths = [1, 2, 3, 4, 6, 8, 12, 16].reduce(UInt32(0)) { $0 | 1 << $1 }
+    private static let seed: UInt32 = 0x811c_9dc5
+    private static let wordsAShard = 65_536 / 64
+
+    private var bits = [UInt64](repeating: 0, count: shards * wordsAShard)
+
+    /// FNV-1a, so that each beginning continues the hash of the one before.
+    private static func step(_ hash: UInt32, _ byte: UInt8) -> UInt32 { (hash ^ UInt32(byte)) &* 0x0100_0193 }
+    private static func bit(_ hash: UInt32) -> Int { Int((hash &* 0x9e37_79b1) >> 11) }
+
+    static func place(of beginning: String) -> (shard: Int, print: ByteBuffer) {
+        let length = (0...min(beginning.utf8.count, 31)).last { lengths >> $0 & 1 == 1 } ?? 0
+        let bit = bit(beginning.utf8.prefix(length).reduce(seed, step))
+        return (bit >> 16, ByteBuffer(integer: UInt16(truncatingIfNeeded: bit)))
+    }
+
+    /// - Parameter words: each after a space.
+    mutating func insert(_ words: UnsafeRawBufferPointer) {
+        let lengths = Self.lengths
+        var (hash, ahead) = (Self.seed, lengths)
+        for byte in words {
+            if byte == UInt8(ascii: " ") {
+                (hash, ahead) = (Self.seed, lengths)
+            } else if ahead > 1 {
+                (hash, ahead) = (Self.step(hash, byte), ahead >> 1)
+                guard ahead & 1 == 1 else { continue }
+                let bit = Self.bit(hash)
+                bits[bit >> 6] |= 1 &<< UInt64(truncatingIfNeeded: bit)
+            }
+        }
+    }
+
+    func prints(of shard: Int) -> ByteBuffer {
+        var prints = ByteBuffer()
+        for place in 0..<Self.wordsAShard {
+            var word = bits[shard * Self.wordsAShard + place]
+            while word != 0 {
+                prints.writeInteger(UInt16(place * 64 + word.trailingZeroBitCount))
+                word &= word - 1
+            }
+        }
+        return prints
+    }
+}
