@@ -43,7 +43,8 @@ extension RaftGroup {
         }
         let last = prevIndex + UInt64(entries.count)
         guard take(entries, &actions) else { return }
-        commitTo(min(commit, last))
+        let known = min(commit, last)
+        if known >= commitIndex + options.followerBatch { commitTo(known) }
         isInStep = commit <= last
         confirm(last, to: peer, &actions)
     }

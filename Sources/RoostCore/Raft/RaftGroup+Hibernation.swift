@@ -46,7 +46,7 @@ extension RaftGroup {
         let isMissing = peers.contains { isPresent($0, now) && $0.round < since }
         guard !isMissing, commitIndex == log.lastIndex else { return }
         hibernation = .asleep
-        heartbeatDeadline = nil
+        if reads.isEmpty { heartbeatDeadline = nil }
     }
 
     /// Wakes the leader: restarts its timers, without sending anything yet.
@@ -83,7 +83,10 @@ extension RaftGroup {
             peers[position].probe()
         }
         if role == .leader {
-            if isMember { wake(now, &actions) }
+            guard isMember else { return }
+            // Reads may wait for its answer.
+            if hibernation == .awake, !reads.isEmpty { broadcastHeartbeat(now, &actions) }
+            wake(now, &actions)
         } else if leader?.node == node, !(isHibernating && options.planted.contains(.sleepsOn)) {
             wake(now, &actions)
             isLeaderLost = true

@@ -15,7 +15,8 @@ extension RaftGroup {
         demand(role == .follower || isVoter || role == .leader, "a learner campaigns")
         demand(role == .leader || reads.isEmpty && transfer == nil && heartbeatDeadline == nil, "a follower leads on")
         demand(role != .leader || electionDeadline == nil, "a leader waits for an election")
-        demand(!isHibernating || electionDeadline == nil && heartbeatDeadline == nil, "asleep with a timer")
+        demand(!isHibernating || electionDeadline == nil, "asleep with an election timer")
+        demand(!isHibernating || reads.isEmpty == (heartbeatDeadline == nil), "asleep, and the timer is not for reads")
         let members = (configuration.voters + configuration.learners).filter { $0 != me }.sorted()
         demand(peers.map(\.peer) == members, "peers differ from the configuration")
         guard role == .leader else { return found }

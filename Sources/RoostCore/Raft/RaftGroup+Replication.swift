@@ -138,6 +138,8 @@ extension RaftGroup {
     }
 
     mutating func leaderTick(_ now: UInt64, _ actions: inout [Action]) {
+        // Only a read that is not proved yet sets the timer of a sleeping group.
+        if isHibernating { return wake(now, &actions) }
         let heard = RaftQuorum.agreed(peers, own: isVoter ? now : nil) { $0.heardAt }
         guard now < heard + options.electionTimeout else {
             return becomeFollower(term: term, leader: nil, now, &actions)
@@ -148,6 +150,7 @@ extension RaftGroup {
         if mayHibernate(now) {
             hibernate(now, &actions)
         } else {
+            hibernation = .awake
             heartbeatDeadline = options.nextHeartbeat(after: now)
             broadcastHeartbeat(now, &actions)
         }
@@ -204,6 +207,7 @@ extension RaftGroup {
             }
         }
         if answered > peers[position].round {
+            peers[position].isWitness = answered > provedRound
             peers[position].round = answered
             serveReads(now, &actions)
             fallAsleepIfAllAnswered(now)

@@ -82,7 +82,7 @@ package struct RaftGroup: Sendable {
     var heartbeatDeadline: UInt64?
     /// Rising with each round of heartbeats.
     var round: UInt64 = 0
-    /// The last proposal, read or wake.
+    /// The last proposal or wake.
     var activeAt: UInt64 = 0
     /// When the newest entries were appended. Nil once enough followers have them.
     var appendedAt: UInt64?

@@ -6,12 +6,15 @@ package struct RaftOptions: Sendable {
     package var electionTimeout: UInt64 = 600_000_000
     /// Default 150 ms: a quarter of the election timeout, so three heartbeats may be lost.
     package var heartbeatInterval: UInt64 = 150_000_000
-    /// Without proposals or reads for this long, and with nothing left to replicate, a group stops its timers.
+    /// Without proposals for this long, and with nothing left to replicate, a group stops its timers.
     /// Default 3 s.
     package var hibernateAfter: UInt64 = 3_000_000_000
     /// If enough followers confirm entries in less than this, the others become spares: see `Action.sendSoon`.
     /// Default 0: there are no spares.
     package var quickCommit: UInt64 = 0
+    /// A follower takes news of a commit from an append only once it is of this many entries, and otherwise from the next
+    /// heartbeat. Entries cost less when they are applied together. Default 1.
+    package var followerBatch: UInt64 = 1
     /// Payload bytes of one append; a larger single entry goes alone. Default 512 KiB.
     package var maxAppendBytes = 512 << 10
     /// Payload bytes read from disk at once, to apply here or to send to a lagging peer. Default 64 KiB, because

@@ -14,6 +14,8 @@ struct RaftProgress: Sendable {
     var isReachable = true
     /// Enough other followers confirmed the last entries first, and quickly.
     var isSpare = false
+    /// Its last answer to a heartbeat came before a majority had answered.
+    var isWitness = false
     /// The last index that the peer has confirmed in this term.
     private(set) var stored: UInt64 = 0
     /// The last that counts towards a commit: the same, unless the peer lacks state.
@@ -46,6 +48,7 @@ struct RaftProgress: Sendable {
         heardAt = now
         movedAt = now
         round = 0
+        isWitness = false
         check = nil
     }
 

@@ -105,6 +105,7 @@ actor Partition: CoreActor {
         // Keeps the appends of all partitions to one node within the link's queue.
         options.maxInflightBytes = max(1 << 20, share)
         options.hibernateAfter = UInt64(timing.hibernateMilliseconds) * 1_000_000
+        options.followerBatch = 32
         options.quickCommit = timing.spareDelay / 5
         raft = RaftGroup(
             id: id, me: me,

@@ -47,12 +47,12 @@ import Testing
         #expect(lab[1].group.term == 1)
     }
 
-    @Test func aReadWakesAndIsProved() {
+    @Test func aReadIsProvedWithoutWaking() {
         var lab = asleep()
         lab.receive(1, .readIndex(id: 4))
         lab.settle()
         #expect(lab[1].ready.map(\.id) == [4])
-        #expect(!lab[2].group.isHibernating)
+        #expect(lab[1].group.isHibernating && lab[2].group.isHibernating)
     }
 
     @Test func aWokenFollowerFindsTheLeaderAlive() {

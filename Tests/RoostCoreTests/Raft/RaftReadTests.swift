@@ -25,7 +25,7 @@ import Testing
         lab.deliver()
         // The first is answered by its own round; the others came later, and share the next.
         #expect(lab[1].ready.map(\.id) == [1])
-        #expect(lab.queue.count == 2)
+        #expect(lab.queue.count == 1, "only to the one that answered first")
         lab.settle()
         #expect(lab[1].ready.map(\.id) == [1, 2, 3, 4, 5, 6, 7, 8, 9])
     }
@@ -37,6 +37,46 @@ import Testing
         lab.queue = []
         lab.run(milliseconds: 200)
         #expect(lab[1].ready.map(\.id) == [1])
+    }
+
+    @Test func readsLeaveAGroupAsleep() {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        for id in 1...40 {
+            lab.receive(1, .readIndex(id: UInt64(id)))
+            lab.run(milliseconds: 100)
+        }
+        lab.receive(1, .readIndex(id: 41))
+        #expect(lab.queue.count == 1)
+        lab.settle()
+        #expect(lab[1].ready.count == 41)
+        #expect(lab.numbers.allSatisfy { lab[$0].group.isHibernating && lab[$0].group.nextDeadline == nil })
+    }
+
+    @Test(arguments: [false, true]) func anotherVoterStandsInForASilentOne(isReported: Bool) throws {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.run(milliseconds: 4_000)
+        lab.receive(1, .readIndex(id: 1))
+        let silent = try #require(lab.queue.first?.to)
+        lab.isolate(try #require(lab.number(of: silent)))
+        if isReported { lab.receive(1, .peerUnreachable(silent.node)) }
+        lab.run(milliseconds: isReported ? 1 : 160)
+        #expect(lab[1].ready.map(\.id) == [1])
+        #expect(lab.checkInvariants().isEmpty)
+    }
+
+    @Test func aSleepingLeaderThatWasReplacedAnswersNoRead() {
+        var lab = RaftLab(voters: 3)
+        lab.elect(1)
+        lab.run(milliseconds: 4_000)
+        lab.isolate(1)
+        for number in 2...3 { lab.receive(number, .peerUnreachable(RaftPeer(1).node)) }
+        lab.run(milliseconds: 1_000)
+        #expect(lab[1].group.role == .leader && lab.leader != 1)
+        lab.receive(1, .readIndex(id: 1))
+        lab.run(milliseconds: 1_000)
+        #expect(lab[1].ready.isEmpty && lab[1].group.role != .leader)
     }
 
     /// Rounds for reads carry no entries, and do not keep the leader from asking again for what got lost.

@@ -4,6 +4,22 @@ import Testing
 @testable import RoostCore
 
 @Suite struct RaftReplicationTests {
+    @Test func aFollowerAppliesInBatchesOrAtTheNextHeartbeat() {
+        var options = RaftOptions()
+        options.followerBatch = 4
+        var lab = RaftLab(voters: 3, options: options)
+        lab.elect(1)
+        lab.run(milliseconds: 200)
+        let applied = (0..<6).map { _ in
+            lab.propose(1, "a")
+            lab.settle()
+            return lab[2].group.appliedIndex
+        }
+        #expect(applied == [1, 1, 1, 1, 5, 5])
+        lab.run(milliseconds: 160)
+        #expect(lab[2].group.appliedIndex == 7)
+    }
+
     private func append(
         term: UInt64, after prevIndex: UInt64, _ prevTerm: UInt64, commit: UInt64 = 0, _ terms: [UInt64]
     ) -> RaftMessage {

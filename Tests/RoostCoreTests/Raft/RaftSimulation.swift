@@ -67,6 +67,7 @@ struct RaftSimulation {
         options.cacheBytes = [0, 1_000, 20_000][Int(generator.next() % 3)]
         options.maxAppendBytes = [100, 1_000, 100_000][Int(generator.next() % 3)]
         options.maxInflightAppends = [1, 4, 64][Int(generator.next() % 3)]
+        options.followerBatch = [1, 32][Int(generator.next() % 2)]
         options.hibernateAfter = [100, 500, 1_000][Int(generator.next() % 3)] * Self.millisecond
         groups = Array(repeating: 0, count: voters + spares)
         let configuration = RaftConfiguration(voters: (0..<voters).map { RaftPeer($0) })
