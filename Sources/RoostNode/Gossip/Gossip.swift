@@ -5,6 +5,8 @@ internal import RoostStorage
 
 /// SWIM and the presence table: who is reachable, and who is connected where.
 final class Gossip: NodePart {
+    private static let maxPresenceDelay: UInt64 = 600_000_000
+
     let life: NodeLife
     private let links: Links
     private let replicas: Replicas
@@ -211,19 +213,22 @@ final class Gossip: NodePart {
         schedulePresenceFlush()
     }
 
+    /// Changes go to every node, so in a larger cluster they must share their frames and packets. In nanoseconds.
+    private var presenceDelay: UInt64 { min(Self.maxPresenceDelay, UInt64(max(0, links.count - 3)) * 100_000_000) }
+
     private func schedulePresenceFlush() {
         guard let due = presence.nextDeadline else { return }
-        // A flush goes to every node, so in a larger cluster more changes must share one.
-        let pause = UInt64(min(500, 50 * max(0, links.count - 3))) * 1_000_000
-        presenceAlarm.set(max(due, presenceFlushedAt + pause), context.clock, callback { $0.flushPresence() })
+        presenceAlarm.set(max(due, presenceFlushedAt + presenceDelay / 4), context.clock, callback { $0.flushPresence() })
     }
 
     private func flushPresence() {
         presenceAlarm.hasRung()
         let messages = presence.tick(now: now)
         if !messages.isEmpty { presenceFlushedAt = now }
-        for peer in links.others {
-            for message in messages { links.send(control: .presence(message), to: peer) }
+        for message in messages {
+            // A delta without changes only repeats the version.
+            let delay = if case .delta(_, _, _, _, []) = message { Self.maxPresenceDelay } else { presenceDelay }
+            for peer in links.others { links.send(presence: message, to: peer, by: now + delay) }
         }
         schedulePresenceFlush()
     }

@@ -75,8 +75,23 @@ final class Links: NodePart {
         life.needTurn()
     }
 
+    private func hold(for node: NodeID, _ add: @Sendable (inout PeerBatch) -> Void) -> Bool {
+        peers[node]?.onCore { $0.hold(add) } ?? false
+    }
+
     func hold(append envelope: RaftEnvelope, for peer: RaftPeer) {
-        peers[peer.node]?.onCore { $0.hold(append: envelope) }
+        let due = now + configuration.timing.spareDelay
+        _ = hold(for: peer.node) { $0.appends.append(envelope, until: due) }
+    }
+
+    /// These two may wait until `due` to share a packet.
+    func send(presence message: PresenceMessage, to node: NodeID, by due: UInt64) {
+        if due > now, hold(for: node, { $0.gossip.append(message, until: due) }) { return }
+        send(control: .presence(message), to: node)
+    }
+    func send(end: SubscriptionEnd, to node: NodeID, by due: UInt64) {
+        if hold(for: node, { $0.ends.append(end, until: due) }) { return }
+        toPeer(node) { $0.ends.append(end, until: nil) }
     }
 
     func send(raft envelope: RaftEnvelope, to peer: RaftPeer) {

@@ -48,24 +48,26 @@ actor PeerQueue {
         return !isDirty
     }
 
-    /// Keeps an append until another one goes to this node, or `spare_delay_ms` has passed
-    /// ([0025](../../../docs/decisions/0025-spare-followers.md)).
-    func hold(append envelope: RaftEnvelope) {
-        guard isUp else { return }
-        batch.hold(append: envelope, until: context.clock.now() + context.configuration.timing.spareDelay)
+    /// For additions that wait for a later turn. Returns false if there is no link to wait for.
+    func hold(_ add: (inout PeerBatch) -> Void) -> Bool {
+        guard case .some = link else { return false }
+        add(&batch)
         setAlarm()
+        return true
     }
 
     private func setAlarm() {
-        guard let due = batch.appendsDue, !alarm.rings(by: due) else { return }
-        alarm.set(due, context.clock) { [weak self] in self?.onCore { $0.sendDueAppends() } }
+        guard let due = batch.nextDue, !alarm.rings(by: due) else { return }
+        alarm.set(due, context.clock) { [weak self] in self?.onCore { $0.sendDue() } }
     }
 
-    private func sendDueAppends() {
+    private func sendDue() {
         alarm.hasRung()
-        guard let due = batch.appendsDue, due <= context.clock.now() else { return setAlarm() }
-        batch.appendsDue = nil
-        // Appends are held only on a link, so there is nothing to relay.
+        defer { setAlarm() }
+        let now = context.clock.now()
+        guard batch.nextDue ?? .max <= now else { return }
+        batch.release(dueBy: now)
+        // Frames are held only on a link, so there is nothing to relay.
         _ = flush()
     }
 
@@ -102,47 +104,51 @@ struct PeerBatch {
     var acks: [AckBatch] = []
     var control: [PeerFrame] = []
     private var raftUrgent: [RaftEnvelope] = []
-    private var raftBulk: [RaftEnvelope] = []
-    /// When `raftBulk` must leave. Nil: with this turn.
-    var appendsDue: UInt64?
+    /// They leave with any other append ([0025](../../../docs/decisions/0025-spare-followers.md)).
+    var appends = Held<RaftEnvelope>()
+    /// These two leave with any other frame of their lane.
+    var gossip = Held<PresenceMessage>()
+    var ends = Held<SubscriptionEnd>()
     /// These must stay in order, because the receiver checks streams for gaps.
     private var streams: [PeerFrame] = []
     /// They follow `streams`.
     private var deliveries: [DeliverBatch] = []
 
-    mutating func add(raft envelope: RaftEnvelope) {
-        guard case .append = envelope.message else { return raftUrgent.append(envelope) }
-        raftBulk.append(envelope)
-        appendsDue = nil
+    var nextDue: UInt64? {
+        let due = min(appends.due ?? .max, gossip.due ?? .max, ends.due ?? .max)
+        return due == .max ? nil : due
     }
 
-    mutating func hold(append envelope: RaftEnvelope, until due: UInt64) {
-        if raftBulk.isEmpty { appendsDue = due }
-        raftBulk.append(envelope)
+    mutating func release(dueBy now: UInt64) {
+        appends.release(dueBy: now)
+        gossip.release(dueBy: now)
+        ends.release(dueBy: now)
+    }
+
+    mutating func add(raft envelope: RaftEnvelope) {
+        guard case .append = envelope.message else { return raftUrgent.append(envelope) }
+        appends.append(envelope, until: nil)
     }
 
     mutating func add(stream frame: PeerFrame) {
         if case .deliver(let more) = frame { return deliveries += more }
         closeDeliveries()
         // Merging copies the list, so lists stay short.
-        switch (streams.last, frame) {
-        case (.opened(let before), .opened(let more)) where before.count < 16:
-            streams[streams.count - 1] = .opened(before + more)
-        case (.unsubscribe(let before), .unsubscribe(let more)) where before.count < 16:
-            streams[streams.count - 1] = .unsubscribe(before + more)
-        default: streams.append(frame)
+        guard case (.opened(let before), .opened(let more)) = (streams.last, frame), before.count < 16 else {
+            return streams.append(frame)
         }
+        streams[streams.count - 1] = .opened(before + more)
     }
 
     private mutating func closeDeliveries() {
         if !deliveries.isEmpty { streams.append(.deliver(exchange(&deliveries, with: []))) }
     }
 
-    /// Empties the batch into frames for the two lanes. Held appends stay.
+    /// Empties the batch into frames for the two lanes. Held frames stay.
     mutating func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
         closeDeliveries()
         var bulk: [PeerFrame] = []
-        if !raftBulk.isEmpty, appendsDue == nil { bulk.append(.raft(exchange(&raftBulk, with: []))) }
+        if let envelopes = appends.take() { bulk.append(.raft(envelopes)) }
         if !proposals.isEmpty { bulk.append(.propose(exchange(&proposals, with: []))) }
         if !results.isEmpty { bulk.append(.proposalResults(exchange(&results, with: []))) }
         if !streams.isEmpty { bulk += exchange(&streams, with: []) }
@@ -150,6 +156,26 @@ struct PeerBatch {
         if !replies.isEmpty { bulk.append(.readReplies(exchange(&replies, with: []))) }
         if !acks.isEmpty { bulk.append(.acks(exchange(&acks, with: []))) }
         if !raftUrgent.isEmpty { control.append(.raft(exchange(&raftUrgent, with: []))) }
+        if !bulk.isEmpty { ends.release(dueBy: .max) }
+        if let held = ends.take() { bulk.append(.unsubscribe(held)) }
+        if !control.isEmpty { gossip.release(dueBy: .max) }
+        if let held = gossip.take() { control = held.map(PeerFrame.presence) + control }
         return (exchange(&control, with: []), bulk)
+    }
+
+    /// Items that may wait for company.
+    struct Held<Item> {
+        private var items: [Item] = []
+        /// When they must leave. Nil: with this turn.
+        private(set) var due: UInt64?
+
+        mutating func append(_ item: Item, until time: UInt64?) {
+            due = items.isEmpty ? time : due.flatMap { due in time.map { min($0, due) } }
+            items.append(item)
+        }
+
+        mutating func release(dueBy now: UInt64) { if due ?? .max <= now { due = nil } }
+
+        mutating func take() -> [Item]? { items.isEmpty || due != nil ? nil : exchange(&items, with: []) }
     }
 }

@@ -20,6 +20,8 @@ final class IncomingStreams: NodePart {
 
     /// Sessions that arrive within this many nanoseconds share one frame per leader.
     private static let openingInterval: UInt64 = 20_000_000
+    /// How long a leader may go on serving a session that has ended. Its digest must still be remembered by then.
+    private static let endDelay = DigestHistory.memory / 3
     /// About 100 bytes each.
     private static let sessionsAFrame = 500
 
@@ -127,7 +129,7 @@ final class IncomingStreams: NodePart {
     func leave(_ device: Device) {
         let end = SubscriptionEnd(slot: device.slot, session: device.session)
         for (leader, _) in byLeader(subscriptions.remove(device.subscription, now: now), where: { $0 != .closed }) {
-            links.send(stream: .unsubscribe([end]), to: leader)
+            links.send(end: end, to: leader, by: now + Self.endDelay)
         }
     }
 
