@@ -27,17 +27,19 @@ struct StaleFrames: Sendable {
         let (current, size) = (try Self.salt(of: log), try log.size())
         let (headerBytes, frameBytes) = (WriteAheadLog.headerBytes, WriteAheadLog.frameBytes)
         let zeros = [UInt8](repeating: 0, count: frameBytes)
-        // The last frame may be cut off.
-        done = min(done, (size - headerBytes + frameBytes - 1) / frameBytes)
-        var budget = Self.framesAStep
-        while done > 0, budget > 0 {
+        func start(_ frame: Int) -> Int { headerBytes + frame * frameBytes }
+        // Frames are written from the start and wiped from the end, so only zeros follow an empty one. The last frame may
+        // be cut off.
+        var (written, end) = (0, min(done, (size - headerBytes + frameBytes - 1) / frameBytes))
+        while written < end {
+            let middle = (written + end) / 2
+            if try log.read(frameBytes, at: start(middle)) == zeros { end = middle } else { written = middle + 1 }
+        }
+        done = end
+        for _ in 0..<min(done, Self.framesAStep) {
             done -= 1
-            let offset = headerBytes + done * frameBytes
-            let frame = try log.read(frameBytes, at: offset)
-            if frame == zeros { continue }
-            if frame[Self.saltInFrame...].starts(with: current) { return false }
-            try log.write(zeros.prefix(size - offset), at: offset)
-            budget -= 1
+            if try log.read(current.count, at: start(done) + Self.saltInFrame) == current { return false }
+            try log.write(zeros.prefix(size - start(done)), at: start(done))
         }
         return done > 0
     }
