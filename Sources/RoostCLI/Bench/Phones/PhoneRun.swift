@@ -29,27 +29,29 @@ struct PhoneRun {
         return (meters.servers.map(\.meter.cpuSeconds).reduce(0, +) / seconds, seconds)
     }
 
-    /// CPU seconds per second. Work from before, such as indexing, fades out, so this waits until it stops falling.
-    func idle() async throws -> Double {
+    /// CPU seconds per second. Work from before, such as indexing and compaction, comes in waves that fade out. So this
+    /// waits for them, as far as that is worth it for runs of `duration`, and then until the figure stops falling.
+    func idle(before duration: Double) async throws -> Double {
         guard !processes.isEmpty else { return 0 }
         Console.progress("measuring idle servers")
-        var lowest = Double.infinity
+        try await Task.sleep(for: .seconds(min(25, duration * duration)))
+        var former = Double.infinity
         for _ in 0..<30 {
             let cpu = try await metered { try await Task.sleep(for: .seconds(2)) }.cpu
-            guard cpu < 0.9 * lowest else { return min(cpu, lowest) }
-            lowest = cpu
+            guard cpu < 0.9 * former else { return (cpu + former) / 2 }
+            former = cpu
         }
-        return lowest
+        return former
     }
 
-    /// - Parameter idle: the result of `idle()`, if it is known.
+    /// - Parameter idle: the result of `idle(before:)`, if it is known.
     func measure(
         _ steps: [PhoneStep], rate: Double, warmup: Double, duration: Double, drainTimeout: Double, idle: Double? = nil
     ) async throws -> PhoneReport {
         let keepsSessions = steps.contains(where: \.needsSession) && !steps.contains(.connect)
         let kept = keepsSessions ? try await phones.connectAll() : []
         defer { for session in kept { session.close() } }
-        let idle = if let idle, kept.isEmpty { idle } else { try await self.idle() }
+        let idle = if let idle, kept.isEmpty { idle } else { try await self.idle(before: idle == nil ? duration : 2) }
 
         Console.progress("visiting")
         let first = Int.random(in: 0..<phones.book.visitors)
