@@ -19,8 +19,9 @@ struct WordDigest {
     private static func bit(_ hash: UInt32) -> Int { Int((hash &* 0x9e37_79b1) >> 11) }
 
     static func place(of beginning: String) -> (shard: Int, print: ByteBuffer) {
-        let length = (0...min(beginning.utf8.count, 31)).last { lengths >> $0 & 1 == 1 } ?? 0
-        let bit = bit(beginning.utf8.prefix(length).reduce(seed, step))
+        var length = min(beginning.utf8.count, 31)
+        while length > 0, lengths >> length & 1 == 0 { length -= 1 }
+        let bit = Self.bit(beginning.utf8.prefix(length).reduce(seed, step))
         return (bit >> 16, ByteBuffer(integer: UInt16(truncatingIfNeeded: bit)))
     }
 
