@@ -104,6 +104,8 @@ struct StateRowWriter {
 
     private mutating func write(_ row: MessageRow, _ partition: PartitionID) throws {
         let key = try known(row.conversation, partition).key
+        if changed.last != key { changed.append(key) }
+        added.lastSentAt = max(added.lastSentAt, row.sentAt)
         insertMessage.reset(.messages)
         try insertMessage.bind(key)
         try insertMessage.bind(bits: row.seq)

@@ -13,13 +13,13 @@ extension PartitionState {
         self[quotaOf: creator].members + added <= limits.members * Self.largestConversations
     }
 
-    /// The caller writes the conversation's row, once it has what else the entry changes in it.
     mutating func openDirect(
         _ id: ConversationID, _ sender: UserID, _ peer: UserID, stamp: Int64, into output: inout ApplyOutput
     ) -> Int {
         let row = ConversationRow(
             id: id, type: sender == peer ? .self : .direct, name: nil, createdAt: stamp, creator: sender,
             parametersHash: CreateConversationCommand.directParametersHash, lastSeq: 0, lastSentAt: 0)
+        defer { output.changes.append(.conversation(row)) }
         return open(row, owner: sender, others: sender == peer ? [] : [peer], into: &output)
     }
 

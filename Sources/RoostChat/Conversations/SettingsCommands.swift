@@ -154,7 +154,6 @@ package struct SetBlockedCommand: Sendable, Equatable, StoredCommand, WireRecord
             guard opens, user != other else { return .done }
             if state.isAtConversationLimit(other) { return .rejected(.limitExceeded) }
             position = state.openDirect(conversation, other, user, stamp: stamp, into: &output)
-            output.changes.append(.conversation(state.conversations[position].row))
             // Notify only the blocked user, who must not notice the block.
             output.news.removeLast()
             output.news.append((conversation, [other]))

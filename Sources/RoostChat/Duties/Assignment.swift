@@ -14,6 +14,9 @@ package final class Assignment<Work: Duty>: AnyAssignment, @unchecked Sendable {
     }
 
     package convenience init(_ duty: Work) where Work.Errand == Never { self.init(duty) { _, _ in } }
+
+    package var pace: DutyPace { duty.pace }
+    package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool { duty.heeds(output, state) }
 }
 
 /// Lets the assignments of different duties share a list.
@@ -21,4 +24,7 @@ package protocol AnyAssignment: AnyObject, Sendable {
     associatedtype Work: Duty
     var duty: Work { get set }
     var run: Assignment<Work>.Runner { get }
+    /// These two are the duty's, for callers that would have to look up its type.
+    var pace: DutyPace { get }
+    func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool
 }

@@ -140,7 +140,6 @@ extension PartitionState {
         pending.insert(
             .init(conversation: command.conversation, sender: command.sender, id: command.id),
             .init(index: index, seq: seq, sentAt: sentAt, contentHash: hash))
-        output.changes.append(.conversation(conversations[position].row))
         if isMessage, command.importedTime == nil { noteSending(of: command.sender, seq, at: position, into: &output) }
         output.changes.append(
             .message(

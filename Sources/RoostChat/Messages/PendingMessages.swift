@@ -46,7 +46,10 @@ struct PendingMessages: Sendable {
         while let first = order.first, first.index <= index {
             order.removeFirst()
             // An id that was forgotten meanwhile may be that of a later message.
-            if answers[first.identity]?.index == first.index { answers[first.identity] = nil }
+            guard let answer = answers.removeValue(forKey: first.identity), answer.index != first.index else {
+                continue
+            }
+            answers[first.identity] = answer
         }
     }
 }

@@ -7,7 +7,8 @@ package enum StateChange: Sendable, Equatable {
     /// or because they touch several tables.
     indirect case row(RowChange)
     indirect case account(AccountRecord)
-    case conversation(ConversationRow)
+    /// Not needed for a new event: the tables take a conversation's last seq and times from its newest `message`.
+    indirect case conversation(ConversationRow)
     indirect case member(conversation: ConversationID, MemberRow)
     /// Points to the event, which is stored in the log at `index`.
     case message(MessageRow)
@@ -41,21 +42,24 @@ extension StateChange {
         case row(table: UInt64, [Cell])
     }
 
-    /// Keeps only the last version of each row, so that a busy conversation's row is written once per batch, not once
-    /// per message.
+    /// Keeps only the last version of each row, so that a busy sender's rows are written once per batch, not once per
+    /// message.
     package static func coalesced(_ changes: [StateChange]) -> [StateChange] {
-        var kept: [StateChange] = []
-        kept.reserveCapacity(changes.count)
+        var kept: [Int] = []
         var seen: Set<Key> = []
-        seen.reserveCapacity(changes.count)
-        for change in changes.reversed() {
+        // Most rows repeat one of the last two, which is cheaper to find out than their hash.
+        var recent: (Key?, Key?)
+        for place in changes.indices.reversed() {
             // The writer finds the cursors through the members' rows, so those must not move past it.
-            if case .cursorsDropped = change { seen = [] }
-            if let key = change.replaceableKey, !seen.insert(key).inserted { continue }
-            kept.append(change)
+            if case .cursorsDropped = changes[place] { (seen, recent) = ([], (nil, nil)) }
+            if let key = changes[place].replaceableKey {
+                if key == recent.0 || key == recent.1 { continue }
+                recent = (recent.1, key)
+                guard seen.insert(key).inserted else { continue }
+            }
+            kept.append(place)
         }
-        kept.reverse()
-        return kept
+        return kept.reversed().map { changes[$0] }
     }
 
     /// Whether this is a row that every plain message or acknowledgement makes. Those are written late: the log has

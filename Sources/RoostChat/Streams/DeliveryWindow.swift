@@ -191,18 +191,15 @@ package struct DeliveryWindow: Sendable {
     package mutating func acknowledge(_ n: UInt64, into actions: inout [Action]) -> Bool {
         guard n <= lastNumber else { return false }
         var first = lastNumber - UInt64(outstanding.count) + 1
-        var touched: [ConversationID: UInt64] = [:]
-        var order: [ConversationID] = []
         while first <= n, let item = outstanding.popFirst() {
             first += 1
             guard var progress = conversations[item.conversation] else { continue }
             progress.outstanding -= 1
-            if touched[item.conversation] == nil { order.append(item.conversation) }
-            touched[item.conversation] = progress.outstanding == 0 ? progress.written : item.seq
             conversations[item.conversation] = progress
-        }
-        for conversation in order {
-            actions.append(.advance(conversation: conversation, seq: touched[conversation] ?? 0))
+            // Of a run in one conversation, only the last counts.
+            if first <= n, outstanding.first?.conversation == item.conversation { continue }
+            let seq = progress.outstanding == 0 ? progress.written : item.seq
+            actions.append(.advance(conversation: item.conversation, seq: seq))
         }
         pump(into: &actions)
         return true

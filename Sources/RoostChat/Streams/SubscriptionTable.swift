@@ -46,8 +46,10 @@ package struct SubscriptionTable: Sendable {
 
     /// The next position of a stream.
     package mutating func advance(_ partition: PartitionID, to node: NodeID) -> UInt64 {
-        streams[node]?[partition]?.position += 1
-        return streams[node]?[partition]?.position ?? 0
+        guard var stream = stream(of: partition, to: node) else { return 0 }
+        stream.position += 1
+        streams[node, default: [:]].updateValue(stream, forKey: partition)
+        return stream.position
     }
 
     package mutating func open(_ partition: PartitionID, to node: NodeID, sessions: [SubscribedSession], reset: Bool) {

@@ -103,7 +103,8 @@ extension WireSource {
 }
 
 extension ByteBuffer: WireSource {
-    @inlinable @inline(__always)
+    // Records call these two from generic code.
+    @inlinable @inline(__always) @specialized(where Value == UInt64) @specialized(where Value == Int64)
     public mutating func readFixed<Value: FixedWidthInteger>() throws(PeerCodecError) -> Value {
         guard let value = readInteger(as: Value.self) else { throw .truncated }
         return value
@@ -148,7 +149,7 @@ extension ByteBuffer: WireSource {
         }
     }
 
-    @inlinable @inline(__always)
+    @inlinable @inline(__always) @specialized(where Value == UInt16) @specialized(where Value == UInt32)
     public mutating func readVarint<Value: UnsignedInteger & FixedWidthInteger>(
         as type: Value.Type, _ field: String
     ) throws(PeerCodecError) -> Value {

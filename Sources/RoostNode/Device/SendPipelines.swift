@@ -15,9 +15,17 @@ struct SendPipelines: Sendable {
 
     func knows(_ conversation: ConversationID) -> Bool { pipelines[conversation] != nil }
 
+    /// Makes the pipeline if there is none. Changing an optional element of a dictionary would allocate twice.
+    private mutating func change<Value>(_ conversation: ConversationID, _ body: (inout SendPipeline) -> Value) -> Value
+    {
+        body(&pipelines[conversation, default: SendPipeline(run: firstRun)])
+    }
+
     /// Why a send must be refused, or nil if it may proceed.
     mutating func refusal(of id: MessageID?, in conversation: ConversationID, now: UInt64) -> SendHalt.Reason? {
-        pipelines[conversation]?.refusal(of: id, now: now, isBehind: barriers.blocks(conversation))
+        guard knows(conversation) else { return nil }
+        let isBehind = barriers.blocks(conversation)
+        return change(conversation) { $0.refusal(of: id, now: now, isBehind: isBehind) }
     }
 
     /// Returns false if too many other conversations have sends in flight or halted.
@@ -36,18 +44,18 @@ struct SendPipelines: Sendable {
         -> Bool
     {
         guard pipelines.count < Self.maxHalted || makeRoom(for: conversation, now: now) else { return false }
-        pipelines[conversation, default: SendPipeline(run: firstRun)].refused(id, reason, now: now)
+        change(conversation) { $0.refused(id, reason, now: now) }
         barriers.raise(conversation)
         return true
     }
 
     /// The order of the next send.
     mutating func take(in conversation: ConversationID, session: SessionID) -> SendOrder {
-        pipelines[conversation, default: SendPipeline(run: firstRun)].take(session: session)
+        change(conversation) { $0.take(session: session) }
     }
 
     mutating func began(_ counter: UInt64, in conversation: ConversationID, call: UInt64) {
-        pipelines[conversation]?.began(counter: counter, call: call)
+        change(conversation) { $0.began(counter: counter, call: call) }
     }
 
     /// Updates the send's base: earlier sends may have been answered without a log entry.
@@ -61,8 +69,9 @@ struct SendPipelines: Sendable {
 
     /// Returns the calls to abandon, if the send has to be sent again.
     mutating func answered(_ counter: UInt64, in conversation: ConversationID, retry: SendHalt.Reason?) -> [UInt64] {
-        if let retry { return pipelines[conversation]?.giveUp(counter, for: retry) ?? [] }
-        pipelines[conversation]?.answered(counter: counter)
+        guard knows(conversation) else { return [] }
+        if let retry { return change(conversation) { $0.giveUp(counter, for: retry) } }
+        change(conversation) { $0.answered(counter: counter) }
         return []
     }
 

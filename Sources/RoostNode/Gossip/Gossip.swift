@@ -218,7 +218,8 @@ final class Gossip: NodePart {
 
     private func schedulePresenceFlush() {
         guard let due = presence.nextDeadline else { return }
-        presenceAlarm.set(max(due, presenceFlushedAt + presenceDelay / 4), context.clock, callback { $0.flushPresence() })
+        presenceAlarm.set(
+            max(due, presenceFlushedAt + presenceDelay / 4), context.clock, callback { $0.flushPresence() })
     }
 
     private func flushPresence() {

@@ -16,20 +16,18 @@ extension Partition {
 
     /// - Parameter place: of this replica among the node's `count`.
     func tickDuties(_ tick: UInt64, place: Int, of count: Int) {
-        func offer(_ assignment: some AnyAssignment) {
-            if assignment.duty.pace.isDue(at: tick, place: place, of: count) { tell(assignment, .tick) }
-        }
-        if isLeader { for assignment in duties { offer(assignment) } }
+        func offer(_ assignment: some AnyAssignment) { tell(assignment, .tick) }
+        guard isLeader else { return }
+        for assignment in duties where assignment.pace.isDue(at: tick, place: place, of: count) { offer(assignment) }
     }
 
     func tellDutiesApplied() {
-        func offer(_ assignment: some AnyAssignment) {
-            let isHeeded = inPlace(&state) { state in
-                inPlace(&output) { output in inPlace(&assignment.duty) { $0.heeds(output, state) } }
-            }
-            if isHeeded { tell(assignment, .applied(output)) }
+        func offer(_ assignment: some AnyAssignment) { tell(assignment, .applied(output)) }
+        guard isLeader else { return }
+        let heeding = inPlace(&state) { state in
+            inPlace(&output) { output in duties.filter { $0.heeds(output, state) } }
         }
-        if isLeader { for assignment in duties { offer(assignment) } }
+        for assignment in heeding { offer(assignment) }
     }
 
     /// A late answer finds its duty out of office.

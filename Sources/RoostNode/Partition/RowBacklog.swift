@@ -13,6 +13,8 @@ struct RowBacklog: Sendable {
     private static let maxRows = 1_024
 
     private var rows: [StateChange] = []
+    /// As many as were taken last, so that `rows` seldom has to grow.
+    private var expected = 0
     private(set) var writtenIndex: UInt64
     private var submittedIndex: UInt64
     /// The last entry with a row that is not routine (see `StateChange.isRoutine`).
@@ -29,6 +31,7 @@ struct RowBacklog: Sendable {
     var lacksOnlyRoutine: Bool { writtenIndex >= promptIndex }
 
     mutating func add(_ changes: [StateChange], through index: UInt64, areRoutine: Bool) {
+        if rows.isEmpty { rows.reserveCapacity(expected) }
         rows.append(contentsOf: changes)
         if !areRoutine { promptIndex = index }
     }
@@ -40,6 +43,7 @@ struct RowBacklog: Sendable {
         guard index > submittedIndex else { return nil }
         submittedIndex = index
         let taken = exchange(&rows, with: [])
+        expected = min(taken.count, Self.maxRows) * 9 / 8
         if urgent { return (taken, .now) }
         lazyIndex = index
         return (taken, taken.allSatisfy { if case .cursor = $0 { true } else { false } } ? .whenever : .soon)

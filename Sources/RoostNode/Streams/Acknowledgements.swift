@@ -26,10 +26,12 @@ final class Acknowledgements: NodePart {
         scheduleSending()
         let partition = context.partition(of: advance.conversation)
         let key = CursorKey(user: advance.user, device: advance.device, conversation: advance.conversation)
-        guard cursors[partition]?.count ?? 0 < Self.limit || cursors[partition]?[key] != nil else { return }
-        // A user's devices share one read mark, and the one that is behind may report last.
-        let seq = max(advance.seq, cursors[partition]?[key] ?? 0)
-        cursors[partition, default: [:]][key] = seq
+        func note(in known: inout [CursorKey: UInt64]) {
+            guard known.count < Self.limit || known[key] != nil else { return }
+            // A user's devices share one read mark, and the one that is behind may report last.
+            if let former = known.updateValue(advance.seq, forKey: key), former > advance.seq { known[key] = former }
+        }
+        note(in: &cursors[partition, default: [:]])
     }
 
     func drop(_ user: UserID, _ device: DeviceID) {

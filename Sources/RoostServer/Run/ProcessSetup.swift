@@ -17,8 +17,10 @@ package enum ProcessSetup {
     private static func returnLargeAllocations() {
         guard let symbol = dlsym(nil, "mallopt") else { return }
         let mallopt = unsafeBitCast(symbol, to: (@convention(c) (Int32, Int32) -> Int32).self)
-        let (trimThreshold, mmapThreshold): (Int32, Int32) = (-1, -3)
+        let (trimThreshold, topPad, mmapThreshold): (Int32, Int32, Int32) = (-1, -2, -3)
         _ = mallopt(trimThreshold, 1 << 20)
+        // Each batch would otherwise fault in the pages that the last one gave back.
+        _ = mallopt(topPad, 2 << 20)
         _ = mallopt(mmapThreshold, 1 << 20)
     }
 

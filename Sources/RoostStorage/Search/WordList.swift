@@ -12,7 +12,9 @@ struct WordList {
         /// - Parameter beginnings: each after a space, and ending with a NUL.
         func has(_ beginnings: [ContiguousArray<CChar>]) -> Bool {
             guard let text = words.baseAddress?.assumingMemoryBound(to: CChar.self) else { return false }
-            return beginnings.allSatisfy { $0.withUnsafeBufferPointer { $0.baseAddress.flatMap { strstr(text, $0) } != nil } }
+            return beginnings.allSatisfy {
+                $0.withUnsafeBufferPointer { $0.baseAddress.flatMap { strstr(text, $0) } != nil }
+            }
         }
     }
 

@@ -88,7 +88,7 @@ import Testing
         machine.change(group(1), .add, [c], by: a)
         machine.change(group(1), .remove, [c], by: a)
         let changes = StateChange.coalesced(machine.output.changes)
-        #expect([machine.output.changes.count, changes.count] == [21, 14])
+        #expect([machine.output.changes.count, changes.count] == [19, 14])
         #expect(Array(changes.suffix(9).prefix(2)) == [.cursor(advance(b, 1, 2)), .cursor(advance(a, 1, 1))])
         var rows = 0
         for case .conversation(let row) in changes {

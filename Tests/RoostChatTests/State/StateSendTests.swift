@@ -245,7 +245,7 @@ import Testing
         let sent = machine.last.committed.first?.message
         #expect(sent?.id == message(1) && sent?.seq == 1 && sent?.sentAt == 100 && sent?.sender == a)
         #expect(sent?.originDevice == device(1) && sent?.content == ByteBuffer(string: "\"hi\""))
-        guard machine.last.changes.count == 5 else {
+        guard machine.last.changes.count == 4 else {
             Issue.record("\(machine.last.changes)")
             return
         }
@@ -253,25 +253,20 @@ import Testing
             machine.last.changes[0]
                 == .sendOrder(
                     SendOrderRow(session: SessionID(7), conversation: group(1), run: 1, counter: 1, index: 2)))
-        if case .conversation(let row) = machine.last.changes[1] {
-            #expect(row.lastSeq == 1 && row.lastSentAt == 100)
-        } else {
-            Issue.record("no conversation row")
-        }
-        if case .member(group(1), let row) = machine.last.changes[2] {
+        if case .member(group(1), let row) = machine.last.changes[1] {
             #expect(row.user == a && row.hasWritten)
         } else {
             Issue.record("no member row")
         }
         let own = CursorAdvance(user: a, device: .reader, conversation: group(1), seq: 1)
-        #expect(machine.last.changes[3] == .cursor(own), "who writes has read")
-        if case .message(let row) = machine.last.changes[4] {
+        #expect(machine.last.changes[2] == .cursor(own), "who writes has read")
+        if case .message(let row) = machine.last.changes[3] {
             #expect(row.index == 2 && row.seq == 1 && row.id == message(1) && row.sender == a && row.sentAt == 100)
         } else {
             Issue.record("no message row")
         }
         machine.send(2, to: group(1), from: a, order: order(1, 2, base: 1))
-        #expect(machine.last.changes.count == 4, "once is enough")
+        #expect(machine.last.changes.count == 3, "once is enough")
     }
 
     @Test func anEntryAppliedTwiceIsPassedOver() {

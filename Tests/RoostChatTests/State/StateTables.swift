@@ -6,6 +6,7 @@ import RoostModel
 struct StateTables {
     private var accounts: [UserID: AccountRecord] = [:]
     private var conversations: [ConversationID: ConversationRow] = [:]
+    private var newest: [ConversationID: MessageRow] = [:]
     private var members: [String: (conversation: ConversationID, member: MemberRow)] = [:]
     private var cursors: [String: CursorAdvance] = [:]
     private var sendOrders: [String: SendOrderRow] = [:]
@@ -25,7 +26,8 @@ struct StateTables {
                 }
             case .conversation(let row): conversations[row.id] = row
             case .member(let conversation, let row): members["\(conversation) \(row.user)"] = (conversation, row)
-            case .message, .changed, .stripped, .entryStripped, .idsForgotten, .unsigned, .quota: break
+            case .message(let row): newest[row.conversation] = row
+            case .changed, .stripped, .entryStripped, .idsForgotten, .unsigned, .quota: break
             case .cursor(let row): cursors["\(row.conversation) \(row.user) \(row.device)"] = row
             case .sendOrder(let row): sendOrders["\(row.session) \(row.conversation)"] = row
             case .sendOrderExpired(let session, let conversation): sendOrders["\(session) \(conversation)"] = nil
@@ -38,7 +40,13 @@ struct StateTables {
         var snapshot = StateSnapshot(appliedIndex: appliedIndex, lastStamp: lastStamp)
         snapshot.accounts = Array(accounts.values)
         snapshot.devices = rows.values.compactMap { $0 as? DeviceRecord }
-        snapshot.conversations = Array(conversations.values)
+        snapshot.conversations = conversations.values.map { stored in
+            guard let event = newest[stored.id] else { return stored }
+            var row = stored
+            (row.lastSeq, row.lastSentAt, row.lastNumber) = (event.seq, event.sentAt, event.number)
+            row.lastMessageAt = event.target == 0 ? event.sentAt : event.lastMessageAt
+            return row
+        }
         snapshot.members = Array(members.values)
         snapshot.cursors = Array(cursors.values)
         snapshot.sendOrders = Array(sendOrders.values)
