@@ -157,4 +157,16 @@ import Testing
             order: SendOrder(session: SessionID(1), run: 0, counter: 1, base: 1))
         #expect(world.propose(.send(late)) == .rejected(.unknownUser))
     }
+
+    @Test func manyMessagesOfADeletedAccountGoWithinSeconds() throws {
+        let world = try World(seed: 1, partitions: 1)
+        let group = try world.conversation(.group, "bob", "ada")
+        for _ in 0..<200 { try world.write(in: group, by: "ada", "ada", "ada", "bob") }
+        #expect(world.propose(Command(ChangeAccountCommand(try world.user("ada"), .deleted(.removeMessages)))) == .done)
+        world.run(2_000)
+        let history = try stride(from: UInt64(0), to: 800, by: 100).flatMap {
+            try world.read(HistoryRead(of: group, for: world.user("bob"), before: nil, after: $0, limit: 100)).get()
+        }
+        #expect(history.filter { $0.state?.isDeleted != true }.map(\.seq) == Array(stride(from: 4, through: 800, by: 4)))
+    }
 }

@@ -7,27 +7,34 @@ package import RoostModel
 package struct CleanupDuty: Duty {
     package enum Answer: Sendable {
         case leftovers(of: UserID, Result<Leftovers?, Rejection>)
-        case removed(of: UserID)
+        /// `place` is where the search goes on if all commands of this step were accepted.
+        case decided(of: UserID, CommandResult, place: SyncRequest.Place)
+        case woken
     }
 
     /// How far the cleanup of one account has come.
     private struct Job {
         var partition: UInt16 = 0
         var place: SyncRequest.Place?
-        var isSecondPass = false
+        /// When the second pass may begin, on the node's clock; nil in that pass.
+        var secondPass: UInt64?
         /// When it may go on, on the node's clock; nil while it runs.
         var due: UInt64? = 0
         /// Reads and proposals left before it pauses.
         var budget = 0
         var unanswered = 0
+        var isRefused = false
     }
 
     private static let concurrentJobs = 2
-    /// Of one account in a second.
+    /// Of one account between two pauses, which leave the disks and the readers' sessions to messages.
     private static let budget = 128
+    private static let pauseMilliseconds = 10
+    /// After a refusal, such as that of the user's limit on deliveries.
+    private static let retryNanoseconds: UInt64 = 500_000_000
 
     /// A second pass catches messages and invitations that were on their way when the account was deleted. It begins
-    /// so many nanoseconds after the first.
+    /// so many nanoseconds after the first has begun, or later.
     private let secondPassDelay: UInt64
     private var jobs: [UserID: Job] = [:]
     private var generator: SeededGenerator
@@ -47,18 +54,22 @@ package struct CleanupDuty: Duty {
         let now = now.monotonic
         switch event {
         case .elected, .applied: break
-        case .tick:
+        case .tick, .answered(.woken):
             for user in takeTurns(state, now: now) { findLeftovers(of: user, state, now: now, into: &effects) }
-        case .answered(.leftovers(let user, .failure)): jobs[user]?.due = now
+        case .answered(.leftovers(let user, .failure)): jobs[user]?.due = now + Self.retryNanoseconds
         case .answered(.leftovers(let user, .success(let found))):
-            // The place moves on only once a read finds nothing there, so whatever was refused is tried again.
             if let found, found.mustLeave || !found.messages.isEmpty { return remove(found, of: user, into: &effects) }
             jobs[user]?.place = found?.place
             if found == nil { jobs[user]?.partition += 1 }
             findLeftovers(of: user, state, now: now, into: &effects)
-        case .answered(.removed(let user)):
+        case .answered(.decided(let user, let result, let place)):
             jobs[user]?.unanswered -= 1
-            if jobs[user]?.unanswered == 0 { findLeftovers(of: user, state, now: now, into: &effects) }
+            if case .rejected = result { jobs[user]?.isRefused = true }
+            guard let job = jobs[user], job.unanswered == 0 else { return }
+            // The place stays, so whatever was refused is tried again.
+            if job.isRefused { return pause(user, until: now + Self.retryNanoseconds, into: &effects) }
+            jobs[user]?.place = place
+            findLeftovers(of: user, state, now: now, into: &effects)
         }
     }
 
@@ -70,29 +81,35 @@ package struct CleanupDuty: Duty {
         let waiting = state.cleanups.keys.compactMap { user in jobs[user, default: Job()].due.map { ($0, user) } }
         let users = waiting.sorted(by: <).prefix(room).filter { $0.0 <= now }.map(\.1)
         for user in users {
-            jobs[user, default: Job()].due = nil
+            jobs[user, default: Job(secondPass: now + secondPassDelay)].due = nil
             jobs[user]?.budget = Self.budget
         }
         return users
+    }
+
+    /// Lets the job that has waited longest go on soon, which may be this one.
+    private mutating func pause(_ user: UserID, until time: UInt64, into effects: inout Effects) {
+        jobs[user]?.due = time
+        effects.append(.wake(afterMilliseconds: Self.pauseMilliseconds, .woken))
     }
 
     private mutating func findLeftovers(
         of user: UserID, _ state: PartitionState, now: UInt64, into effects: inout Effects
     ) {
         guard let job = jobs[user], job.budget > 0, let cleanup = state.cleanups[user] else {
-            jobs[user]?.due = now
-            return
+            return pause(user, until: now, into: &effects)
         }
         if let partition = state.footprint(of: user).all.first(where: { $0.value >= job.partition }) {
             jobs[user]?.partition = partition.value
             jobs[user]?.budget -= 1
             let read = LeftoversRead(of: user, cleanup, after: job.place)
             effects.append(.ask(read, of: partition) { .leftovers(of: user, $0) })
-        } else if job.isSecondPass {
-            jobs[user]?.due = now
-            effects.append(.propose(Command(ChangeAccountCommand(user, .cleanedUp)), to: state.partition))
+        } else if let secondPass = job.secondPass {
+            jobs[user] = Job()
+            pause(user, until: max(secondPass, now), into: &effects)
         } else {
-            jobs[user] = Job(isSecondPass: true, due: now + secondPassDelay)
+            effects.append(.propose(Command(ChangeAccountCommand(user, .cleanedUp)), to: state.partition))
+            pause(user, until: now + Self.retryNanoseconds, into: &effects)
         }
     }
 
@@ -109,7 +126,8 @@ package struct CleanupDuty: Duty {
                 Command(ChangeMembersCommand(conversation: conversation, actor: user, users: [user], action: .remove)))
         }
         jobs[user]?.unanswered = commands.count
+        jobs[user]?.isRefused = false
         jobs[user]?.budget -= commands.count
-        effects += commands.map { .propose($0, then: .removed(of: user)) }
+        effects += commands.map { .decide($0) { [place = found.place] in .decided(of: user, $0, place: place) } }
     }
 }

@@ -22,15 +22,20 @@ package struct ExpiryDuty: Duty {
     package enum Answer: Sendable {
         case found(ExpiringMessages)
         case unreadable
-        case deleted
+        case decided(CommandResult)
+        case woken
     }
 
     private static let messagesASweep = 256
+    /// Between two sweeps while there is a backlog. It leaves the disks and the readers' sessions to messages.
+    private static let pauseMilliseconds = 20
 
     /// The earliest possible expiry, in microseconds since 1970. 0 if unknown.
     private var next: Int64 = 0
     /// Deletions that are not answered yet, or the search for them.
     private var pending = 0
+    /// How many deletions of this sweep were accepted.
+    private var deleted = 0
     private var takesNewest = false
     private var generator: SeededGenerator
 
@@ -42,9 +47,9 @@ package struct ExpiryDuty: Duty {
         switch event {
         case .elected: break
         case .applied(let output): next = min(next, earliest(in: output))
-        case .tick:
+        case .tick, .answered(.woken):
             guard pending == 0, next <= now.cluster, let time = now.removal else { return }
-            (pending, next) = (1, .max)
+            (pending, deleted, next) = (1, 0, .max)
             // Alternate between both ends, so that one user's many messages do not delay everybody else's.
             takesNewest.toggle()
             effects.append(
@@ -62,9 +67,15 @@ package struct ExpiryDuty: Duty {
                 let id = MessageID(.version4(using: &generator))
                 let command = SendCommand(
                     .delete, of: message.seq, in: message.conversation, by: message.sender, id: id)
-                effects.append(.propose(.send(command), to: state.partition, then: .deleted))
+                effects.append(.decide(.send(command), in: state.partition, then: Answer.decided))
             }
-        case .answered(.deleted): pending -= 1
+        case .answered(.decided(let result)):
+            pending -= 1
+            guard case .sent = result else { return }
+            deleted += 1
+            if deleted == Self.messagesASweep {
+                effects.append(.wake(afterMilliseconds: Self.pauseMilliseconds, .woken))
+            }
         }
     }
 

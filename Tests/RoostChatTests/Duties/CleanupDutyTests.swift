@@ -6,6 +6,14 @@ import Testing
 
 @Suite struct CleanupDutyTests {
     private let place = SyncRequest.Place(conversation: group(1), seq: 0)
+    private let many = Leftovers(
+        place: .init(conversation: group(1), seq: 128), mustLeave: false, messages: Array(1...128))
+
+    /// Where the reads among the effects begin.
+    private func places(_ effects: CleanupDuty.Effects) -> [SyncRequest.Place?] {
+        effects.compactMap { if case .call(let call, _, _) = $0 { call.read as? LeftoversRead } else { nil } }
+            .map(\.after)
+    }
 
     private func driver(deleted: UInt64 = 1) -> DutyDriver<CleanupDuty> {
         var driver = DutyDriver(
@@ -44,18 +52,27 @@ import Testing
         #expect(driver.receive(.tick).map(\.partition) == [1])
     }
 
-    @Test func looksAgainAfterRemovingAndPausesWhenItsBudgetIsSpent() {
+    @Test func goesOnAfterAShortPauseWhenItsBudgetIsSpent() {
         var driver = driver()
         var effects = driver.receive(.tick)
         let group = Leftovers(place: place, mustLeave: true, messages: [])
         effects = driver.answer(effects, of: LeftoversRead.self, with: group)
         #expect(effects.first?.command?.as(ChangeMembersCommand.self)?.users == [user(1)])
         effects = driver.answerProposals(effects)
-        let many = Leftovers(place: place, mustLeave: false, messages: Array(1...128))
         effects = driver.answer(effects, of: LeftoversRead.self, with: many)
         #expect(effects.count == 128)
-        #expect(driver.answerProposals(effects).isEmpty)
-        #expect(driver.receive(.tick).map(\.partition) == [0])
+        #expect(driver.answerProposals(effects).map(\.kind) == ["wake 10"])
+        #expect(places(driver.answer([.woken])) == [many.place])
+    }
+
+    @Test func whatIsRefusedIsLookedForAgainLater() {
+        var driver = driver()
+        let effects = driver.answer(driver.receive(.tick), of: LeftoversRead.self, with: many)
+        driver.answerProposals([effects[0]], with: .rejected(.rateLimited))
+        driver.answerProposals(Array(effects.dropFirst()))
+        #expect(driver.answer([.woken]).isEmpty)
+        driver.advance(seconds: 1)
+        #expect(places(driver.receive(.tick)) == [nil])
     }
 
     @Test func twoAccountsAtATime() {

@@ -32,6 +32,17 @@ import Testing
         #expect(driver.receive(.tick).map(\.kind) == ["read"])
     }
 
+    @Test(arguments: [true, false]) func aBacklogDoesNotWaitForATickUnlessItIsRefused(isAccepted: Bool) {
+        var driver = DutyDriver(ExpiryDuty(seed: 1))
+        driver.receive(.tick)
+        var found = ExpiringMessages()
+        (found.due, found.next) = ((1...256).map { .init(conversation: group(1), seq: $0, sender: user(2)) }, 0)
+        let result: CommandResult = isAccepted ? .sent(conversation: group(1), seq: 1, sentAt: 0) : .rejected(.rateLimited)
+        let effects = driver.answerProposals(driver.answer([.found(found)]), with: result)
+        #expect(effects.map(\.kind) == (isAccepted ? ["wake 20"] : []))
+        #expect(driver.answer([.woken]).map(\.kind) == ["read"])
+    }
+
     @Test func needsACheckedClockAndRetriesAFailedRead() {
         var driver = DutyDriver(ExpiryDuty(seed: 1))
         driver.now.removal = nil
