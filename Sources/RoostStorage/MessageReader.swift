@@ -128,7 +128,9 @@ struct MessageReader {
             id: send.id, conversation: conversation, seq: seq, number: try row.bits(5), sender: send.sender,
             originDevice: send.device, type: send.type, content: send.content, sentAt: try row.integer(3),
             details: send.details, change: send.change)
-        if case .reactions(let stored)? = send.change?.kind { message.change?.kind = .reactions(stored.qualified) }
+        if let change = send.change, case .reactions(let logged) = change.kind {
+            message.change?.kind = .reactions(try reactions(of: logged.users.map(\.user), to: change.target))
+        }
         if !changes.isEmpty { try apply(changes, to: &message, for: query.wanted.reader, isBehind: &isBehind) }
         if let expiresAt, changes[.delete] == nil {
             var details = message.details ?? MessageDetails()
@@ -148,6 +150,15 @@ struct MessageReader {
         }
         guard stored.value.readableBytes > 0 else { return nil }
         return try Message(decode(stored.value), of: conversation, number: row.bits(5), sentAt: row.integer(3))
+    }
+
+    /// As they are now, since the log keeps no emoji below its base.
+    private func reactions(of users: [UserID], to target: UInt64) throws -> ReactionChange {
+        let rows = ReactionRows(db: db, partition: partition, key: key)
+        var state = MessageState()
+        try changes(of: target)[.reactions].map { try decode($0.value) }?.kind.apply(to: &state)
+        let sets = try users.map { UserReactions(user: $0, emoji: try rows.emoji(of: $0, to: target)) }
+        return ReactionChange(users: sets, counts: state.reactions)
     }
 
     private func decode(_ value: ByteBuffer) throws -> MessageChange {

@@ -17,6 +17,18 @@ extension ReactionChange {
     }
 }
 
+extension SendCommand {
+    /// The remnant of reactions, which says only whose they are. Readers take the emoji from the tables, so those that are
+    /// replaced or taken back stay nowhere. Nil for any other send.
+    var withoutEmoji: SendCommand? {
+        guard case .reactions(let reactions)? = change?.kind else { return nil }
+        var send = self
+        send.change?.kind = .reactions(
+            ReactionChange(users: reactions.users.map { UserReactions(user: $0.user, emoji: []) }))
+        return send
+    }
+}
+
 extension ReactionChange: WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.users, $0.counts) }, Self.init) }
 }

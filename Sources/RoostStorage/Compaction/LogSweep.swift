@@ -32,7 +32,7 @@ struct LogSweep {
     /// Notes the entries that `changes` come from, except those that became messages.
     func note(applied indexes: ClosedRange<UInt64>, with changes: [StateChange]) throws {
         var next = indexes.lowerBound
-        for case .message(let row) in changes where row.target != row.seq && row.index >= next {
+        for case .message(let row) in changes where row.target == 0 && row.index >= next {
             if row.index > next { try note(next...row.index - 1) }
             next = row.index + 1
         }

@@ -47,12 +47,3 @@ extension SQLiteStore {
         }
     }
 }
-
-extension ReactionChange {
-    /// Version 1.0 stored each spelling of an emoji by itself.
-    var qualified: ReactionChange {
-        ReactionChange(
-            users: users.map { UserReactions(user: $0.user, emoji: Emoji.distinct($0.emoji)) },
-            counts: ReactionCount.merged(counts))
-    }
-}
