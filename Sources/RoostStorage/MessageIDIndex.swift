@@ -71,9 +71,11 @@ struct MessageIDIndex {
         try add(items, to: level)
     }
 
-    /// Deletes the runs that end within these seqs. After every 64 seqs, it also trims the run that goes on.
+    /// Deletes the runs that end within these seqs. It also trims the run that goes on: a long one only after every 64 seqs.
     func forget(after: UInt64, through: UInt64) throws {
-        guard let level = Self.levels.last(where: { $0.end(after + 1) <= through }) else { return }
+        guard let level = Self.levels.last(where: { $0.end(after + 1) <= through }) else {
+            return try trim(Self.levels[0], through: through)
+        }
         try db.run(
             "DELETE FROM message_ids WHERE conversation = ? AND bucket < ? AND last_seq <= ?", key, level.width * 2,
             through)

@@ -1,4 +1,5 @@
 import NIOCore
+import RoostCore
 import RoostModel
 import RoostNode
 import RoostProtocol
@@ -124,6 +125,23 @@ import Testing
         #expect(session.accepted.last?.seq == 1, "seed \(seed)")
         #expect(ada.accepted.count == 23, "seed \(seed)")
         world.expectAgreement()
+    }
+
+    /// The leader has found nothing in any stretch of them, and comes back for what is sent afterwards.
+    @Test(arguments: [[], .newMessagesNeverAge] as [PlantedFaults])
+    func manyConversationsAreVisitedWhenTheyAreDue(planted: PlantedFaults) throws {
+        let world = try World(seed: 1, partitions: 1) {
+            $0.durability.retentionSeconds = 4
+            $0.durability.scrubDays = 0
+            $0.planted = planted
+        }
+        let groups = try (0..<130).map { _ in try world.conversation(.group, "ada") }
+        world.run(10_000)
+        for group in groups { try world.write(in: group, by: "ada") }
+        func removed() -> [UInt64?] {
+            world.cluster.nodeIDs.map { world.cluster.onNode($0) { $0.context.counters.messagesRemoved.value } }
+        }
+        #expect(world.run(8_000) { removed() == [130, 130, 130] } == planted.isEmpty, "\(removed())")
     }
 
     /// A blank replica is filled from a log of which the retention has left little, and another one after it.

@@ -128,12 +128,51 @@ import Testing
         var replica = try replica(messages: 9)
         for seq: UInt64 in [2, 4, 6] { replica.apply(Command.removal(through: seq, in: group)[0]) }
         try replica.flush()
-        let row = try #require(replica.state.snapshot().conversations.first)
-        let due = try [19_000, 20_000, 21_000, 99_000].map { (time: Int64) in
-            let marked = try row.marked(at: time, of: partition, in: replica.store)
-            return PartitionState.forgettableIDs(in: [marked], removedBefore: time, limit: 99).first?.seq
+        let surveys = try [19_000, 20_000, 21_000, 99_000].map { try survey(replica, .init(sent: 0, removed: $0)) }
+        #expect(surveys.map(\.ids.first?.through) == [nil, 2, 4, 6])
+        // Last comes message 7, which is entry 14.
+        #expect(surveys.map(\.slack) == [1_000, 1_000, 1_000, 14_000])
+    }
+
+    private func survey(
+        _ replica: ApplyingReplica, _ cutoffs: RetentionCutoffs, of stretch: Stretch = Stretch(), tried: Int64 = .min
+    ) throws -> RetentionSurvey {
+        try .of(stretch, in: partition, by: cutoffs, holds: [], tried: tried, replica.store)
+    }
+
+    @Test func aSurveyFindsOldMessagesAndCutsALongStretch() throws {
+        var replica = try replica(messages: 9)
+        let cutoffs = RetentionCutoffs(sent: 6_500, removed: 0)
+        let found = try survey(replica, cutoffs)
+        #expect(found.floors.map(\.seq) == [3] && found.slack == 1_500 && !found.isHeld && found.cut == nil)
+        let held = try survey(replica, cutoffs, tried: 2_001)
+        #expect(held.floors.isEmpty && held.isHeld)
+        for number in UInt64(2)...128 { replica.apply(.create(conversation(number))) }
+        try replica.flush()
+        let ids = replica.state.snapshot().conversations.map(\.id).sorted()
+        let stretches = [Stretch(), Stretch(after: ids[0]), Stretch(through: ids[126])]
+        #expect(try stretches.map { try survey(replica, cutoffs, of: $0).cut } == [ids[63], nil, nil])
+    }
+
+    @Test func theIDsOfAShortConversationGoToo() throws {
+        var replica = try replica(messages: 10)
+        for command in Command.removal(through: 10, in: group) { replica.apply(command) }
+        try replica.flush()
+        #expect(try replica.store.read { try MessageIDIndex(db: $0, partition: partition, key: 1).count() } == 1)
+    }
+
+    @Test func aReplacedReactionLeavesTheLogAndFeedsGetTheCurrentOne() throws {
+        var replica = try replica(messages: 1)
+        let sets = [(1, "🍋"), (2, "🍒"), (1, "🥝")].map { UserReactions(user: user($0), emoji: [$1]) }
+        for (id, counted) in zip(UInt64(100)..., [sets[0...0], sets[0...1], sets[1...2]]) {
+            let set = try #require(counted.last)
+            let change = ReactionChange(users: [set], counts: ReactionCount.of(Array(counted)))
+            replica.apply(.send(SendCommand(.reactions(change), of: 1, in: group, by: set.user, id: message(id))))
         }
-        #expect(due == [nil, 2, 4, 6])
+        try replica.compact()
+        #expect(try !replica.rows().contains { String(buffer: $0.payload).contains("🍋") })
+        let told = try replica.events().filter { $0.type == "message.reactions" }.map { String(buffer: $0.data) }
+        #expect(told.count == 3 && told.allSatisfy { $0.contains("🍒") && $0.contains("🥝") && !$0.contains("🍋") })
     }
 
     @Test func atMostTenBytesStayOfARemovedMessage() throws {

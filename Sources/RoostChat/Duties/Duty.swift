@@ -81,15 +81,12 @@ package enum DutyEffect<Answer: Sendable, Errand: Sendable>: Sendable {
 package enum DutyPace: Sendable {
     case never
     case every(ticks: UInt64)
-    /// One replica of the node in each tick.
-    case inTurn
 
-    /// - Parameter place: of the replica among the node's `count`.
-    package func isDue(at tick: UInt64, place: Int, of count: Int) -> Bool {
+    /// - Parameter place: of the replica among the node's.
+    package func isDue(at tick: UInt64, place: Int) -> Bool {
         switch self {
         case .never: false
         case .every(let ticks): tick % ticks == UInt64(place) % ticks
-        case .inTurn: tick % UInt64(count) == place
         }
     }
 }

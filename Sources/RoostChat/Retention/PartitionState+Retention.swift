@@ -26,24 +26,6 @@ extension PartitionState {
         viewing(conversation, as: user) { $0.retention } ?? ConversationRetention()
     }
 
-    /// The ids that were kept long enough: of messages removed at `cutoff` or before. At most `limit` messages.
-    package static func forgettableIDs(in conversations: [ConversationRow], removedBefore cutoff: Int64, limit: UInt64)
-        -> [FloorRaise]
-    {
-        var left = limit
-        var raises: [FloorRaise] = []
-        for conversation in conversations where left > 0 {
-            let retention = conversation.retention
-            guard retention.markSeq > 0, retention.markAt <= cutoff else { continue }
-            let last = min(retention.markSeq, conversation.lastSeq &- 1)
-            let seq = min(last, retention.idFloor + left)
-            guard seq > retention.idFloor else { continue }
-            left -= seq - retention.idFloor
-            raises.append(FloorRaise(conversation: conversation.id, seq: seq))
-        }
-        return raises
-    }
-
     /// Of `rowsAtOnce` members above `user`, those who could read something above the floor up to `seq`; sorted. `last`
     /// is where to continue, or nil at the end.
     package func readers(

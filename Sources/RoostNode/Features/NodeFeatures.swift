@@ -10,6 +10,7 @@ struct NodeFeatures {
     let witness: AccountWitness
     let all: [any NodeFeature]
     let screening: Screening
+    let removals: RemovalQueue
     private let context: NodeContext
 
     init(_ parts: FeatureParts) {
@@ -17,6 +18,7 @@ struct NodeFeatures {
         witness = AccountWitness(parts)
         all = [push, webhooks, files, witness]
         screening = Screening(parts.life, parts.leaders, by: all)
+        removals = RemovalQueue(parts.life, parts.leaders)
         context = parts.life.context
     }
 
@@ -28,16 +30,13 @@ struct NodeFeatures {
         let (seconds, idSeconds) = (
             configuration.durability.retentionSeconds, configuration.durability.idRetentionSeconds
         )
-        let retention = RetentionDuty(
-            seconds: seconds, idSeconds: idSeconds,
-            holders: ofFeatures.compactMap { $0.duty as? any RetentionHolder })
         let timeout = configuration.timing.proposalTimeoutMilliseconds
         return ofFeatures + [
             Assignment(DeviceDuty(expirySeconds: configuration.limits.deviceExpirySeconds)),
             Assignment(ExpiryDuty(seed: seeds.next())),
             Assignment(CleanupDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
             Assignment(ErasureDuty()),
-            Assignment(retention),
+            removals.assignment(holders: ofFeatures.compactMap { $0.duty as? any RetentionHolder }),
             Assignment(SendOrderDuty(idSeconds: seconds > 0 ? seconds + idSeconds : nil)),
             Assignment(FootprintDuty()),
         ]

@@ -68,9 +68,8 @@ extension Node {
             if life.phase != .draining || ring.isLeaving { mover.mend(isLoading: keeper.isBusy) }
             departure.leaveOn { features.all.allSatisfy { $0.hasHandedOver(ring: ring.version) } }
         }
-        let all = replicas.all
-        for (place, partition) in all.enumerated() {
-            partition.onCore { $0.tickDuties(ticks, place: place, of: all.count) }
+        for (place, partition) in replicas.all.enumerated() {
+            partition.onCore { $0.tickDuties(ticks, place: place) }
         }
         for feature in features.all { feature.tick(ticks) }
         replicas.trim(tick: ticks)

@@ -14,11 +14,11 @@ extension Partition {
         for assignment in duties { begin(assignment) }
     }
 
-    /// - Parameter place: of this replica among the node's `count`.
-    func tickDuties(_ tick: UInt64, place: Int, of count: Int) {
+    /// - Parameter place: of this replica among the node's.
+    func tickDuties(_ tick: UInt64, place: Int) {
         func offer(_ assignment: some AnyAssignment) { tell(assignment, .tick) }
         guard isLeader else { return }
-        for assignment in duties where assignment.pace.isDue(at: tick, place: place, of: count) { offer(assignment) }
+        for assignment in duties where assignment.pace.isDue(at: tick, place: place) { offer(assignment) }
     }
 
     func tellDutiesApplied() {

@@ -19,28 +19,41 @@ import Testing
     }
 
     /// Up to the question for the readers' devices.
-    private func sweep(_ driver: inout DutyDriver<RetentionDuty>) -> RetentionDuty.Effects {
+    private func visit(_ driver: inout DutyDriver<RetentionDuty>, through seq: UInt64 = 8) -> RetentionDuty.Effects {
         #expect(driver.receive(.tick).map(\.kind) == ["read"])
-        let rows = driver.machine.state.snapshot().conversations
-        #expect(driver.answer([.page(rows, next: nil, now: driver.now.cluster)]).map(\.kind) == ["read"])
-        return driver.answer([.old([FloorRaise(conversation: group(1), seq: 8)])])
+        return driver.answer([.survey(RetentionSurvey(floors: [FloorRaise(conversation: group(1), seq: seq)]))])
     }
 
-    @Test func theFloorStopsAtWhatADeviceLacks() {
+    private func raise(to seq: UInt64) -> Command {
+        Command(RaiseFloorsCommand([FloorRaise(conversation: group(1), seq: seq)]))
+    }
+
+    @Test func theFloorStopsAtWhatADeviceLacksAndIsTriedAgain() {
         var driver = driver()
-        let questions = sweep(&driver)
+        let questions = visit(&driver)
         #expect(driver.receive(.tick).isEmpty)
         let effects = driver.answer(questions, of: KnownDevicesRead.self, with: [reader])
-        #expect(effects.map(\.command) == [Command(RaiseFloorsCommand([FloorRaise(conversation: group(1), seq: 4)]))])
+        #expect(effects.map(\.errand?.command) == [raise(to: 4)])
+        #expect(driver.answer([.ready, .ready]).map(\.kind) == ["wake 2"])
+        #expect(driver.receive(.tick).isEmpty)
+        driver.advance(seconds: 2)
+        #expect(driver.receive(.tick).map(\.kind) == ["read"])
     }
 
-    @Test func anAnswerToASweepThatWasGivenUpDoesNotCountForTheNext() {
+    @Test func nothingIsRemovedUnlessAllDevicesAreKnown() {
         var driver = driver()
-        let former = sweep(&driver)
-        #expect(driver.answer(former, of: KnownDevicesRead.self, with: nil).isEmpty)
-        let questions = sweep(&driver)
-        #expect(driver.answer(former, of: KnownDevicesRead.self, with: []).isEmpty)
-        #expect(driver.answer(questions, of: KnownDevicesRead.self, with: [reader]).map(\.kind) == ["propose"])
+        let members = (3...300).map { user($0) }
+        driver.machine.create(group(2), by: user(1), with: members)
+        driver.machine.send(11, to: group(2), from: user(1))
+        driver.receive(.tick)
+        let questions = driver.answer([.survey(RetentionSurvey(floors: [FloorRaise(conversation: group(2), seq: 1)]))])
+        #expect(questions.count == 2)
+        #expect(driver.answer([questions[0]], of: KnownDevicesRead.self, with: nil).isEmpty)
+        // The next visit does not begin while an answer of this one is on its way.
+        driver.advance(seconds: 2)
+        #expect(driver.receive(.tick).isEmpty)
+        #expect(driver.answer([questions[1]], of: KnownDevicesRead.self, with: []).map(\.kind) == ["wake 2"])
+        #expect(driver.answer([.ready]).map(\.kind) == ["read"])
     }
 
     private func withBacklog() -> DutyDriver<RetentionDuty> {
@@ -49,25 +62,37 @@ import Testing
         driver.machine.create(group(1), by: user(1), with: [user(2)])
         for number in UInt64(1)...1_001 { driver.machine.send(number, to: group(1), from: user(1), stamp: 1) }
         driver.advance(seconds: 100)
-        driver.receive(.tick)
-        driver.answer([.page(driver.machine.state.snapshot().conversations, next: nil, now: driver.now.cluster)])
         return driver
     }
 
-    @Test func aBacklogDoesNotWaitForItsTurn() {
+    @Test func aBacklogGoesInOneVisit() {
         var driver = withBacklog()
-        let questions = driver.answer([.old([FloorRaise(conversation: group(1), seq: 1_001)])])
-        let proposal = driver.answer(questions, of: KnownDevicesRead.self, with: [])
-        #expect(proposal.map(\.command) == [Command(RaiseFloorsCommand([.init(conversation: group(1), seq: 1_000)]))])
-        #expect(driver.answerProposals(proposal).map(\.kind) == ["wake 20"])
-        #expect(driver.answerProposals(proposal).isEmpty)
-        #expect(driver.answer([.woken(after: 20)]).map(\.kind) == ["read"])
+        var effects = visit(&driver, through: 1_001)
+        for (seq, messages): (UInt64, UInt64) in [(1_000, 1_000), (1_001, 1)] {
+            let errands = driver.answer(effects, of: KnownDevicesRead.self, with: []).compactMap(\.errand)
+            #expect(errands.map(\.command) == [raise(to: seq)] && errands.map(\.messages) == [messages])
+            driver.apply(raise(to: seq))
+            effects = driver.answer([.ready])
+        }
+        #expect(effects.map(\.kind) == ["wake 2"])
     }
 
     @Test func aFloorThatIsHeldCausesNoHurry() {
         var driver = withBacklog()
-        let questions = driver.answer([.old([FloorRaise(conversation: group(1), seq: 1_001)])])
-        #expect(driver.answer(questions, of: KnownDevicesRead.self, with: [reader]).isEmpty)
+        let questions = visit(&driver, through: 1_001)
+        #expect(driver.answer(questions, of: KnownDevicesRead.self, with: [reader]).map(\.kind) == ["wake 1"])
+        #expect(driver.answer([.ready, .ready]).map(\.kind) == ["wake 2"])
+    }
+
+    @Test func idsGoFirstInEntriesOfAThousand() {
+        var driver = driver()
+        driver.receive(.tick)
+        let ids = [group(1), group(2)].map { RetentionSurvey.IDs(conversation: $0, after: 100, through: 700) }
+        let survey = RetentionSurvey(floors: [FloorRaise(conversation: group(1), seq: 8)], ids: ids)
+        let effects = driver.answer([.survey(survey), .ready, .ready])
+        #expect(effects.map(\.kind) == ["hand", "hand", "call"])
+        let raises = effects.compactMap { $0.errand?.command.as(RaiseIDFloorsCommand.self)?.raises.map(\.seq) }
+        #expect(raises == [[700, 500], [700]])
     }
 
     @Test func theLastSendsOfSessionsExpireInAQuietPartition() throws {
@@ -87,7 +112,7 @@ import Testing
     }
 
     @Test func needsARetentionAndACheckedClock() {
-        #expect(!RetentionDuty(seconds: 0, idSeconds: 0, holders: []).pace.isDue(at: 0, place: 0, of: 1))
+        #expect(!RetentionDuty(seconds: 0, idSeconds: 0, holders: []).pace.isDue(at: 0, place: 0))
         var driver = driver()
         driver.now.removal = nil
         #expect(driver.receive(.tick).isEmpty)

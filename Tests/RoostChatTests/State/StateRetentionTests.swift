@@ -68,12 +68,12 @@ import Testing
         machine.flush()
         machine.apply(raise(6), stamp: 5_000)
         #expect(machine.send(2, to: group(1), from: a)?.seq == 2)
-        #expect(
-            PartitionState.forgettableIDs(in: machine.state.snapshot().conversations, removedBefore: 4_999, limit: 99)
-                .isEmpty)
-        #expect(
-            PartitionState.forgettableIDs(in: machine.state.snapshot().conversations, removedBefore: 5_000, limit: 4)
-                == [FloorRaise(conversation: group(1), seq: 4)])
+        var survey = RetentionSurvey()
+        let ages = machine.state.snapshot().conversations.map(ConversationAge.init)
+        for age in ages { survey.noteTimes(of: age, by: RetentionCutoffs(sent: 0, removed: 4_999)) }
+        #expect(survey.ids.isEmpty && survey.slack == 1)
+        for age in ages { survey.noteTimes(of: age, by: RetentionCutoffs(sent: 0, removed: 5_000)) }
+        #expect(survey.takeIDs(limit: 4).raises == [FloorRaise(conversation: group(1), seq: 4)])
         // Removed later: waits from then on.
         machine.apply(raise(8), stamp: 7_000)
         machine.apply(forget(6), stamp: 8_000)
