@@ -167,6 +167,7 @@ import Testing
         let history = try stride(from: UInt64(0), to: 800, by: 100).flatMap {
             try world.read(HistoryRead(of: group, for: world.user("bob"), before: nil, after: $0, limit: 100)).get()
         }
-        #expect(history.filter { $0.state?.isDeleted != true }.map(\.seq) == Array(stride(from: 4, through: 800, by: 4)))
+        #expect(
+            history.filter { $0.state?.isDeleted != true }.map(\.seq) == Array(stride(from: 4, through: 800, by: 4)))
     }
 }

@@ -128,12 +128,12 @@ import Testing
     }
 
     /// The leader has found nothing in any stretch of them, and comes back for what is sent afterwards.
-    @Test(arguments: [[], .newMessagesNeverAge] as [PlantedFaults])
-    func manyConversationsAreVisitedWhenTheyAreDue(planted: PlantedFaults) throws {
+    @Test(arguments: [false, true])
+    func manyConversationsAreVisitedWhenTheyAreDue(isPlanted: Bool) throws {
         let world = try World(seed: 1, partitions: 1) {
             $0.durability.retentionSeconds = 4
             $0.durability.scrubDays = 0
-            $0.planted = planted
+            $0.planted = isPlanted ? .newMessagesNeverAge : []
         }
         let groups = try (0..<130).map { _ in try world.conversation(.group, "ada") }
         world.run(10_000)
@@ -141,7 +141,7 @@ import Testing
         func removed() -> [UInt64?] {
             world.cluster.nodeIDs.map { world.cluster.onNode($0) { $0.context.counters.messagesRemoved.value } }
         }
-        #expect(world.run(8_000) { removed() == [130, 130, 130] } == planted.isEmpty, "\(removed())")
+        #expect(world.run(8_000) { removed() == [130, 130, 130] } != isPlanted, "\(removed())")
     }
 
     /// A blank replica is filled from a log of which the retention has left little, and another one after it.

@@ -141,7 +141,8 @@ package struct RetentionDuty: Duty {
         let rowsRead = state.rowsRead
         visit.rest = nil
         while let wanted = visit.survey?.floors.first, left > 0, visit.rest == nil,
-            max(state.rowsRead - rowsRead, users.count) < state.limits.rowsAtOnce, state.loadIfLight(wanted.conversation)
+            max(state.rowsRead - rowsRead, users.count) < state.limits.rowsAtOnce,
+            state.loadIfLight(wanted.conversation)
         {
             let id = wanted.conversation
             let floor = state.retention(of: id).floor

@@ -37,7 +37,8 @@ import Testing
         driver.receive(.tick)
         var found = ExpiringMessages()
         (found.due, found.next) = ((1...256).map { .init(conversation: group(1), seq: $0, sender: user(2)) }, 0)
-        let result: CommandResult = isAccepted ? .sent(conversation: group(1), seq: 1, sentAt: 0) : .rejected(.rateLimited)
+        let result: CommandResult =
+            isAccepted ? .sent(conversation: group(1), seq: 1, sentAt: 0) : .rejected(.rateLimited)
         let effects = driver.answerProposals(driver.answer([.found(found)]), with: result)
         #expect(effects.map(\.kind) == (isAccepted ? ["wake 20"] : []))
         #expect(driver.answer([.woken]).map(\.kind) == ["read"])
