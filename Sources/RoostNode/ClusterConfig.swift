@@ -159,6 +159,8 @@ package struct ClusterConfig: Sendable, Equatable {
         package var clusterSecretFile: String?
         /// Mutual TLS between nodes, with certificates from the cluster's CA.
         package var peerTLS = true
+        /// Whether a user may read while their account's partition has no leader: see `AccountWitness`.
+        package var readsWithoutLeader = true
         /// Absolute; nil: `tls` in the node's data directory. It holds `ca.pem`, `{node}.pem` and `{node}.key`.
         package var certificates: String?
         /// Absolute paths of the client port's certificate chain and key. Set both to enable TLS.

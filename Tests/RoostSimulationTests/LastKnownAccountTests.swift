@@ -16,8 +16,9 @@ import Testing
         let survivor: NodeID
         let token = TokenStamp(id: UUID128(high: 1, low: 1), generation: 0, expires: 4_000_000_000)
 
-        init(isPlanted: Bool = false) throws {
+        init(isPlanted: Bool = false, isOn: Bool = true) throws {
             let world = try World(seed: 1, nodes: 5, partitions: 2) {
+                $0.security.readsWithoutLeader = isOn
                 if isPlanted { $0.planted = .survivorAlwaysBelieved }
             }
             let user = try world.user("ada")
@@ -58,6 +59,12 @@ import Testing
         #expect(scene.world.propose(Command(ChangeAccountCommand(scene.user, .hidesLastSeen(true)))) == .done)
         scene.fail()
         #expect(try scene.verdicts() == [!isRevoked, !isRevoked, !isRevoked])
+    }
+
+    @Test func anOperatorCanSwitchItOff() throws {
+        let scene = try Scene(isOn: false)
+        scene.fail()
+        #expect(try scene.verdicts() == [nil, nil, nil])
     }
 
     @Test func nodesInAMinorityCannotSay() throws {

@@ -94,7 +94,9 @@ final class AccountWitness: NodeFeature {
 
 extension Node {
     package func lastKnownAccount(of user: UserID) async -> AccountRecord? {
-        guard streams.isLeaderless(context.partition(of: user)) else { return nil }
+        guard configuration.security.readsWithoutLeader, streams.isLeaderless(context.partition(of: user)) else {
+            return nil
+        }
         let (read, nodes) = (LastKnownAccountRead(user), links.nodes.filter(links.isReachable))
         let outcomes = await withCheckedContinuation { continuation in
             leaders.callEach(of: nodes, read.request, deadline: CallDeadline.current) {

@@ -20,6 +20,8 @@ enum SecurityKeys {
         }
         security.adminTokens = try section.confidential("admin_tokens", adminTokens) ?? []
         security.peerTLS = try section.take("peer_tls")?.equals("on", or: "off") ?? security.peerTLS
+        security.readsWithoutLeader =
+            try section.take("reads_without_leader")?.equals("on", or: "off") ?? security.readsWithoutLeader
         security.clusterSecretFile = try section.take("cluster_secret_file")?.absolutePath()
         security.certificates = try section.take("certificates")?.absolutePath()
         (security.clientCertificate, security.clientKey) = try pair("client", section)
