@@ -165,6 +165,7 @@ extension ThreadedStorage {
     }
 
     private func runWriter() {
+        Scheduling.preferShortTurns()
         func after(_ milliseconds: Int) -> UInt64 { Monotonic.now() + UInt64(milliseconds) * 1_000_000 }
         var tidyAt: UInt64? = after(options.quietMilliseconds)
         // When the next wipe begins, and when the one that is under way takes its next step.

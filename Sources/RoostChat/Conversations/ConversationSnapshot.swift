@@ -1,8 +1,9 @@
+package import NIOCore
 package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-package struct MemberSnapshot: Sendable, Equatable, WireRecord {
+package struct MemberSnapshot: Sendable, Equatable {
     package var user: UserID
     package var role: MemberRole
     /// False for one who left or was removed.
@@ -10,9 +11,23 @@ package struct MemberSnapshot: Sendable, Equatable, WireRecord {
     /// The highest seq that any of their devices has acknowledged, and the highest that they have read.
     package var delivered: UInt64 = 0
     package var read: UInt64 = 0
+}
 
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.user, $0.role, $0.current, $0.delivered, $0.read) }, Self.init)
+/// A list has thousands of them.
+extension MemberSnapshot: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.writeID(user)
+        role.encode(into: &buffer)
+        buffer.writeFlag(current)
+        buffer.writeVarint(delivered)
+        buffer.writeVarint(read)
+    }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        self.init(
+            user: try buffer.read(), role: try buffer.read(), current: try buffer.read(), delivered: try buffer.read(),
+            read: try buffer.read())
     }
 }
 

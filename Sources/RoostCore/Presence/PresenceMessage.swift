@@ -1,7 +1,7 @@
 package import NIOCore
 
 /// One device's presence in the part of the node that serves it.
-package struct PresenceEntry: Sendable, Equatable, WireRecord {
+package struct PresenceEntry: Sendable, Equatable {
     package var user: UserID
     package var device: DeviceID
     package var session: SessionID
@@ -11,22 +11,36 @@ package struct PresenceEntry: Sendable, Equatable, WireRecord {
     package init(user: UserID, device: DeviceID, session: SessionID, generation: Generation, since: Int64) {
         (self.user, self.device, self.session, self.generation, self.since) = (user, device, session, generation, since)
     }
+}
 
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.user, $0.device, $0.session, $0.generation, $0.since) }, Self.init)
+extension PresenceEntry: WireValue {
+    package func encode(into buffer: inout ByteBuffer) { buffer.write(user, device, session, generation, since) }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        self.init(
+            user: try buffer.read(), device: try buffer.read(), session: try buffer.read(),
+            generation: Generation(term: try buffer.read(), count: try buffer.read()), since: try buffer.read())
     }
 }
 
 /// A change of one entry, at a version of its part.
-package struct PresenceChange: Sendable, Equatable, WireRecord {
+package struct PresenceChange: Sendable, Equatable {
     package var version: UInt64
     package var online: Bool
     package var entry: PresenceEntry
     package init(version: UInt64, online: Bool, entry: PresenceEntry) {
         (self.version, self.online, self.entry) = (version, online, entry)
     }
+}
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.version, $0.online, $0.entry) }, Self.init) }
+/// Every node decodes every change.
+extension PresenceChange: WireValue {
+    package func encode(into buffer: inout ByteBuffer) { buffer.write(version, online, entry) }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        self.init(version: try buffer.read(), online: try buffer.read(), entry: try buffer.read())
+    }
 }
 
 /// Presence messages. The part of a node is written by that node alone.

@@ -6,6 +6,8 @@ import RoostStorage
 final class Indexer: NodePart {
     /// Bytes of text in one step. Other reads take their turn between two steps.
     private static let indexedAtOnce = 64 << 10
+    /// Between two steps, so that an update does not take a core from messages for long.
+    private static let pauseMilliseconds = 3
     /// Seconds between two updates of the index. An update costs about the same for 1 message as for 50.
     private static let indexPeriod: UInt64 = 4
 
@@ -43,18 +45,18 @@ final class Indexer: NodePart {
 
     /// Goes on until the index has caught up, on one reader thread at a time.
     private func index() {
-        guard !writer.isFull else { return }
+        isIndexing = !writer.isFull
+        guard isIndexing else { return }
         let tidies = exchange(&mustTidy, with: false)
-        isIndexing = true
         readStorage(doing: "indexing messages for searches") {
             store throws(StoreError) -> (isBehind: Bool, isUntidy: Bool) in
             let isBehind = try store.indexMessages(maxBytes: Self.indexedAtOnce) >= Self.indexedAtOnce
             guard tidies else { return (isBehind: isBehind, isUntidy: false) }
             return (isBehind: isBehind, isUntidy: try store.tidyIndex())
         } then: { indexer, left in
-            indexer.isIndexing = false
             if left.isUntidy { indexer.mustTidy = true }
-            if left.isBehind || left.isUntidy { indexer.index() }
+            guard left.isBehind || left.isUntidy else { return indexer.isIndexing = false }
+            indexer.schedule(afterMilliseconds: Self.pauseMilliseconds) { $0.index() }
         } failed: { indexer, _ in
             indexer.isIndexing = false
         }

@@ -100,6 +100,7 @@ struct NodeProcess: Sendable {
         for warning in config.warnings { logger.warning("\(warning)") }
         // Runs until the process exits: transfers and long polls may still return to it after `stop`.
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+        loop.execute(Scheduling.preferShortTurns)
         var options = ThreadedStorage.Options()
         options.readers = config.durability.readerThreads
         options.gatherMicroseconds = config.durability.gatherMicroseconds
