@@ -11,9 +11,9 @@ package enum Scheduling {
     }
 
     #if arch(x86_64)
-        private static let (setCall, getCall) = (314, 315)
+    private static let (setCall, getCall) = (314, 315)
     #else
-        private static let (setCall, getCall) = (274, 275)
+    private static let (setCall, getCall) = (274, 275)
     #endif
     private static let sliceNanoseconds: UInt64 = 300_000
     /// `SCHED_FLAG_RESET_ON_FORK`.

@@ -85,7 +85,6 @@ actor Device: CoreActor {
                     time: node.onCore { $0.clock.time }))
         }
         scheduleTokenTimer()
-        schedule(afterMilliseconds: 5_000) { $0.openIncomplete() }
     }
 
     func makeMessageID() -> MessageID {

@@ -214,7 +214,7 @@ final class Gossip: NodePart {
     }
 
     /// Changes go to every node, so in a larger cluster they must share their frames and packets. In nanoseconds.
-    private var presenceDelay: UInt64 { min(Self.maxPresenceDelay, UInt64(max(0, links.count - 3)) * 100_000_000) }
+    private var presenceDelay: UInt64 { min(Self.maxPresenceDelay, UInt64(max(1, 2 * links.count - 6)) * 50_000_000) }
 
     private func schedulePresenceFlush() {
         guard let due = presence.nextDeadline else { return }

@@ -43,7 +43,7 @@ extension Node {
         }
         streams.tick()
         leaders.retry()
-        users.sendHeartbeats()
+        users.tick()
         if ticks % 5 == 0 { streams.reopen() }
         if ticks % UInt64(max(1, configuration.timing.streamStatusMilliseconds / 100)) == 0 { sendStreamStatus() }
         if ticks % 20 == 0 { mover.balanceLeaders() }

@@ -6,6 +6,8 @@ import RoostCore
 final class Users {
     /// Further absent users share one `User`, so that inventing users gains nothing.
     private static let maxAbsent = 65_536
+    /// How long a new session waits for a partition without a leader, in nanoseconds.
+    private static let openingPatience: UInt64 = 5_000_000_000
 
     private let life: NodeLife
     private var present: [UserID: User] = [:]
@@ -15,8 +17,9 @@ final class Users {
     private var sweptAt: UInt64 = 0
     private var devices: [UInt32: Device] = [:]
     private var nextSlot: UInt32
-    /// In the order in which they are due. One queue costs less than a timer for each session.
+    /// In the order in which they are due. A queue costs less than a timer for each session.
     private var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
+    private var openings: Deque<(due: UInt64, slot: UInt32)> = []
     /// Those with frames from this turn.
     private var marked: [Device] = []
 
@@ -68,6 +71,7 @@ final class Users {
         let device = Device(admitted, of: user, on: socket)
         (present[id], devices[device.slot]) = (user, device)
         scheduleHeartbeat(of: device.slot)
+        openings.append((now + Self.openingPatience, device.slot))
         return device
     }
 
@@ -88,8 +92,12 @@ final class Users {
         heartbeats.append((now + UInt64(life.context.configuration.timing.heartbeatSeconds) * 1_000_000_000, slot))
     }
 
-    func sendHeartbeats() {
+    func tick() {
         let now = now
+        while let (due, slot) = openings.first, due <= now {
+            openings.removeFirst()
+            devices[slot]?.onCore { $0.openIncomplete() }
+        }
         while let (due, slot) = heartbeats.first, due <= now {
             heartbeats.removeFirst()
             guard let device = devices[slot] else { continue }

@@ -117,8 +117,11 @@ protocol HTTPService: Sendable {
     func answer(_ call: HTTPCall) async -> HTTPAnswer
     /// How long a long poll may wait, on top of the time that every call has.
     func waitMilliseconds(for head: HTTPRequestHead) -> Int
+    /// Whether answering is less work than waking another thread for it. Such a call stays on the event loop.
+    func isLight(_ head: HTTPRequestHead) -> Bool
 }
 
 extension HTTPService {
     func waitMilliseconds(for head: HTTPRequestHead) -> Int { 0 }
+    func isLight(_ head: HTTPRequestHead) -> Bool { false }
 }

@@ -42,6 +42,11 @@ struct ClientAPI: HTTPService {
         return router.waitMilliseconds(for: head)
     }
 
+    /// The signatures of identity providers take too long to check.
+    func isLight(_ head: HTTPRequestHead) -> Bool {
+        target(head.uri).utf8.starts(with: WebSocketAdmission.path.utf8) && node.configuration.auth.issuers.isEmpty
+    }
+
     func answer(_ call: HTTPCall) async -> HTTPAnswer {
         if !base.isEmpty, call.path == base {
             let location = "\(base)/\(call.head.uri.dropFirst(base.count))"

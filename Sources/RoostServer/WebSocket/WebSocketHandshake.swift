@@ -58,7 +58,7 @@ enum WebSocketHandshake {
             for item in head.headers[canonicalForm: "sec-websocket-protocol"] {
                 if item == roostV1 {
                     speaksRoostV1 = true
-                } else if token == nil, item.count(where: { $0 == "." }) == 2 {
+                } else if token == nil, item.utf8.count(where: { $0 == UInt8(ascii: ".") }) == 2 {
                     token = String(item)
                 }
             }
