@@ -104,6 +104,18 @@ import Testing
         #expect(try await cluster.restoredNames(1) == ["ada"])
     }
 
+    @Test("It removes nothing if the new backup shares a file that is lost")
+    func lostFile() async throws {
+        try cluster.upload(file, "some bytes")
+        let first = try await cluster.backUp()
+        let lists = first.parts.flatMap(\.blobs)
+        let blobs = try await cluster.store.list(try #require(lists.first), of: SavedBlob.self)
+        try await cluster.store.medium.remove(blobs.flatMap { $0.objects ?? [] }.map(\.key))
+        let error = await #expect(throws: NodeRunError.self) { try await backUp(adding: "ada", keeping: 1) }
+        #expect(error?.message.contains("--full") == true)
+        #expect(try await numbers() == [1, 2])
+    }
+
     @Test("Backups of format 1 go together")
     func format1() async throws {
         for name in ["first", "second"] { try await cluster.backUpInFormat1(name) }

@@ -30,6 +30,10 @@ package struct Pruning {
         let numbers = try await store.numbers().filter { $0 <= newest.number }
         // Even if a later run has removed it meanwhile: that one shares its objects.
         try await mark(newest)
+        guard try await hasAllThatIsNeeded() else {
+            if try await store.numbers().last != newest.number { return [] }
+            throw store.medium.damage("snapshots", "lacks files that it shares with them; take a backup with --full")
+        }
         for number in numbers.suffix(max(1, count)) {
             guard let name = try await store.name(in: "backups/\(number)") else { continue }
             mark([name])
@@ -42,6 +46,13 @@ package struct Pruning {
             try await store.medium.list(folder) { [self] in try await store.medium.remove($0.filter(isGarbage)) }
         }
         return old
+    }
+
+    /// The newest backup has not read what it shares, and an older one may be the last that is whole.
+    private func hasAllThatIsNeeded() async throws -> Bool {
+        var missing = needed
+        try await store.medium.list("snapshots") { missing.subtract($0.lazy.map(\.hashValue)) }
+        return missing.isEmpty
     }
 
     private mutating func mark(_ manifest: BackupManifest) async throws {
