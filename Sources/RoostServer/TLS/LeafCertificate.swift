@@ -49,6 +49,9 @@ package struct LeafCertificate: Sendable, Equatable {
         let all = try TLSCertificate.readAll(path)
         do {
             return try all.map { try Certificate(derEncoded: $0.der) }
+        } catch let error as X509.CertificateError where error.code == .unsupportedPublicKeyAlgorithm {
+            throw CertificateError(
+                "\(path) holds a certificate whose key is not plain RSA, Ed25519, P-256, P-384 or P-521")
         } catch {
             throw CertificateError("\(path) holds a certificate that can't be read: \(error)")
         }
