@@ -61,7 +61,8 @@ struct Sizing {
         busyCores = ((messages + visits) / survivors + sessions * cost(.sessionMicroseconds)) / 1e6
 
         let held = Self.replicas / Double(nodes)
-        let stored = load.messagesADay * load.days * (load.contentBytes + cost(.storedBytes))
+        // Text is in the log and in the search index.
+        let stored = load.messagesADay * load.days * (2 * load.contentBytes + cost(.storedBytes))
         diskBytes = Self.headroom * held * (stored + load.users * 1e3 * cost(.accountKilobytes))
 
         let session = 1e3 * (cost(.sessionKilobytes) + (load.hasTLS ? cost(.tlsKilobytes) : 0))

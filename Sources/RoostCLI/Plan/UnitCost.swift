@@ -21,7 +21,7 @@ enum UnitCost: String, CaseIterable {
         case .sessionKilobytes: 15
         case .tlsKilobytes: 44
         case .presenceBytes: 200
-        case .storedBytes: 322
+        case .storedBytes: 250
         case .accountKilobytes: 2.2
         }
     }
