@@ -96,7 +96,7 @@ import Testing
         }
         check(ClusterConfig.Limits(), ConfigKnobs.limits)
         check(ClusterConfig.Timing(), ConfigKnobs.timing)
-        check(ClusterConfig.Security(), ConfigKnobs.security, others: 14)
+        check(ClusterConfig.Security(), ConfigKnobs.security, others: 15)
         check(ClusterConfig.Durability(), ConfigKnobs.durability)
     }
 

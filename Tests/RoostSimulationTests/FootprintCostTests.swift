@@ -64,10 +64,11 @@ import Testing
                 "\(nodes) nodes, \(partitions) partitions, \(conversations) conversations in \(asked):",
                 "\(connect) frames to connect, \(list) to list")
             // A proven read is a question, a heartbeat with its answer, and an answer. Each of the user's
-            // partitions gets one, and their own two more. A long list needs a second round for its page.
+            // partitions gets one, and their own two more. The end of the last session goes along with them.
+            // A long list needs a second round for its page.
             let second = conversations > 5 ? min(50, asked) : 0
             #expect(asked <= conversations)
-            #expect(connect <= 4 * (asked + 2) + 1)
+            #expect(connect <= 4 * (asked + 2) + asked + 2)
             #expect(list <= 4 * (asked + 1 + second))
         }
     }

@@ -49,7 +49,7 @@ import Testing
             #"\bTask(\.detached)?(\(.*\))?\s*\{"#, "a task that nobody waits for", in: SourceTree.sources,
             except: [
                 Allowed(
-                    "Sources/RoostServer/HTTP/HTTPExchangeHandler.swift", "Task {",
+                    "Sources/RoostServer/HTTP/HTTPExchangeHandler.swift", "work = Task(",
                     because: "one a connection at most; its socket is not read until it has answered"),
                 Allowed(
                     "Sources/RoostServer/WebSocket/WebSocketAdmission.swift", "Task {",

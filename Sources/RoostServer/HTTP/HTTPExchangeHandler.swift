@@ -200,7 +200,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             }
         }
         let preflight = port.origins?.preflight(head)
-        work = Task(executorPreference: service.isLight(head) ? LoopExecutor(eventLoop) : nil) { [call, service] in
+        let executor = service.isLight(head) ? LoopExecutor(eventLoop) : nil
+        work = Task(executorPreference: executor) { [call, service] in
             let answer = if let preflight { HTTPAnswer.reply(preflight) } else { await service.answer(call) }
             eventLoop.execute { bound.value.handler.deliverInTurn(answer, to: call.address, bound.value.context) }
         }
