@@ -22,7 +22,7 @@ import Testing
         // Two cores of work need four nodes at half load, and one to lose.
         #expect(plan({ $0.peak = 2_000 }, [.messageMicroseconds: 700, .deliveryMicroseconds: 100])?.nodes == 5)
         #expect(plan({ $0.sessions = 300_000 })?.nodes == 7)
-        #expect(plan({ $0.messagesADay = 5e10 })?.nodes == 8)
+        #expect(plan({ $0.messagesADay = 2.5e10 })?.nodes == 8)
         #expect(plan({ $0.users = 1.5e9 }, [.accountKilobytes: 2])?.nodes == 5)
         #expect(plan({ $0.sessions = 127 * 50_000 })?.nodes == 128)
         #expect(plan({ $0.sessions = 1e9 }) == nil)
