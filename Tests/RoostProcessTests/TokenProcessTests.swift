@@ -80,8 +80,15 @@ extension ProcessSuite {
             let desk = try await cluster.live(alice, "desk", at: 0)
             _ = try await desk.say("hello", to: talk)
             try await eventually("the message") { session.contents == ["hello"] }
-            let list = try await cluster.api(0, "GET", "devices", token: bob.token).json.array
-            #expect(list.map { $0["device_id"].string } == ["phone"] && list.first?["status"].string == "online")
+            func devices(at node: Int) async throws -> [[String?]] {
+                let list = try await cluster.api(node, "GET", "devices", token: bob.token).json.array
+                return list.map { [$0["device_id"].string, $0["status"].string] }
+            }
+            // The session's own node knows at once, and the others by gossip.
+            #expect(try await devices(at: 2) == [["phone", "online"]])
+            try await eventually("another node knows", within: .seconds(1)) {
+                try await devices(at: 0) == [["phone", "online"]]
+            }
             let removed = try await HTTP.call(
                 port: cluster.nodes[0].clientPort, "DELETE", "/api/devices/phone", token: bob.token)
             #expect(removed.status == 200)
