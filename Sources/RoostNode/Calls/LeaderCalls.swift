@@ -92,13 +92,7 @@ final class LeaderCalls: NodePart {
         _ list: [(PartitionID, CallKind)], _ patience: Patience = .waits, deadline: UInt64? = nil,
         _ completion: @escaping @Sendable ([CallOutcome]) -> Void
     ) {
-        guard !list.isEmpty else { return completion([]) }
-        let gathering = Gathering(list.count, context: context, done: completion)
-        for (place, (partition, kind)) in list.enumerated() {
-            call(kind, partition: partition, patience: patience, deadline: deadline) { outcome in
-                gathering.assumeIsolated { $0.take(outcome, at: place) }
-            }
-        }
+        gather(list, completion) { call($0.1, partition: $0.0, patience: patience, deadline: deadline, $1) }
     }
 
     /// Asks the nodes at once. The outcomes are in their order.
@@ -106,12 +100,17 @@ final class LeaderCalls: NodePart {
         of nodes: [NodeID], _ request: ReadRequest, deadline: UInt64?,
         _ completion: @escaping @Sendable ([CallOutcome]) -> Void
     ) {
-        guard !nodes.isEmpty else { return completion([]) }
-        let gathering = Gathering(nodes.count, context: context, done: completion)
-        for (place, node) in nodes.enumerated() {
-            call(.read(request), to: node, deadline: deadline) { outcome in
-                gathering.assumeIsolated { $0.take(outcome, at: place) }
-            }
+        gather(nodes, completion) { call(.read(request), to: $0, deadline: deadline, $1) }
+    }
+
+    private func gather<Item>(
+        _ items: [Item], _ completion: @escaping @Sendable ([CallOutcome]) -> Void,
+        _ start: (Item, @escaping @Sendable (CallOutcome) -> Void) -> UInt64
+    ) {
+        guard !items.isEmpty else { return completion([]) }
+        let gathering = Gathering(items.count, context: context, done: completion)
+        for (place, item) in items.enumerated() {
+            _ = start(item) { outcome in gathering.assumeIsolated { $0.take(outcome, at: place) } }
         }
     }
 

@@ -86,7 +86,7 @@ final class Links: NodePart {
 
     /// These two may wait until `due` to share a packet.
     func send(presence message: PresenceMessage, to node: NodeID, by due: UInt64) {
-        if due > now, hold(for: node, { $0.gossip.append(message, until: due) }) { return }
+        if hold(for: node, { $0.gossip.append(message, until: due) }) { return }
         send(control: .presence(message), to: node)
     }
     func send(end: SubscriptionEnd, to node: NodeID, by due: UInt64) {

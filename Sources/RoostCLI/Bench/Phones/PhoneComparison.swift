@@ -70,7 +70,7 @@ struct PhoneComparison {
         let admin = try AdminAccess.parse(["--config", cluster.configPath])
         return try await Phones.with(book, on: servers, admin: admin) { phones in
             let run = PhoneRun(phones: phones, processes: processes)
-            let idle = try await run.idle(before: seconds)
+            let idle = try await run.idle(after: PhoneRun.settling(forRunsOf: seconds))
             var reports: [PhoneReport] = []
             for load in loads {
                 reports.append(

@@ -29,12 +29,12 @@ struct PhoneRun {
         return (meters.servers.map(\.meter.cpuSeconds).reduce(0, +) / seconds, seconds)
     }
 
-    /// CPU seconds per second. Work from before, such as indexing and compaction, comes in waves that fade out. So this
-    /// waits for them, as far as that is worth it for runs of `duration`, and then until the figure stops falling.
-    func idle(before duration: Double) async throws -> Double {
+    /// What the servers use when idle, in CPU seconds per second. Work from before, such as indexing and compaction,
+    /// comes in waves that fade out, so this waits for `pause` seconds, and then until the figure stops falling.
+    func idle(after pause: Double) async throws -> Double {
         guard !processes.isEmpty else { return 0 }
         Console.progress("measuring idle servers")
-        try await Task.sleep(for: .seconds(min(25, duration * duration)))
+        try await Task.sleep(for: .seconds(pause))
         var former = Double.infinity
         for _ in 0..<30 {
             let cpu = try await metered { try await Task.sleep(for: .seconds(2)) }.cpu
@@ -44,14 +44,18 @@ struct PhoneRun {
         return former
     }
 
-    /// - Parameter idle: the result of `idle(before:)`, if it is known.
+    /// The pause that lets the work of setting up end. A run of a second or two is too rough to be worth it.
+    static func settling(forRunsOf seconds: Double) -> Double { min(25, seconds * seconds) }
+
+    /// - Parameter idle: the result of `idle(after:)`, if it is known.
     func measure(
         _ steps: [PhoneStep], rate: Double, warmup: Double, duration: Double, drainTimeout: Double, idle: Double? = nil
     ) async throws -> PhoneReport {
         let keepsSessions = steps.contains(where: \.needsSession) && !steps.contains(.connect)
         let kept = keepsSessions ? try await phones.connectAll() : []
         defer { for session in kept { session.close() } }
-        let idle = if let idle, kept.isEmpty { idle } else { try await self.idle(before: idle == nil ? duration : 2) }
+        let pause = idle == nil ? Self.settling(forRunsOf: duration) : 4
+        let idle = if let idle, kept.isEmpty { idle } else { try await self.idle(after: pause) }
 
         Console.progress("visiting")
         let first = Int.random(in: 0..<phones.book.visitors)

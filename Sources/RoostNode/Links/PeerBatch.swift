@@ -1,0 +1,87 @@
+internal import RoostChat
+internal import RoostCore
+
+/// What one turn has for one node.
+struct PeerBatch {
+    var proposals: [Proposal] = []
+    var results: [ProposalResult] = []
+    var reads: [ReadCall] = []
+    var replies: [ReadReply] = []
+    var acks: [AckBatch] = []
+    var control: [PeerFrame] = []
+    private var raftUrgent: [RaftEnvelope] = []
+    /// They leave with any other append ([0025](../../../docs/decisions/0025-spare-followers.md)).
+    var appends = Held<RaftEnvelope>()
+    /// These two leave with any other frame of their lane.
+    var gossip = Held<PresenceMessage>()
+    var ends = Held<SubscriptionEnd>()
+    /// These must stay in order, because the receiver checks streams for gaps.
+    private var streams: [PeerFrame] = []
+    /// They follow `streams`.
+    private var deliveries: [DeliverBatch] = []
+
+    var nextDue: UInt64? {
+        let due = min(appends.due ?? .max, gossip.due ?? .max, ends.due ?? .max)
+        return due == .max ? nil : due
+    }
+
+    mutating func release(dueBy now: UInt64) {
+        appends.release(dueBy: now)
+        gossip.release(dueBy: now)
+        ends.release(dueBy: now)
+    }
+
+    mutating func add(raft envelope: RaftEnvelope) {
+        guard case .append = envelope.message else { return raftUrgent.append(envelope) }
+        appends.append(envelope, until: nil)
+    }
+
+    mutating func add(stream frame: PeerFrame) {
+        if case .deliver(let more) = frame { return deliveries += more }
+        closeDeliveries()
+        // Merging copies the list, so lists stay short.
+        guard case (.opened(let before), .opened(let more)) = (streams.last, frame), before.count < 16 else {
+            return streams.append(frame)
+        }
+        streams[streams.count - 1] = .opened(before + more)
+    }
+
+    private mutating func closeDeliveries() {
+        if !deliveries.isEmpty { streams.append(.deliver(exchange(&deliveries, with: []))) }
+    }
+
+    /// Empties the batch into frames for the two lanes. Held frames stay.
+    mutating func take() -> (control: [PeerFrame], bulk: [PeerFrame]) {
+        closeDeliveries()
+        var bulk: [PeerFrame] = []
+        if let envelopes = appends.take() { bulk.append(.raft(envelopes)) }
+        if !proposals.isEmpty { bulk.append(.propose(exchange(&proposals, with: []))) }
+        if !results.isEmpty { bulk.append(.proposalResults(exchange(&results, with: []))) }
+        if !streams.isEmpty { bulk += exchange(&streams, with: []) }
+        if !reads.isEmpty { bulk.append(.read(exchange(&reads, with: []))) }
+        if !replies.isEmpty { bulk.append(.readReplies(exchange(&replies, with: []))) }
+        if !acks.isEmpty { bulk.append(.acks(exchange(&acks, with: []))) }
+        if !raftUrgent.isEmpty { control.append(.raft(exchange(&raftUrgent, with: []))) }
+        if !bulk.isEmpty { ends.release(dueBy: .max) }
+        if let held = ends.take() { bulk.append(.unsubscribe(held)) }
+        if !control.isEmpty { gossip.release(dueBy: .max) }
+        if let held = gossip.take() { control = held.map(PeerFrame.presence) + control }
+        return (exchange(&control, with: []), bulk)
+    }
+
+    /// Items that may wait for company.
+    struct Held<Item> {
+        private var items: [Item] = []
+        /// When they must leave. Nil: with this turn.
+        private(set) var due: UInt64?
+
+        mutating func append(_ item: Item, until time: UInt64?) {
+            due = items.isEmpty ? time : due.flatMap { due in time.map { min($0, due) } }
+            items.append(item)
+        }
+
+        mutating func release(dueBy now: UInt64) { if due ?? .max <= now { due = nil } }
+
+        mutating func take() -> [Item]? { items.isEmpty || due != nil ? nil : exchange(&items, with: []) }
+    }
+}
