@@ -19,6 +19,10 @@ package enum Scheduling {
     /// `SCHED_FLAG_RESET_ON_FORK`.
     private static let notInherited: UInt64 = 1
 
+    /// For threads that no message waits for, and that clients can keep busy. While others want its core, such a thread gets
+    /// about a tenth of the time. On Linux this affects only the calling thread, and cannot be undone.
+    package static func giveWay() { _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10) }
+
     /// For the threads that every message waits for. With a short time slice, a thread that wakes goes before others that
     /// are running, but gets no more time in all. Linux before 6.12 ignores it, and a refusal does no harm.
     package static func preferShortTurns() {

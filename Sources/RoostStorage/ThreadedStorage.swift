@@ -4,7 +4,8 @@ package import RoostChat
 package import RoostCore
 import Synchronization
 
-/// The production storage: one writer thread and a few reader threads, outside the cooperative pool.
+/// The production storage: one writer thread and a few reader threads, outside the cooperative pool. Those that read for
+/// users give way to other threads. The node's own reads have theirs, so that indexing and repairs keep up under load.
 ///
 /// The writer commits everything queued in one transaction. The next batch builds up during the sync, so batches grow
 /// with load and an idle node does not wait. All queues are bounded.
@@ -12,6 +13,7 @@ import Synchronization
 /// Its threads keep it alive until `shutdown`.
 package final class ThreadedStorage: Storage {
     package struct Options: Sendable {
+        /// Threads that read for users.
         package var readers = 2
         /// Most writes and bytes in one transaction.
         package var maxBatchWrites = 1000
@@ -35,24 +37,17 @@ package final class ThreadedStorage: Storage {
         package init() {}
     }
 
-    private struct ReadQueue: Sendable {
-        /// Runs the read and returns what is to be called on the core executor.
-        typealias Job = @Sendable (any NodeStore) -> @Sendable () -> Void
-        /// The node's own reads, which have priority.
-        var own = CircularBuffer<Job>()
-        var users: FairQueue<UserID, Job>
-        var closed = false
-        var done: UInt64 = 0
-        var count: Int { own.count + users.count }
-    }
+    /// Threads that read for the node itself. A long job leaves one of them free.
+    package static let ownReaders = 2
 
     package let store: any NodeStore
     private let options: Options
     /// Runs a closure on the core executor, in order.
     private let post: @Sendable (@escaping @Sendable () -> Void) -> Void
     private let writes: Monitor<WriteQueue>
-    private let reads: Monitor<ReadQueue>
-    /// The writer's counters. `metrics()` adds the queue lengths.
+    private let ownReads: ReadQueue
+    private let usersReads: ReadQueue
+    /// `metrics()` adds the queue lengths.
     private let counted = Mutex(StorageMetrics())
     private let stallHandler = Mutex<@Sendable (StoreError?) -> Void> { _ in }
     private struct Ending: Sendable {
@@ -69,10 +64,18 @@ package final class ThreadedStorage: Storage {
         self.options = options
         self.post = post
         writes = Monitor(WriteQueue(options: options))
-        reads = Monitor(ReadQueue(users: FairQueue(capacity: options.maxQueuedReads)))
-        ending = Mutex(Ending(threads: max(1, options.readers) + 1))
+        ownReads = ReadQueue(capacity: 2 * options.maxQueuedReads)
+        usersReads = ReadQueue(capacity: options.maxQueuedReads)
+        let readers = max(1, options.readers)
+        ending = Mutex(Ending(threads: 1 + Self.ownReaders + readers))
         start("roost-writer") { $0.runWriter() }
-        for reader in 0..<max(1, options.readers) { start("roost-reader-\(reader)") { $0.runReader() } }
+        for _ in 0..<Self.ownReaders { start("roost-reader") { $0.serve($0.ownReads) } }
+        for _ in 0..<readers {
+            start("roost-reader") {
+                Scheduling.giveWay()
+                $0.serve($0.usersReads)
+            }
+        }
     }
 
     package func submit(_ writes: [PendingWrite]) {
@@ -95,22 +98,13 @@ package final class ThreadedStorage: Storage {
         for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         completion: @escaping @Sendable (Result<T, StoreError>) -> Void
     ) {
-        let refusal = reads.withLock { queue -> StoreError? in
-            if queue.closed { return .failed("the storage is shut down") }
-            let read: ReadQueue.Job = { store in
-                let result: Result<T, StoreError>
-                do throws(StoreError) { result = .success(try job(store)) } catch { result = .failure(error) }
-                return { completion(result) }
-            }
-            if let user {
-                if queue.users.append(read, of: user) != nil { return nil }
-            } else if queue.own.count < options.maxQueuedReads {
-                queue.own.append(read)
-                return nil
-            }
-            return .full("too many reads are waiting")
+        let read: ReadQueue.Job = { store in
+            let result: Result<T, StoreError>
+            do throws(StoreError) { result = .success(try job(store)) } catch { result = .failure(error) }
+            return { completion(result) }
         }
-        if let refusal { post { completion(.failure(refusal)) } } else { reads.signal() }
+        guard let refusal = (user == nil ? ownReads : usersReads).append(read, for: user) else { return }
+        post { completion(.failure(refusal)) }
     }
 
     package func metrics() -> StorageMetrics {
@@ -119,10 +113,7 @@ package final class ThreadedStorage: Storage {
             metrics.queuedWrites = queue.count
             metrics.queuedBytes = queue.bytes
         }
-        reads.withLock { queue in
-            metrics.queuedReads = queue.count
-            metrics.reads = queue.done
-        }
+        metrics.queuedReads = ownReads.count + usersReads.count
         return metrics
     }
 
@@ -134,8 +125,8 @@ package final class ThreadedStorage: Storage {
         if isOver { return post(completion) }
         writes.withLock { $0.close() }
         writes.broadcast()
-        reads.withLock { $0.closed = true }
-        reads.broadcast()
+        ownReads.close()
+        usersReads.close()
     }
 
     private func enqueue(_ items: [WriteQueue.Item]) {
@@ -270,20 +261,13 @@ extension ThreadedStorage {
         }
     }
 
-    private func runReader() {
-        while let job = nextRead() {
+    private func serve(_ queue: ReadQueue) {
+        while let job = queue.next() {
             let completion = job(store)
-            reads.withLock { $0.done += 1 }
+            counted.withLock { $0.reads += 1 }
             post(completion)
         }
         threadEnded()
-    }
-
-    private func nextRead() -> ReadQueue.Job? {
-        reads.wait { queue in
-            if let job = queue.own.popFirst() ?? queue.users.popFirst()?.element { return .done(job) }
-            return queue.closed ? .done(nil) : .wait(until: nil)
-        }
     }
 
     /// The last one closes the database.

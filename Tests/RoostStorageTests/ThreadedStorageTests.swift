@@ -298,18 +298,30 @@ struct ThreadedStorageTests {
             storage.read(for: user) { _ throws(StoreError) in
                 if name == "first" { first.wait() }
                 order.append(name)
+                if name == "node" { first.signal() }
             } completion: { _ in
                 group.leave()
             }
         }
-        read("first", of: nil)
+        read("first", of: user(3))
         while storage.metrics().queuedReads > 0 { await Task.yield() }
         for _ in 0..<1_000 { read("eve", of: user(1)) }
         read("alice", of: user(2))
         read("node", of: nil)
-        first.signal()
         await withCheckedContinuation { done in group.notify(queue: .global()) { done.resume() } }
-        #expect(order.all.prefix(5) == ["first", "node", "eve", "alice", "eve"])
+        #expect(order.all.prefix(5) == ["node", "first", "eve", "alice", "eve"])
+        await shutdown(storage)
+    }
+
+    @Test(arguments: [nil, user(1)])
+    func onlyReadsForUsersGiveWay(reader: UserID?) async throws {
+        @Sendable func niceness() -> Int32 { getpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0) }
+        let usual = niceness()
+        let storage = storage(GatedStore())
+        let found = try await withCheckedThrowingContinuation { done in
+            storage.read(for: reader, { _ in niceness() }, completion: { done.resume(with: $0) })
+        }
+        #expect(reader == nil ? found == usual : found >= 10)
         await shutdown(storage)
     }
 

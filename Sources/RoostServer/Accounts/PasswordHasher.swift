@@ -3,6 +3,7 @@ internal import NIOConcurrencyHelpers
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCore
+internal import RoostStorage
 
 /// Hashes and verifies passwords on its own threads, because each takes tens of milliseconds and must not delay
 /// messages. The queue is bounded and fair, so a flood only slows down its sender.
@@ -25,8 +26,6 @@ final class PasswordHasher: Sendable {
     private let logN: Int
     /// The argument is false if the pool is shutting down.
     private let waiting: NIOLockedValueBox<FairQueue<Asker, @Sendable (Bool) -> Void>>
-    private let hasStoodBack = ThreadSpecificVariable<Mark>()
-    private final class Mark: Sendable {}
     /// What an unknown user's password is compared with, so that both take the same time.
     private let decoy: PasswordHash
 
@@ -74,19 +73,9 @@ final class PasswordHasher: Sendable {
             }
             // Runs whichever check is next in the fair queue, not necessarily this one.
             pool.submit { [self] state in
-                standBack()
+                Scheduling.giveWay()
                 waiting.withLockedValue { $0.popFirst() }?.element(state == .active)
             }
         }
-    }
-
-    /// Lowers this thread's priority, so that messages go first.
-    private func standBack() {
-        guard hasStoodBack.currentValue == nil else { return }
-        hasStoodBack.currentValue = Mark()
-        #if os(Linux)
-        // On Linux this affects only the calling thread.
-        _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
-        #endif
     }
 }

@@ -201,7 +201,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         }
         let preflight = port.origins?.preflight(head)
         let executor = service.isLight(head) ? LoopExecutor(eventLoop) : nil
-        work = Task(executorPreference: executor) { [call, service] in
+        work = Task(executorPreference: executor, priority: port.priority) { [call, service] in
             let answer = if let preflight { HTTPAnswer.reply(preflight) } else { await service.answer(call) }
             eventLoop.execute { bound.value.handler.deliverInTurn(answer, to: call.address, bound.value.context) }
         }

@@ -14,6 +14,8 @@ struct HTTPPort: Sendable {
     /// Allowed by CORS; nil allows only the same origin.
     var origins: CrossOrigin?
     var tls: ListenerTLS?
+    /// Of the tasks that answer calls. Dispatch runs `.background` on threads that give way, as in `Scheduling`.
+    var priority: TaskPriority?
 }
 
 /// Listens on one address and passes requests to a service.

@@ -177,7 +177,7 @@ struct NodeProcess: Sendable {
         return HTTPPort(
             host: own.boundHost, number: own.clientPort, limits: HTTPLimits(config), connections: connections,
             proxies: TrustedProxies(config.security.trustedProxies) ?? TrustedProxies(),
-            origins: CrossOrigin(config.security.allowedOrigins), tls: tls.client)
+            origins: CrossOrigin(config.security.allowedOrigins), tls: tls.client, priority: .background)
     }
 
     private static func listen(

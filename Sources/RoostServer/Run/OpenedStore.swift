@@ -57,7 +57,7 @@ struct OpenedStore {
         failed: @escaping @Sendable (String) -> Void, isFull: (String) -> Void
     ) throws(NodeRunError) -> OpenedStore? {
         var options = SQLiteStore.Options()
-        options.readers = config.durability.readerThreads
+        options.readers = config.durability.readerThreads + ThreadedStorage.ownReaders
         // One flipped bit must not set the only copy aside. Once the node runs, it goes by its replicas.
         options.verifiesPages = config.replication > 1
         let directory = own.dataDirectory
