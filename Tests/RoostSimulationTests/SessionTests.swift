@@ -43,6 +43,39 @@ import Testing
         world.expectAgreement()
     }
 
+    /// The server's tasks prefer another executor than the node's, so every `await` lets other sessions in between.
+    @Test(arguments: World.seeds(2)) func allWhoAreHeldGetTheirTurn(seed: UInt64) throws {
+        let world = try World(seed: seed) { $0.limits.maxSessionOpensPerSecond = 20 }
+        let node = try #require(world.cluster.running[world.node(1)]).node
+        let phone = try #require(DeviceID("phone"))
+        let requests = try (0..<12).map {
+            SessionRequest(
+                user: try world.user("ada-\($0)"), device: phone, start: .all, speaksRoostV1: true, clientAcks: true,
+                tokenExpires: 1e11)
+        }
+        let other = Detour(world.cluster.executor)
+        let admitted = world.cluster.await(milliseconds: 3_000) {
+            await withTaskGroup { group in
+                for request in requests {
+                    group.addTask(executorPreference: other) { (try? await node.openSession(request).get()) != nil }
+                }
+                return await group.reduce(0) { $0 + ($1 ? 1 : 0) }
+            }
+        }
+        #expect(admitted == 12, "seed \(seed)")
+    }
+
+    private final class Detour: TaskExecutor {
+        private let simulation: SimulationExecutor
+
+        init(_ simulation: SimulationExecutor) { self.simulation = simulation }
+
+        func enqueue(_ job: consuming ExecutorJob) {
+            let job = UnownedJob(job)
+            simulation.schedule(after: 0) { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
+        }
+    }
+
     /// Nobody waits for a turn at a node that drains.
     @Test(arguments: World.seeds(2)) func whoIsHeldHearsThatTheNodeDrains(seed: UInt64) throws {
         let world = try World(seed: seed) { $0.limits.maxSessionOpensPerSecond = 5 }

@@ -95,8 +95,9 @@ final class Entrance: NodePart {
 
     /// Waits for the `wake` that `arrange` sees to. Returns a refusal if one has become due meanwhile.
     private func wait(at node: isolated Node, _ arrange: (_ id: UInt64) -> Void) async -> SessionRefusal? {
-        count += 1
+        // Other sessions may run before the closure does, so the id is taken within it.
         await withCheckedContinuation { continuation in
+            count += 1
             waiting[count] = continuation
             arrange(count)
         }
