@@ -70,10 +70,7 @@ import Testing
 
         init(_ simulation: SimulationExecutor) { self.simulation = simulation }
 
-        func enqueue(_ job: consuming ExecutorJob) {
-            let job = UnownedJob(job)
-            simulation.schedule(after: 0) { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
-        }
+        func enqueue(_ job: consuming ExecutorJob) { simulation.enqueue(job) }
     }
 
     /// Nobody waits for a turn at a node that drains.
