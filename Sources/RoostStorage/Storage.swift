@@ -49,7 +49,8 @@ package protocol Storage: AnyObject, Sendable {
     func saveFacts(_ facts: NodeFacts, completion: @escaping @Sendable (Result<Void, StoreError>) -> Void)
 
     /// Runs `job` on a thread where it may block. Keep it short. Reads are not ordered with each other or with writes.
-    /// - Parameter user: whom the read is for; users take turns. Nil for the node itself, which waits for none of them.
+    /// - Parameter user: whom the read is for; users take turns. Nil for the node itself, and `.everybody` for its
+    ///   long jobs, such as snapshots. These two wait for no user.
     func read<T: Sendable>(
         for user: UserID?, _ job: @escaping @Sendable (any NodeStore) throws(StoreError) -> T,
         completion: @escaping @Sendable (Result<T, StoreError>) -> Void)

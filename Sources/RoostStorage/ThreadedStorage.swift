@@ -2,10 +2,11 @@ import Foundation
 import NIOCore
 package import RoostChat
 package import RoostCore
+internal import RoostModel
 import Synchronization
 
 /// The production storage: one writer thread and a few reader threads, outside the cooperative pool. Those that read for
-/// users give way to other threads. The node's own reads have theirs, so that indexing and repairs keep up under load.
+/// users give way to other threads. The node's own reads have theirs, so that indexing and refills keep up under load.
 ///
 /// The writer commits everything queued in one transaction. The next batch builds up during the sync, so batches grow
 /// with load and an idle node does not wait. All queues are bounded.
@@ -103,7 +104,8 @@ package final class ThreadedStorage: Storage {
             do throws(StoreError) { result = .success(try job(store)) } catch { result = .failure(error) }
             return { completion(result) }
         }
-        guard let refusal = (user == nil ? ownReads : usersReads).append(read, for: user) else { return }
+        let queue = user == nil || user == .everybody ? ownReads : usersReads
+        guard let refusal = queue.append(read, for: user) else { return }
         post { completion(.failure(refusal)) }
     }
 

@@ -313,7 +313,7 @@ struct ThreadedStorageTests {
         await shutdown(storage)
     }
 
-    @Test(arguments: [nil, user(1)])
+    @Test(arguments: [nil, .everybody, user(1)])
     func onlyReadsForUsersGiveWay(reader: UserID?) async throws {
         @Sendable func niceness() -> Int32 { getpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0) }
         let usual = niceness()
@@ -321,7 +321,7 @@ struct ThreadedStorageTests {
         let found = try await withCheckedThrowingContinuation { done in
             storage.read(for: reader, { _ in niceness() }, completion: { done.resume(with: $0) })
         }
-        #expect(reader == nil ? found == usual : found >= 10)
+        #expect(reader == user(1) ? found >= 10 : found == usual)
         await shutdown(storage)
     }
 

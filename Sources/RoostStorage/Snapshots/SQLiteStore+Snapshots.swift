@@ -22,7 +22,7 @@ struct OpenSnapshots {
     private static let pauseWithoutRoom: Int64 = 30_000_000
 
     private var snapshots: [Snapshot] = []
-    /// One is made at a time, which leaves the other reader threads to the users.
+    /// One is made at a time, which leaves the node a reader thread.
     private var isMaking = false
     /// Partitions that the disk had no room for. Each attempt fills it, which may stall the writer, so the next one waits.
     private var tooLarge: [PartitionID: (error: StoreError, at: Int64)] = [:]
