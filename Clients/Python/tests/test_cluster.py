@@ -326,8 +326,11 @@ def test_mentions_counts_reactions_and_excerpts(cluster: Cluster) -> None:
     async def test() -> None:
         async with sign_in(cluster, somebody("ann")) as ann, sign_in(cluster, somebody("bob")) as bob:
             chat = await talk(ann, bob)
-            sent = await ann.edit(await ann.send(chat.id, "a pear"), "an apple", mentions=[bob.user_id, "all"])
-            assert (await first(bob.events(), Change)).mentions == sent.mentions == [bob.user_id, "all"]
+            sent, events = await ann.send(chat.id, "a pear"), bob.events()
+            # A session that is still catching up would get the edited message, and no change.
+            assert [(await first(events, Message)).text for _ in range(2)] == ["hello", "a pear"]
+            sent = await ann.edit(sent, "an apple", mentions=[bob.user_id, "all"])
+            assert (await first(events, Change)).mentions == sent.mentions == [bob.user_id, "all"]
             assert (await bob.conversations.get(chat.id)).mentions == 1
             await ann.react(sent, "❤", "❤\ufe0f")
             await bob.react(sent, "❤\ufe0f")
