@@ -267,7 +267,11 @@ async def measure_channel(cluster, options):
     print(f"that message: {cpu} ms of CPU at the nodes, with other users and probes", flush=True)
     for online in (1, min(options.online, options.members - 1)):
         await each(cluster, range(len(listeners) + 1, online + 1), connect, at_once=48)
-        await asyncio.sleep(4)
+        connected = last = time.monotonic()
+        while time.monotonic() < last + 4:  # they get the earlier messages first
+            await asyncio.sleep(0.5)
+            last = max([last, *arrivals[-1:]])
+        print(f"{online} online: caught up {last - connected:.1f} s after the last connected", flush=True)
         cpu, slowest = await post(3)
         print(f"{online} online: {cpu} ms of CPU per message at the nodes, last delivery after {slowest} ms, "
               f"{cluster.kilobytes()} kB", flush=True)
