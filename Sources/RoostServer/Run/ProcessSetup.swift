@@ -9,7 +9,15 @@ package enum ProcessSetup {
         // Nor is a file at the limit of its size.
         signal(SIGXFSZ, SIG_IGN)
         raiseFileLimit()
+        growDescriptorTable()
         returnLargeAllocations()
+    }
+
+    /// Linux doubles the table whenever it is full, and the thread that needed the descriptor waits 10 to 30 ms for that.
+    /// In a rush of connections, this is the event loop. The table never shrinks, and takes 1 MB at this size.
+    private static func growDescriptorTable() {
+        let descriptor = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, Int32(min(descriptorsForClients, 100_000)))
+        if descriptor >= 0 { close(descriptor) }
     }
 
     /// Left alone, glibc raises its thresholds after the first password check, and never returns that check's 16 MiB.
