@@ -9,6 +9,7 @@ internal import RoostStorage
 /// block. It gets its name only after it is synced, and never changes.
 ///
 /// One thread reads and one writes, so files never occupy the threads of the log or have more than one sync under way.
+/// Both give way to messages, like the tasks that call them.
 final class FileDirectory: Sendable {
     /// In the data directory.
     static let name = "files"
@@ -33,8 +34,8 @@ final class FileDirectory: Sendable {
     private let root: String
     private let partitions: Int
     private let minFreeBytes: Int
-    private let reader = DispatchQueue(label: "roost.files.read")
-    private let writer = DispatchQueue(label: "roost.files.write")
+    private let reader = DispatchQueue(label: "roost.files.read", qos: .background)
+    private let writer = DispatchQueue(label: "roost.files.write", qos: .background)
 
     init(_ root: String, partitions: Int, minFreeBytes: Int) {
         self.root = root

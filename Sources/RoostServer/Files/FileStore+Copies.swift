@@ -77,7 +77,7 @@ extension FileStore {
     func fetch(_ record: FileRecord, from source: NodeID?, for user: UserID) -> Task<FileCopyRead.Progress, Never>? {
         state.withLockedValue { state in
             if state.fetches[record.id] == nil, state.upkeep != nil, state.fetchSlots.take(1, for: user) {
-                state.fetches[record.id] = Task {
+                state.fetches[record.id] = Task(priority: .background) {
                     let outcome = await self.pull(record, from: source, for: user)
                     self.fetchEnded(record.id, outcome, for: user, isAwaited: source != nil)
                     return outcome

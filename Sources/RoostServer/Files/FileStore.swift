@@ -186,7 +186,7 @@ extension FileStore: FileHost {
             return true
         }
         guard hasRoom else { return reply(.failure(.unavailable)) }
-        Task {
+        Task(priority: .background) {
             let answer: ReadAnswer =
                 switch request.read {
                 case let read as FileCopyRead: read.answer(await progress(of: read.record, from: read.source))
