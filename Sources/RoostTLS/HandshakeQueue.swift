@@ -1,9 +1,8 @@
-internal import Foundation
 internal import NIOCore
 internal import NIOPosix
 internal import Synchronization
 
-/// Computes a port's handshakes on threads of low priority, because each takes as long as dozens of messages.
+/// Computes a port's handshakes on threads of their own, because each takes as long as dozens of messages.
 package final class HandshakeQueue: Sendable {
     /// One step of a handshake, which can be called off while it waits.
     final class Step: Sendable {
@@ -14,11 +13,14 @@ package final class HandshakeQueue: Sendable {
 
     private let pool: NIOThreadPool
     private let capacity: Int
+    private let beforeStep: @Sendable () -> Void
     private let steps = Atomic(0)
 
-    /// - Parameter capacity: no new handshake begins while so many steps wait. One that has begun may always go on.
-    package init(threads: Int, capacity: Int) {
-        self.capacity = capacity
+    /// - Parameters:
+    ///   - capacity: no new handshake begins while so many steps wait. One that has begun may always go on.
+    ///   - beforeStep: runs on the step's thread, and may set its priority.
+    package init(threads: Int, capacity: Int, beforeStep: @escaping @Sendable () -> Void = {}) {
+        (self.capacity, self.beforeStep) = (capacity, beforeStep)
         pool = NIOThreadPool(numberOfThreads: threads)
         pool.start()
     }
@@ -32,10 +34,7 @@ package final class HandshakeQueue: Sendable {
         steps.add(1, ordering: .relaxed)
         pool.submit { [self] _ in
             steps.subtract(1, ordering: .relaxed)
-            #if os(Linux)
-            // On Linux this affects only the calling thread.
-            _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
-            #endif
+            beforeStep()
             if !step.isCancelled.load(ordering: .relaxed) { work() }
         }
         return step

@@ -1,5 +1,6 @@
 internal import Logging
 internal import NIOCore
+internal import RoostStorage
 internal import RoostTLS
 
 /// TLS for the client and admin ports: versions 1.2 and 1.3, forward-secret AEAD ciphers, no client certificates.
@@ -26,7 +27,9 @@ final class ListenerTLS: Sendable {
                 certificate: certificate, key: key, trust: .nobody, versions: .from12, protocols: ["http/1.1"])
             return Loaded(context: context, leaf: try LeafCertificate.read(certificate))
         }
-        handshakes = HandshakeQueue(threads: min(4, max(1, System.coreCount / 2)), capacity: Self.maxWaitingHandshakes)
+        handshakes = HandshakeQueue(
+            threads: min(4, max(1, System.coreCount / 2)), capacity: Self.maxWaitingHandshakes,
+            beforeStep: Scheduling.giveWay)
     }
 
     var leaf: LeafCertificate { files.value.leaf }
