@@ -59,9 +59,10 @@ extension BenchCommand {
         let (addresses, names) = try cluster()
         let processes = try processes(addresses, names)
         let report = try await Phones.with(book, on: addresses, admin: access) { phones in
-            try await PhoneRun(phones: phones, processes: processes).measure(
-                steps ?? PhoneStep.usual, rate: rate ?? 100, warmup: warmup ?? 2, duration: duration ?? 30,
-                drainTimeout: drainTimeout)
+            let (run, duration) = (PhoneRun(phones: phones, processes: processes), duration ?? 30)
+            return try await run.measure(
+                steps ?? PhoneStep.usual, rate: rate ?? 100, warmup: warmup ?? 2, duration: duration,
+                drainTimeout: drainTimeout, idle: run.idle(after: PhoneRun.settling(forRunsOf: duration)))
         }
         if json { Console.out(Console.json(report, isPretty: true)) } else { report.lines.forEach { Console.out($0) } }
         if !report.isClean { throw ExitCode.failure }

@@ -13,6 +13,8 @@ struct PhoneRun {
 
     /// Visits under way. If the servers are slower than that allows, the rate falls.
     private static let maxAtOnce = 1_024
+    /// Seconds for the work of opening all sessions to end.
+    private static let settlingOfSessions = 4.0
 
     let phones: Phones
     /// Of servers on this machine.
@@ -47,15 +49,15 @@ struct PhoneRun {
     /// The pause that lets the work of setting up end. A run of a second or two is too rough to be worth it.
     static func settling(forRunsOf seconds: Double) -> Double { min(25, seconds * seconds) }
 
-    /// - Parameter idle: the result of `idle(after:)`, if it is known.
+    /// - Parameter idle: the result of `idle(after:)`.
     func measure(
-        _ steps: [PhoneStep], rate: Double, warmup: Double, duration: Double, drainTimeout: Double, idle: Double? = nil
+        _ steps: [PhoneStep], rate: Double, warmup: Double, duration: Double, drainTimeout: Double, idle: Double
     ) async throws -> PhoneReport {
         let keepsSessions = steps.contains(where: \.needsSession) && !steps.contains(.connect)
         let kept = keepsSessions ? try await phones.connectAll() : []
         defer { for session in kept { session.close() } }
-        let pause = idle == nil ? Self.settling(forRunsOf: duration) : 4
-        let idle = if let idle, kept.isEmpty { idle } else { try await self.idle(after: pause) }
+        // Open sessions add to what the servers use when idle.
+        let idle = kept.isEmpty ? idle : try await self.idle(after: Self.settlingOfSessions)
 
         Console.progress("visiting")
         let first = Int.random(in: 0..<phones.book.visitors)
