@@ -13,15 +13,15 @@ import Testing
         ProcessInfo.processInfo.environment["ROOST_SIM_NODES"]?.split(separator: ",").compactMap { Int($0) }
         ?? [3, 9, 32]
 
-    /// Frames between nodes, without gossip and statuses. It is the least of three tries, because heartbeats and moving
-    /// leaders add theirs to some.
+    /// Frames between nodes, without gossip, statuses and the end of the last session. It is the least of three tries,
+    /// because heartbeats and moving leaders add theirs to some.
     private func frames(in world: World, after prepare: () -> Void = {}, during body: () throws -> Void) rethrows -> Int
     {
         var count = 0
         world.cluster.network.onSend = { _, _, frames in
             for frame in frames {
                 switch frame {
-                case .swim, .presence, .clock, .streamStatus: break
+                case .swim, .presence, .clock, .streamStatus, .unsubscribe: break
                 default: count += 1
                 }
             }
@@ -64,11 +64,10 @@ import Testing
                 "\(nodes) nodes, \(partitions) partitions, \(conversations) conversations in \(asked):",
                 "\(connect) frames to connect, \(list) to list")
             // A proven read is a question, a heartbeat with its answer, and an answer. Each of the user's
-            // partitions gets one, and their own two more. The end of the last session goes along with them.
-            // A long list needs a second round for its page.
+            // partitions gets one, and their own two more. A long list needs a second round for its page.
             let second = conversations > 5 ? min(50, asked) : 0
             #expect(asked <= conversations)
-            #expect(connect <= 4 * (asked + 2) + asked + 2)
+            #expect(connect <= 4 * (asked + 2) + 1)
             #expect(list <= 4 * (asked + 1 + second))
         }
     }
