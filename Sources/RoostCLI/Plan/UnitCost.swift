@@ -15,7 +15,7 @@ enum UnitCost: String, CaseIterable {
         switch self {
         case .messageMicroseconds: 400
         case .deliveryMicroseconds: 11
-        case .visitMicroseconds: 2_000
+        case .visitMicroseconds: 14_500
         case .sessionMicroseconds: 2.2
         case .nodeMegabytes: 90
         case .sessionKilobytes: 15
