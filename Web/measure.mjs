@@ -36,8 +36,8 @@ async function firstVisit(username) {
   console.log(`first visit: ${await browser.loadedBytes()} bytes up to the sign-in`)
   await browser.type('[name=username]', username)
   await browser.type('[name=password]', 'correct horse battery' + Key.Enter)
-  await browser.click('conversation-row')
-  await browser.see('chat-message', `#${MESSAGES}`)
+  await browser.click('roost-conversation')
+  await browser.see('roost-message', `#${MESSAGES}`)
   console.log(`first visit: ${await browser.loadedBytes()} bytes with an open chat`)
 }
 
@@ -57,7 +57,7 @@ async function longChat() {
 
 /** In the page: half a screen in each frame, for ten seconds. */
 async function scrollUp() {
-  const view = document.querySelector('message-list .view')
+  const view = document.querySelector('roost-messages .view')
   const items = view.firstElementChild.children
   let [frames, jumps] = [0, 0]
   for (const end = performance.now() + 10_000; performance.now() < end && items[0].message.seq > 1; frames++) {

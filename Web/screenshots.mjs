@@ -30,13 +30,13 @@ async function chat() {
   try {
     await browser.type('[name=username]', 'alice')
     await browser.type('[name=password]', PASSWORD + Key.Enter)
-    await browser.click('conversation-row', 'Lake trip')
+    await browser.click('roost-conversation', 'Lake trip')
     for (const reader of [ben, chloe, daniel]) (await reader.open(trip)).markRead()
-    await browser.see('chat-message:last-of-type [data-state=read]')
+    await browser.see('roost-message:last-of-type [data-state=read]')
     const writer = await ben.open(trip)
     await photograph(browser, 'chat', async () => {
       writer.keystroke()
-      await browser.see('chat-view header', 'typing')
+      await browser.see('roost-view header', 'typing')
     })
   } finally {
     await browser.close()

@@ -36,4 +36,4 @@ function initials(name) {
 
 const hueOf = id => [...id].reduce((sum, character) => (sum * 31 + character.codePointAt(0)) % 360, 7)
 
-customElements.define('user-avatar', UserAvatar)
+customElements.define('roost-avatar', UserAvatar)

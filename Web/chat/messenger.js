@@ -11,7 +11,7 @@ import { roost } from './roost.js'
 
 document.getElementById('app').hidden = false
 
-const me = document.querySelector('user-avatar')
+const me = document.querySelector('roost-avatar')
 roost.subscribe(state => state.me && me.show(state.me))
 
 document.getElementById('open-settings').addEventListener('click', () => show('settings'))

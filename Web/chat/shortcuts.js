@@ -28,9 +28,9 @@ function meaningOf({ key, altKey, ctrlKey, metaKey }) {
 }
 
 const search = () => document.getElementById('search').focus()
-const write = () => document.querySelector('message-composer').focus()
+const write = () => document.querySelector('roost-composer').focus()
 
 function goTo(step) {
-  const next = document.querySelector('conversation-list').neighbour(step)
+  const next = document.querySelector('roost-conversations').neighbour(step)
   if (next) go(next.id)
 }

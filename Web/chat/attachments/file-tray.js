@@ -23,7 +23,7 @@ export class FileTray extends HTMLElement {
 
   connectedCallback() {
     this.append(this.#items, this.#choice)
-    const view = this.closest('chat-view')
+    const view = this.closest('roost-view')
     const take = (event, { files }) => {
       if (!files.length) return
       event.preventDefault()
@@ -92,4 +92,4 @@ function thumbnail(file) {
   return element('img', { src, alt: file.name, onload: release, onerror: release })
 }
 
-customElements.define('file-tray', FileTray)
+customElements.define('roost-tray', FileTray)

@@ -66,4 +66,4 @@ export async function download(file) {
   return response.blob()
 }
 
-customElements.define('message-file', MessageFile)
+customElements.define('roost-file', MessageFile)

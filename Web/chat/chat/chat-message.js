@@ -92,7 +92,7 @@ export class ChatMessage extends HTMLElement {
     this.#parts.files.parentElement.hidden = !attachments.length
     // By their place: a file gets its id with the upload, and must not flicker then.
     const places = attachments.map((file, id) => ({ id, file }))
-    arrange(this.#parts.files, places, () => element('message-file'), (shown, { file }) => shown.show(file))
+    arrange(this.#parts.files, places, () => element('roost-file'), (shown, { file }) => shown.show(file))
     this.#parts.progress.hidden = progress === null
     this.#parts.progress.value = progress
   }
@@ -117,4 +117,4 @@ function remark({ state, error, deleted, pinned, editedAt, attachments }) {
   return [pinned && 'Pinned', editedAt && !deleted && 'Edited'].filter(Boolean).join(' · ')
 }
 
-customElements.define('chat-message', ChatMessage)
+customElements.define('roost-message', ChatMessage)

@@ -21,8 +21,8 @@ const PATIENCE_MS = 1500
 /** The open conversation: who it is with, its messages, and where one writes. */
 export class ChatView extends HTMLElement {
   #parts = parts(this.querySelector('header'))
-  #list = this.querySelector('message-list')
-  #composer = this.querySelector('message-composer')
+  #list = this.querySelector('roost-messages')
+  #composer = this.querySelector('roost-composer')
   #chat
   #leave
   #announced
@@ -36,7 +36,7 @@ export class ChatView extends HTMLElement {
     this.#parts.more.addEventListener('click', event =>
       conversationMenu(this.#chat.conversation, placeOf(event), [
         ['Details', () => this.#details()],
-        ['Search in this chat', () => document.querySelector('search-results').within(this.#chat.conversation)],
+        ['Search in this chat', () => document.querySelector('roost-results').within(this.#chat.conversation)],
       ]))
     this.#composer.addEventListener('sent', () => this.#list.toLatest())
     this.#list.addEventListener('reply', ({ detail }) => this.#composer.reply(detail))
@@ -129,4 +129,4 @@ function statusOf({ type, typing, peer, role, memberCount }) {
   return peer?.lastSeen ? lastSeen(peer.lastSeen, roost.now()) : ''
 }
 
-customElements.define('chat-view', ChatView)
+customElements.define('roost-view', ChatView)

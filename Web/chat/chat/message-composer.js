@@ -193,4 +193,4 @@ function whyClosed({ blocked, peer, role, type }) {
   return type === 'channel' ? 'Only admins write here.' : 'You can read this chat, but not write in it.'
 }
 
-customElements.define('message-composer', MessageComposer)
+customElements.define('roost-composer', MessageComposer)

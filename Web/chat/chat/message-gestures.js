@@ -14,7 +14,7 @@ export function listenTo(items, list) {
   items.addEventListener('click', event => {
     const message = messageOf(event)
     const button = event.target.closest('button')
-    const file = button?.closest('message-file')?.file
+    const file = button?.closest('roost-file')?.file
     if (!message) return
     if (file) show('file', file, list.chat, message)
     else if (button?.value) attempt(list.chat.react(message, button.value))
@@ -32,7 +32,7 @@ export function listenTo(items, list) {
   })
 
   items.addEventListener('keydown', event => {
-    const item = event.target.closest('chat-message')
+    const item = event.target.closest('roost-message')
     if (['ArrowLeft', 'ArrowRight'].includes(event.key)) return moveInside(item, event)
     if (event.target !== item) return
     if (event.key === 'Enter') menu(event.target.message, event)
@@ -42,7 +42,7 @@ export function listenTo(items, list) {
   })
 }
 
-const messageOf = event => event.target.closest('chat-message')?.message
+const messageOf = event => event.target.closest('roost-message')?.message
 
 /** Without a mouse there is nothing to hover: a tap on the message opens its menu. */
 const isTap = ({ pointerType, target }) =>

@@ -150,7 +150,7 @@ export class MessageList extends HTMLElement {
       before: messages[start + index - 1] ?? (hasOlder ? message : null),
       unread: message.id === this.#unread?.id, group, names,
     })
-    arrange(this.#items, messages.slice(start, end), () => document.createElement('chat-message'), draw)
+    arrange(this.#items, messages.slice(start, end), () => document.createElement('roost-message'), draw)
     enterAt(this.#items.lastElementChild, this.#items.children)
     write(this.#below, String(conversation.unread || ''))
     this.#anchor.follows = end === messages.length && !hasNewer
@@ -204,4 +204,4 @@ export class MessageList extends HTMLElement {
 
 const newestSeq = ({ messages }) => messages.findLast(({ seq }) => seq)?.seq ?? 0
 
-customElements.define('message-list', MessageList)
+customElements.define('roost-messages', MessageList)

@@ -68,7 +68,7 @@ function disappearing(chat) {
 }
 
 function addPeople(chat) {
-  const picker = document.createElement('people-picker')
+  const picker = document.createElement('roost-people')
   const section = element('details', {}, element('summary', {}, 'Add people'))
   section.append(form({}, [picker], 'Add to the group', async () => {
     const done = await attempt(chat.addPeople([...picker.chosen.keys()]).then(() => true))

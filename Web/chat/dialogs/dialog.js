@@ -18,7 +18,7 @@ export const personRow = (person, detail, ...actions) =>
   element('li', { className: 'person' }, ...aboutPerson(person, detail, ...actions))
 
 export function aboutPerson(person, detail, ...actions) {
-  const avatar = document.createElement('user-avatar')
+  const avatar = document.createElement('roost-avatar')
   avatar.show(person)
   const name = element('strong', { className: 'clip', dir: 'auto' }, person.name)
   return [avatar, element('span', {}, name, element('small', { className: 'clip' }, detail)), ...actions]

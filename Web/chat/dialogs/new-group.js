@@ -6,7 +6,7 @@ import { field, form, openDialog, option } from './dialog.js'
 
 /** Makes a group, and opens it. */
 export function show() {
-  const picker = document.createElement('people-picker')
+  const picker = document.createElement('roost-people')
   const name = field('Name', { name: 'name', required: true, maxLength: 256, autocomplete: 'off' })
   const channel = option('Only admins may write', { name: 'channel' })
   const dialog = openDialog('New group', form({}, [name, picker, channel], 'Create group', async values => {

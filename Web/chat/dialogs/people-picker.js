@@ -63,4 +63,4 @@ export class PeoplePicker extends HTMLElement {
   }
 }
 
-customElements.define('people-picker', PeoplePicker)
+customElements.define('roost-people', PeoplePicker)

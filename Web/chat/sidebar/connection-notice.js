@@ -51,4 +51,4 @@ export class ConnectionNotice extends HTMLElement {
   }
 }
 
-customElements.define('connection-notice', ConnectionNotice)
+customElements.define('roost-connection', ConnectionNotice)

@@ -34,7 +34,7 @@ export class ConversationList extends HTMLElement {
     if (!archived.length) this.#archived = false
     const shown = this.#archived ? archived : items.filter(conversation => !conversation.archived)
     const open = current()
-    arrange(this.#rows, shown, () => document.createElement('conversation-row'),
+    arrange(this.#rows, shown, () => document.createElement('roost-conversation'),
       (row, conversation) => row.show(conversation, conversation.id === open))
     enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
     this.#archive.hidden = !archived.length
@@ -58,11 +58,11 @@ export class ConversationList extends HTMLElement {
   }
 
   #menu(event) {
-    const row = event.target.closest('conversation-row')
+    const row = event.target.closest('roost-conversation')
     if (!row) return
     event.preventDefault()
     conversationMenu(row.conversation, placeOf(event))
   }
 }
 
-customElements.define('conversation-list', ConversationList)
+customElements.define('roost-conversations', ConversationList)

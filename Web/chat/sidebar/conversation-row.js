@@ -57,4 +57,4 @@ export function writeLine(line, { by = '', words }) {
 
 const typing = ({ type, typing }) => type === 'direct' ? 'typing…' : `${names(typing)} typing…`
 
-customElements.define('conversation-row', ConversationRow)
+customElements.define('roost-conversation', ConversationRow)

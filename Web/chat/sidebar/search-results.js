@@ -148,12 +148,12 @@ function messageRow(message) {
     by: speaker(chat?.type, message),
     words: nearMatch(message.excerpt ?? [summary(message)]),
     time: brief(message.sentAt, roost.now()),
-    open: () => document.querySelector('chat-view').jumpTo(message.conversationId, message.seq),
+    open: () => document.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
   }
 }
 
 const emptyRow = () => element('li', {}, element('button', { type: 'button', className: 'result' },
-  element('user-avatar'), element('strong', { className: 'clip', dir: 'auto' }), element('time'),
+  element('roost-avatar'), element('strong', { className: 'clip', dir: 'auto' }), element('time'),
   element('span', { className: 'clip', dir: 'auto' })))
 
 function fill(button, { who, by, words, time = '', open }) {
@@ -165,4 +165,4 @@ function fill(button, { who, by, words, time = '', open }) {
   writeLine(detail, { by, words })
 }
 
-customElements.define('search-results', SearchResults)
+customElements.define('roost-results', SearchResults)

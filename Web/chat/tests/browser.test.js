@@ -33,28 +33,28 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     await alice.type('#search', names[1])
     await alice.click('.result', names[1])
     await say(alice, 'hello bob')
-    await bob.click('conversation-row', 'hello bob')
-    await bob.see('chat-message', 'hello bob')
+    await bob.click('roost-conversation', 'hello bob')
+    await bob.see('roost-message', 'hello bob')
     await alice.see('.mine [data-state=read]')
     await bob.type('textarea', 'hi')
-    await alice.see('chat-view header', 'typing')
+    await alice.see('roost-view header', 'typing')
     await bob.type('textarea', Key.Enter)
-    await alice.see('chat-message:not(.mine)', 'hi')
+    await alice.see('roost-message:not(.mine)', 'hi')
   })
 
   test('edit, react and delete', async () => {
     await bob.type('textarea', Key.ArrowUp)
     await bob.type('textarea', ' alice' + Key.Enter)
-    await alice.see('chat-message', 'hi alice')
+    await alice.see('roost-message', 'hi alice')
     await press(alice, 'hi alice', '👍')
     await bob.see('.mine .reactions', '👍')
     await press(alice, 'hello bob', 'Delete')
     await alice.click('.ask button', 'Delete for everyone')
-    await bob.see('chat-message', 'Message deleted')
+    await bob.see('roost-message', 'Message deleted')
     await press(bob, 'Message deleted', 'Delete')
     await bob.click('.ask button', 'Delete for me')
-    await bob.see('message-list:not(:has(chat-message.note))')
-    await alice.see('chat-message.note', 'Message deleted')
+    await bob.see('roost-messages:not(:has(roost-message.note))')
+    await alice.see('roost-message.note', 'Message deleted')
   })
 
   test('a push shows one notification for its conversation, until that is read', async () => {
@@ -74,8 +74,8 @@ describe('two people', { skip, timeout: 600_000 }, () => {
 
   test('what somebody writes is never read as HTML', async () => {
     await say(alice, '<img src=x onerror="document.title=1"> javascript:alert(1)')
-    await bob.see('chat-message', '<img src=x')
-    assert.equal(await bob.run(() => document.querySelectorAll('chat-message :is(img, a)').length), 0)
+    await bob.see('roost-message', '<img src=x')
+    assert.equal(await bob.run(() => document.querySelectorAll('roost-message :is(img, a)').length), 0)
   })
 
   test('each message has the direction of its text', async () => {
@@ -87,21 +87,21 @@ describe('two people', { skip, timeout: 600_000 }, () => {
   test('pictures come by drop, paste and camera, and have their size before they load', async () => {
     await bob.run(() => {
       window.heights = new Set()
-      new MutationObserver(() => document.querySelectorAll('message-file').forEach(file => heights.add(file.offsetHeight)))
+      new MutationObserver(() => document.querySelectorAll('roost-file').forEach(file => heights.add(file.offsetHeight)))
         .observe(document.body, { subtree: true, childList: true, attributes: true })
     })
     await alice.run(givePicture, 'drop')
     await say(alice, 'dropped')
-    await bob.see('message-file.loaded [style*="data:image/"]')
+    await bob.see('roost-file.loaded [style*="data:image/"]')
     assert.deepEqual(await bob.run(() => [...heights]), [146])
 
     await alice.run(givePicture, 'paste')
     await alice.click('[aria-label=Attach]')
     await alice.click('.menu button', 'Camera')
     await alice.click('dialog button:enabled', 'Take photo')
-    await alice.see('file-tray [alt="Photo.jpg"]')
+    await alice.see('roost-tray [alt="Photo.jpg"]')
     await alice.click('.send')
-    await bob.see('conversation-row', '2 photos')
+    await bob.see('roost-conversation', '2 photos')
     await bob.see('.loaded [alt="paste.png"]')
     await bob.see('.loaded [alt="Photo.jpg"]')
   })
@@ -110,18 +110,18 @@ describe('two people', { skip, timeout: 600_000 }, () => {
 
   test('reading goes on where it was while others write', async () => {
     await alice.run(() => {
-      for (let line = 1; line <= 60; line++) document.querySelector('message-list').chat.send(`line ${line}`)
+      for (let line = 1; line <= 60; line++) document.querySelector('roost-messages').chat.send(`line ${line}`)
     })
-    await bob.see('chat-message', 'line 60')
-    const place = () => document.querySelector('message-list .view').scrollTop
-    await bob.run(() => { document.querySelector('message-list .view').scrollTop -= 600 })
+    await bob.see('roost-message', 'line 60')
+    const place = () => document.querySelector('roost-messages .view').scrollTop
+    await bob.run(() => { document.querySelector('roost-messages .view').scrollTop -= 600 })
     await bob.see('.latest')
     const before = await bob.run(place)
     await say(alice, 'one more')
     await bob.see('.latest .count', '1')
     assert.equal(await bob.run(place), before)
     await bob.click('.latest')
-    await bob.see('chat-message', 'one more')
+    await bob.see('roost-message', 'one more')
   })
 
   test('deleting an account is confirmed', async () => {
@@ -155,7 +155,7 @@ const say = (browser, text) => browser.type('textarea', text + Key.Enter)
 
 /** Chooses something from the menu of a message. */
 async function press(browser, message, entry) {
-  await browser.click('chat-message', message)
+  await browser.click('roost-message', message)
   await browser.run(() => document.activeElement.querySelector('[data-do=menu]').click())
   await browser.click('.menu button', entry)
 }

@@ -32,13 +32,13 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
       await isAtDepth(0)
     }
     await scene.open('Three')
-    await page.click('message-file button')
+    await page.click('roost-file button')
     await page.click('.viewer header button')
     await isAtDepth(1)
-    await page.click('message-file button')
+    await page.click('roost-file button')
     await page.see('.viewer')
     await page.back()
-    await page.see('body:not(:has(dialog)) chat-view header', 'Three')
+    await page.see('body:not(:has(dialog)) roost-view header', 'Three')
     await page.back()
     await page.see('#sidebar')
     await isAtDepth(0)
@@ -47,7 +47,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
 
   test('a link to a chat has the list behind it', () => page.inAnotherTab(async () => {
     await page.visit(`${scene.cluster.urls[0]}/#${chat.id}`)
-    await page.see('chat-message', 'my cat')
+    await page.see('roost-message', 'my cat')
     await page.click('[data-part=about]')
     await page.see('dialog')
     await page.reload()
@@ -64,7 +64,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     await scene.whileNodeHangs(async () => {
       await page.reload()
       await undo()
-      await page.see('chat-message', 'my cat')
+      await page.see('roost-message', 'my cat')
       await page.type('textarea', `still here${Key.Enter}`)
     })
     await page.see(ACCEPTED, 'still here')
@@ -76,7 +76,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
       IDBDatabase.prototype.transaction = () => { throw new DOMException('connection lost', 'UnknownError') }
     })
     await page.type('textarea', `kept${Key.Enter}`)
-    await page.see('connection-notice', 'cannot save')
+    await page.see('roost-connection', 'cannot save')
     await page.run(() => { IDBDatabase.prototype.transaction = window.transaction })
     await page.seeNo('cannot save')
     await page.see(ACCEPTED, 'kept')
@@ -123,7 +123,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     assert.equal((await scene.say(chat, 'my dog')).text, 'my dog')
     await page.until(here => navigator.serviceWorker.controller.scriptURL === `${here}worker.js`, here)
     await page.reload()
-    await page.see(`message-file.loaded img[src^="${here}files/"]`)
+    await page.see(`roost-file.loaded img[src^="${here}files/"]`)
     // The browser looks for new versions of the root's worker by itself.
     assert.deepEqual(proxy.asked.filter(path => !path.startsWith('/files/chat/') && path !== '/worker.js'), [])
     const kept = await page.run(async () => (await (await caches.open('roost')).keys()).map(({ url }) => url))
@@ -131,7 +131,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
 
     await page.visit(root)
     await scene.open('Three')
-    await page.see('chat-message:not(.mine)', 'my dog')
+    await page.see('roost-message:not(.mine)', 'my dog')
     assert.equal(await scene.field(), 'a draft')
   })
 

@@ -15,16 +15,16 @@ import type { SignIn } from '../sign-in.js'
 
 declare global {
   interface HTMLElementTagNameMap {
-    'chat-message': ChatMessage
-    'chat-view': ChatView
-    'conversation-list': ConversationList
-    'conversation-row': ConversationRow
-    'message-composer': MessageComposer
-    'message-list': MessageList
-    'people-picker': PeoplePicker
-    'search-results': SearchResults
+    'roost-message': ChatMessage
+    'roost-view': ChatView
+    'roost-conversations': ConversationList
+    'roost-conversation': ConversationRow
+    'roost-composer': MessageComposer
+    'roost-messages': MessageList
+    'roost-people': PeoplePicker
+    'roost-results': SearchResults
     'sign-in': SignIn
-    'user-avatar': UserAvatar
+    'roost-avatar': UserAvatar
   }
   interface HTMLElement {
     showPopover(): void

@@ -18,7 +18,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
 
   /** The view begins with the first of these messages, and just those in it are read. */
   async function assertOpenAtFirst(chat, sent) {
-    await page.see('chat-message:has(.unread:not([hidden]))', sent[0].text)
+    await page.see('roost-message:has(.unread:not([hidden]))', sent[0].text)
     await until(ann.conversations(), list => list.get(chat.id)?.readSeq >= sent[0].seq)
     await scene.settle()
     const { seqs, readSeq, unread } = await page.run(inView)
@@ -33,9 +33,9 @@ describe('reading', { skip, timeout: 600_000 }, () => {
       await sendMany(chat, 'old', 30)
       await until(ann.conversations(), list => list.get(chat.id)?.unread === 30)
       ann.conversations().markRead(chat.id)
-      await page.see('conversation-row:not([unread])', 'old 30.')
+      await page.see('roost-conversation:not([unread])', 'old 30.')
       const sent = await sendMany(chat, 'new', count)
-      await page.see('conversation-row', `new ${count}.`)
+      await page.see('roost-conversation', `new ${count}.`)
       await scene.open(`Unread ${count}`)
       await assertOpenAtFirst(chat, sent)
       await page.click('.latest')
@@ -48,7 +48,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await scene.client('close')
     const sent = await sendMany(chat, 'missed', 200)
     await scene.client('connect')
-    await page.see('conversation-row', 'missed 200.')
+    await page.see('roost-conversation', 'missed 200.')
     await assertOpenAtFirst(chat, sent)
   })
 
@@ -59,7 +59,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     const sent = []
     for (let number = 1; number <= 20; number++) {
       sent.push(await chat.send(`late ${number}.`))
-      await page.see('conversation-row', `late ${number}.`)
+      await page.see('roost-conversation', `late ${number}.`)
       await scene.settle()
     }
     await assertOpenAtFirst(chat, sent)
@@ -74,10 +74,10 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     const mark = await page.see('.result mark', 'quinc')
     const fits = mark => mark.getBoundingClientRect().right <= mark.parentNode.getBoundingClientRect().right
     assert.ok(await page.run(fits, mark))
-    await page.click('search-results .more')
+    await page.click('roost-results .more')
     await page.until(() => document.querySelectorAll('.result').length === 45)
     await page.click('.result', 'quince 40.')
-    await page.see('chat-message:focus', 'quince 40.')
+    await page.see('roost-message:focus', 'quince 40.')
     await scene.settle()
     const { seqs, unread } = await page.run(inView)
     assert.deepEqual([seqs.includes(sent[39].seq), unread], [true, 45])
@@ -90,12 +90,12 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     while ((await ann.search('medlar')).length < 2);
     await page.type('#search', 'medlar')
     await page.click('.result', 'medlar jam')
-    await page.see('chat-message:focus', 'medlar jam')
+    await page.see('roost-message:focus', 'medlar jam')
     await page.see('.result', 'medlar secret')
     await chat.edit(first, 'medlar pie')
     await page.seeNo('medlar secret')
     await page.click('.result', 'medlar pie')
-    await page.see('chat-message:focus', 'medlar pie')
+    await page.see('roost-message:focus', 'medlar pie')
     await page.type('#search', Key.Escape)
   })
 
@@ -106,8 +106,8 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     })
     const chat = await scene.openGroup('Calendar')
     await chat.send('what day is it?')
-    await page.see('chat-message [data-part=day]', 'Yesterday')
-    await page.see('conversation-row:has([aria-current=page]) time', 'Yesterday')
+    await page.see('roost-message [data-part=day]', 'Yesterday')
+    await page.see('roost-conversation:has([aria-current=page]) time', 'Yesterday')
     await page.run(async () => { delete (await import('/roost.js')).roost.now })
   })
 
@@ -129,9 +129,9 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await page.seeNote('disappear after 1 hour')
     await page.see('.lifetime', 'disappear after 1 hour')
     await chat.send('for an hour')
-    await page.see('chat-message:has([aria-label=Disappears]:not([hidden]))', 'for an hour')
+    await page.see('roost-message:has([aria-label=Disappears]:not([hidden]))', 'for an hour')
     await chat.setTtl(null)
-    await page.see('message-composer:has(.lifetime[hidden])')
+    await page.see('roost-composer:has(.lifetime[hidden])')
   })
 
   const endings = {
@@ -164,7 +164,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
       while (!(await ann.search(secret)).length);
       await page.type('#search', secret)
       await page.see('.result', secret)
-      await page.click('message-file button')
+      await page.click('roost-file button')
       await page.see('.viewer img')
       await end(chat, message, async () => {
         await page.seeNo(secret)
@@ -227,11 +227,11 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await bob.updateProfile({ name: 'Former Name' })
     await chat.send('it is me')
     await scene.press('it is me', 'Reply')
-    await page.see('message-composer .about', 'Former Name')
+    await page.see('roost-composer .about', 'Former Name')
     await bob.updateProfile({ name: 'روبرت' })
     await page.see('.sender', 'روبرت')
     await page.seeNo('Former Name')
-    const preview = await page.see('conversation-row .last', 'it is me')
+    const preview = await page.see('roost-conversation .last', 'it is me')
     assert.equal(await page.run(line => getComputedStyle(line).direction, preview), 'ltr')
   })
 
@@ -247,7 +247,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
   test('a group that one was removed from can be cleared and archived', async () => {
     const chat = await scene.openGroup('Former club')
     await chat.send('farewell')
-    await page.see('chat-message', 'farewell')
+    await page.see('roost-message', 'farewell')
     await chat.removePerson(ann.me.id)
     await page.see('.closed', 'not a member')
     for (const entry of ['Clear history', 'Archive']) {
@@ -257,7 +257,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
       await page.seeNo('farewell')
     }
     await until(ann.conversations(), list => list.get(chat.id)?.archived)
-    await page.see('conversation-list .link', 'Archived (1)')
+    await page.see('roost-conversations .link', 'Archived (1)')
   })
 })
 
@@ -273,9 +273,9 @@ async function reconnect(aheadMs) {
 
 /** In the page: the messages that are on screen, and how far the chat is read. */
 function inView() {
-  const { chat, firstElementChild: view } = document.querySelector('message-list')
+  const { chat, firstElementChild: view } = document.querySelector('roost-messages')
   const { top, bottom } = view.getBoundingClientRect()
-  const shown = [...view.querySelectorAll('chat-message')].filter(item => {
+  const shown = [...view.querySelectorAll('roost-message')].filter(item => {
     const place = item.getBoundingClientRect()
     return place.bottom > top && place.top < bottom
   })

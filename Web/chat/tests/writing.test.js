@@ -23,7 +23,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await page.type('textarea', ` and @${cem.me.username}.${Key.Enter}`)
     await until(chat, () => chat.messages[0].editedAt)
     assert.deepEqual(chat.messages[0].mentions, ['all', cem.me.id])
-    await page.see('chat-message mark', cem.me.username)
+    await page.see('roost-message mark', cem.me.username)
   })
 
   test('a draft keeps its mention, reply and file through another chat and a reload', async () => {
@@ -38,10 +38,10 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     assert.equal(await scene.field(), '')
     await page.seeNo('list.txt')
     await scene.open('Drafts')
-    await page.see('file-tray', 'list.txt')
+    await page.see('roost-tray', 'list.txt')
     await page.reload()
-    await page.see('file-tray', 'list.txt')
-    await page.see('message-composer .about', 'who has the list?')
+    await page.see('roost-tray', 'list.txt')
+    await page.see('roost-composer .about', 'who has the list?')
     const { text, mentions, replyTo, attachments } = await scene.say(chat, '')
     assert.deepEqual([text, mentions, replyTo.seq], ['@Cem Işık has', [cem.me.id], question.seq])
     assert.equal(String(await bytesOf(attachments[0])), 'milk')
@@ -55,11 +55,11 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await scene.drop('keys.txt', 'text/plain', Buffer.from('keys'))
     await page.inAnotherTab(async () => {
       await page.visit(`${scene.cluster.urls[0]}/#${chat.id}`)
-      await page.see('file-tray', 'keys.txt')
+      await page.see('roost-tray', 'keys.txt')
       assert.equal((await scene.say(chat, '')).text, 'I do')
     })
     await page.until(() => !document.querySelector('textarea').value)
-    await page.see('message-composer:has(file-tray[hidden]):has(.about[hidden])')
+    await page.see('roost-composer:has(roost-tray[hidden]):has(.about[hidden])')
   })
 
   test('a photo is sent upright, smaller and without its place, unless it is sent as a file', async () => {
@@ -72,7 +72,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     assert.doesNotMatch((await bytesOf(sent)).toString('latin1'), /GPS|Exif/)
 
     await scene.drop('beach.jpg', 'image/jpeg', photo)
-    await page.click('file-tray label', 'Send as file')
+    await page.click('roost-tray label', 'Send as file')
     assert.deepEqual(await bytesOf((await scene.say(chat, '')).attachments[0]), photo)
   })
 
@@ -98,7 +98,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await page.type('textarea', `look${Key.Enter}`)
     await page.see('.ask', 'where the photo was taken')
     await page.click('.ask button', 'Cancel')
-    await page.see('file-tray', 'IMG_1.heic')
+    await page.see('roost-tray', 'IMG_1.heic')
     assert.equal(await scene.field(), 'look')
     await page.click('.send')
     await page.click('.ask button', 'Send the original')
@@ -123,7 +123,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     assert.equal(await scene.field(), long)
     await fill('short')
     assert.equal((await scene.say(chat, '')).text, 'short')
-    await page.see('message-list:not(:has(.failed))')
+    await page.see('roost-messages:not(:has(.failed))')
 
     await scene.press('short', 'Edit')
     await fill(long)
@@ -139,10 +139,10 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     while (!(await bob.findPeople('王')).length);
     await page.type('#search', '王')
     await page.click('.result', '王芳')
-    await page.see('chat-view header', '王芳')
+    await page.see('roost-view header', '王芳')
     await page.type('textarea', 'hello')
     await page.reload()
-    await page.see('chat-view header', '王芳')
+    await page.see('roost-view header', '王芳')
     await dana.conversations().loadMore()
     assert.deepEqual(dana.conversations().items, [])
     await page.type('textarea', ` there${Key.Enter}and`)
@@ -174,9 +174,9 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     assert.equal(await compose('#search'), '東京')
     await page.type('#search', Key.Escape)
     await page.click('#new-group')
-    await page.type('people-picker input', '王')
-    await page.see('people-picker .person', '王芳')
-    assert.equal(await compose('people-picker input'), '王')
+    await page.type('roost-people input', '王')
+    await page.see('roost-people .person', '王芳')
+    assert.equal(await compose('roost-people input'), '王')
     await page.click('dialog header button')
   })
 

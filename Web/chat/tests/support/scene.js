@@ -52,8 +52,8 @@ export class Scene {
   }
 
   async open(title) {
-    await this.page.click('conversation-row [data-part=title]', title)
-    await this.page.see('chat-view header', title)
+    await this.page.click('roost-conversation [data-part=title]', title)
+    await this.page.see('roost-view header', title)
   }
 
   /** Ann writes, and Bob's view of the message comes back. */
@@ -61,13 +61,13 @@ export class Scene {
     const before = chat.messages.at(-1)?.seq ?? 0
     await this.page.type('textarea', text + Key.Enter)
     await until(chat, () => chat.messages.at(-1)?.seq > before)
-    await this.page.see('message-list:not(:has([data-state=sending]))')
+    await this.page.see('roost-messages:not(:has([data-state=sending]))')
     return chat.messages.at(-1)
   }
 
   /** Chooses something from the menu of a message. */
   async press(text, entry) {
-    await this.page.run(item => item.querySelector('[data-do=menu]').click(), await this.page.see('chat-message', text))
+    await this.page.run(item => item.querySelector('[data-do=menu]').click(), await this.page.see('roost-message', text))
     await this.page.click('.menu button', entry)
   }
 
