@@ -344,6 +344,8 @@ export class Chat implements Live<ChatState> {
   pin(message: Message, pinned?: boolean): Promise<Message>
   /** Who has it, and who has read it. */
   receipts(message: Message): Promise<Receipt[]>
+  /** Who has reacted to it, and with what. */
+  reactions(message: Message): Promise<Reactor[]>
 
   /** Up to this message, or all. Call it when the user sees them. */
   markRead(message?: Message): void
@@ -470,6 +472,11 @@ export interface Reaction {
   readonly count: number
   /** One's own is among them. */
   readonly mine: boolean
+}
+
+export interface Reactor {
+  readonly user: User
+  readonly emoji: string[]
 }
 
 export interface Receipt {

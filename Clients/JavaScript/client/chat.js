@@ -183,6 +183,13 @@ export class Chat extends Live {
     return receiptsOf(this.#core, message)
   }
 
+  /** @param {Message} message @returns {Promise<import('../client').Reactor[]>} */
+  async reactions({ seq }) {
+    if (seq === null) return []
+    const { reactions } = await this.#core.http.get(`/conversations/${this.id}/messages/${seq}/reactions`)
+    return reactions.map((/** @type {any} */ { emoji, ...user }) => ({ user: this.#core.people.learn(user), emoji }))
+  }
+
   // --------------------------------------------------------------------------------------------------- signals
 
   /** @param {Message} [message] */
