@@ -57,7 +57,7 @@ async function longChat() {
 
 /** In the page: half a screen in each frame, for ten seconds. */
 async function scrollUp() {
-  const view = document.querySelector('roost-messages .view')
+  const view = $('roost-messages .view')
   const items = view.firstElementChild.children
   let [frames, jumps] = [0, 0]
   for (const end = performance.now() + 10_000; performance.now() < end && items[0].message.seq > 1; frames++) {

@@ -340,6 +340,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/address.js"
+        };
+        return (struct web_file){"Web/chat/address.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/announcer.js"
+        };
+        return (struct web_file){"Web/chat/announcer.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/app.js"
         };
         return (struct web_file){"Web/chat/app.js", bytes, sizeof bytes};
@@ -490,6 +502,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/account.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/account.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/camera.js"
         };
         return (struct web_file){"Web/chat/dialogs/camera.js", bytes, sizeof bytes};
@@ -514,9 +532,21 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/emoji.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/emoji.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/file.js"
         };
         return (struct web_file){"Web/chat/dialogs/file.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/new-chat.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/new-chat.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -529,6 +559,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/dialogs/people-picker.js"
         };
         return (struct web_file){"Web/chat/dialogs/people-picker.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/reactions.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/reactions.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -562,6 +598,42 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/element.js"
+        };
+        return (struct web_file){"Web/chat/element.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/emoji/ar.json"
+        };
+        return (struct web_file){"Web/chat/emoji/ar.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/emoji/de.json"
+        };
+        return (struct web_file){"Web/chat/emoji/de.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/emoji/en.json"
+        };
+        return (struct web_file){"Web/chat/emoji/en.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/emoji/es.json"
+        };
+        return (struct web_file){"Web/chat/emoji/es.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/emoji/ja.json"
+        };
+        return (struct web_file){"Web/chat/emoji/ja.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/errors.js"
         };
         return (struct web_file){"Web/chat/errors.js", bytes, sizeof bytes};
@@ -580,15 +652,63 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/language.js"
+        };
+        return (struct web_file){"Web/chat/language.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/languages/ar.json"
+        };
+        return (struct web_file){"Web/chat/languages/ar.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/languages/de.json"
+        };
+        return (struct web_file){"Web/chat/languages/de.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/languages/en.json"
+        };
+        return (struct web_file){"Web/chat/languages/en.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/languages/es.json"
+        };
+        return (struct web_file){"Web/chat/languages/es.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/languages/ja.json"
+        };
+        return (struct web_file){"Web/chat/languages/ja.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/manifest.webmanifest"
         };
         return (struct web_file){"Web/chat/manifest.webmanifest", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/markup.js"
+        };
+        return (struct web_file){"Web/chat/markup.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/menu.js"
         };
         return (struct web_file){"Web/chat/menu.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/messenger.html"
+        };
+        return (struct web_file){"Web/chat/messenger.html", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -604,6 +724,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/notification-offer.js"
+        };
+        return (struct web_file){"Web/chat/notification-offer.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/notifications.js"
         };
         return (struct web_file){"Web/chat/notifications.js", bytes, sizeof bytes};
@@ -613,6 +739,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/offline.js"
         };
         return (struct web_file){"Web/chat/offline.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/page.js"
+        };
+        return (struct web_file){"Web/chat/page.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -682,6 +814,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles.js"
+        };
+        return (struct web_file){"Web/chat/styles.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/base.css"
         };
         return (struct web_file){"Web/chat/styles/base.css", bytes, sizeof bytes};
@@ -706,15 +844,45 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/files.css"
+        };
+        return (struct web_file){"Web/chat/styles/files.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/frame.css"
+        };
+        return (struct web_file){"Web/chat/styles/frame.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/menus.css"
+        };
+        return (struct web_file){"Web/chat/styles/menus.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/message.css"
         };
         return (struct web_file){"Web/chat/styles/message.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/page.css"
+        };
+        return (struct web_file){"Web/chat/styles/page.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/sidebar.css"
         };
         return (struct web_file){"Web/chat/styles/sidebar.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/format.js"
+        };
+        return (struct web_file){"Web/chat/text/format.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

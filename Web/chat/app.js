@@ -1,16 +1,18 @@
 import './sign-in.js'
 import { forgetDrafts } from './chat/drafts.js'
+import { Roost } from './client.js'
 import { write } from './dom.js'
 import { explain } from './errors.js'
+import { direction, loadLanguage, locale, t, translate } from './language.js'
 import { unsubscribe } from './notifications.js'
-import { roost } from './roost.js'
+import { roost, useClient } from './roost.js'
+import { HERE } from './storage.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
 
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {
-  if (!document.body.showPopover) await import('./popover.js')
   try {
     await roost.connect()
   } catch (error) {
@@ -21,11 +23,16 @@ async function begin() {
     navigator.clearAppBadge?.().catch(() => {})
     return signIn.show()
   }
-  await import('./messenger.js')
+  await import('./page.js')
 }
 
+useClient(new Roost({ nodes: [HERE] }))
 signIn.addEventListener('signed-in', begin)
 // Whatever was on screen goes with the account.
 roost.on('signedOut', () => location.reload())
-roost.subscribe(({ storageError }) => write(waiting, storageError ? explain(storageError) : 'Connecting…'))
-begin()
+loadLanguage().then(() => {
+  Object.assign(document.documentElement, { lang: locale, dir: direction() })
+  translate(document.body)
+  roost.subscribe(({ storageError }) => write(waiting, storageError ? explain(storageError) : t('Connecting…')))
+  begin()
+})

@@ -1,5 +1,6 @@
 import { element } from './dom.js'
-import { showOnTop } from './route.js'
+import { t } from './language.js'
+import { routeOf } from './route.js'
 
 /** Asks before something that can't be undone. Gives the chosen answer, or null. */
 export function ask(question, answers) {
@@ -7,7 +8,7 @@ export function ask(question, answers) {
     element('form', { method: 'dialog' },
       element('p', {}, question),
       ...answers.map(answer => element('button', { value: answer, className: 'danger' }, answer)),
-      element('button', { value: '', autofocus: true }, 'Cancel')))
-  showOnTop(dialog)
+      element('button', { value: '', autofocus: true }, t('Cancel'))))
+  routeOf().showOnTop(dialog)
   return new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue || null)))
 }

@@ -1,41 +1,28 @@
 import { isOutdated } from './chat/gone.js'
+import { t } from './language.js'
 import * as notifications from './notifications.js'
 import { roost } from './roost.js'
-import { current, go } from './route.js'
-import { summary } from './text/summary.js'
+import { origin, summary } from './text/summary.js'
 
-// Tells of new messages as quietly as the place allows: by title and badge, a screen reader, a notification.
+/** Tells of new messages as quietly as the place allows: by title and badge, or by a notification. */
+export function callAttention(chat) {
+  roost.conversations().subscribe(({ unread }) => {
+    closeOutdated()
+    document.title = unread ? `(${unread}) Roost` : 'Roost'
+    if (unread) navigator.setAppBadge?.(unread).catch(() => {})
+    else navigator.clearAppBadge?.().catch(() => {})
+  })
+  roost.on('message', notify)
+  roost.on('edited', edited => notifications.close((id, seq) => id === edited.conversationId && seq === edited.seq))
+  navigator.serviceWorker?.addEventListener('message', ({ data }) => chat.open(data.open))
+  notifications.subscribe()
+}
 
-/** Long enough for a screen reader to have taken it. */
-const ANNOUNCED_MS = 3000
-let announced
-
-roost.conversations().subscribe(({ unread }) => {
-  closeOutdated()
-  document.title = unread ? `(${unread}) Roost` : 'Roost'
-  if (unread) navigator.setAppBadge?.(unread).catch(() => {})
-  else navigator.clearAppBadge?.().catch(() => {})
-})
-
-roost.on('message', (message, conversation) => {
-  if (conversation.muted && !message.mentionsMe) return
-  const watching = document.hasFocus() && !document.hidden
-  const where = conversation.type === 'direct' ? '' : ` in ${conversation.title}`
-  if (watching || conversation.id === current()) {
-    announce(`${message.sender.name}${where}: ${summary(message)}`)
-  }
+function notify(message, conversation) {
+  if ((conversation.muted && !message.mentionsMe) || (document.hasFocus() && !document.hidden)) return
   // The system keeps a notification after the page is closed, when nothing could take its words away in time.
-  const words = message.expiresAt ? 'Disappearing message' : summary(message)
-  if (!watching) notifications.show(`${message.sender.name}${where}`, words, message).then(closeOutdated)
-})
-
-roost.on('edited', edited => notifications.close((id, seq) => id === edited.conversationId && seq === edited.seq))
-
-function announce(text) {
-  const announcer = document.getElementById('announcer')
-  announcer.textContent = text
-  clearTimeout(announced)
-  announced = setTimeout(() => announcer.replaceChildren(), ANNOUNCED_MS)
+  const words = message.expiresAt ? t('Disappearing message') : summary(message)
+  notifications.show(origin(message, conversation), words, message).then(closeOutdated)
 }
 
 function closeOutdated() {
@@ -45,6 +32,3 @@ function closeOutdated() {
     return conversation && isOutdated(seq, conversation)
   })
 }
-
-navigator.serviceWorker?.addEventListener('message', ({ data }) => go(data.open))
-notifications.subscribe()

@@ -1,4 +1,5 @@
 import { element } from './dom.js'
+import { HERE } from './storage.js'
 
 /** A picture, or the first letters of a name on a colour that stays with the person. */
 export class UserAvatar extends HTMLElement {
@@ -23,7 +24,7 @@ export class UserAvatar extends HTMLElement {
 /** Only from here: a picture from elsewhere would tell its owner who looks at it, and from where. */
 function pictureOf(address) {
   if (!/^(data:image\/|\/api\/files\/)/.test(address ?? '')) return null
-  return element('img', { src: address.replace(/^\//, ''), alt: '', loading: 'lazy' })
+  return element('img', { src: address.replace(/^\//, () => HERE), alt: '', loading: 'lazy' })
 }
 
 const letters = new Intl.Segmenter(undefined, { granularity: 'grapheme' })
@@ -34,6 +35,6 @@ function initials(name) {
   return chosen.map(word => [...letters.segment(word)][0]?.segment ?? '').join('').toUpperCase()
 }
 
-const hueOf = id => [...id].reduce((sum, character) => (sum * 31 + character.codePointAt(0)) % 360, 7)
+export const hueOf = id => [...id].reduce((sum, character) => (sum * 31 + character.codePointAt(0)) % 360, 7)
 
 customElements.define('roost-avatar', UserAvatar)

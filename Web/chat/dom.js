@@ -1,6 +1,3 @@
-/** A copy of what a template of the page holds. */
-export const copy = id => /** @type {HTMLTemplateElement} */ (document.getElementById(id)).content.cloneNode(true)
-
 /** The elements below one, by their `data-part`. */
 export const parts = root =>
   Object.fromEntries(Array.from(root.querySelectorAll('[data-part]'), part => [part.dataset.part, part]))
@@ -12,7 +9,7 @@ export function element(tag, properties, ...children) {
   return made
 }
 
-/** An icon of the page's sprite; with a label it speaks, else it only decorates. */
+/** An icon of the sprite; with a label it speaks, else it only decorates. */
 export function icon(name, label) {
   const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
   const use = document.createElementNS(svg.namespaceURI, 'use')
@@ -56,5 +53,29 @@ export function arrange(parent, items, make, draw) {
   })
 }
 
+/** Of the chat that the user has touched last, and so expects menus and dialogs from. */
+let frameInUse
+
+export function floatIn(frame) { frameInUse = frame }
+
 /** Where to put what floats: a modal dialog makes everything outside of it inert. */
-export const layer = () => [...document.querySelectorAll('dialog[open]')].at(-1) ?? document.body
+export const layer = (frame = frameInUse ?? document.body) =>
+  [...frame.querySelectorAll('dialog[open]')].at(-1) ?? frame
+
+/** Adds a listener, and returns what removes it. */
+export function listen(target, event, listener, options) {
+  target.addEventListener(event, listener, options)
+  return () => target.removeEventListener(event, listener, options)
+}
+
+/** An element that follows something which outlives it. */
+export class Follower extends HTMLElement {
+  #stops = []
+
+  /** Takes functions that end the following. */
+  untilRemoved(...stops) { this.#stops.push(...stops) }
+
+  disconnectedCallback() {
+    for (const stop of this.#stops.splice(0)) stop()
+  }
+}

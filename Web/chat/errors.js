@@ -1,33 +1,47 @@
+import { t } from './language.js'
 import { note } from './notes.js'
 
-const SENTENCES = {
-  unreachable: 'No connection. Try again in a moment.',
-  unavailable: 'The server is busy. Try again in a moment.',
-  rate_limited: 'Too much at once. Wait a moment and try again.',
-  closed: 'No connection. Try again in a moment.',
-  not_member: 'You are not a member of this chat any more.',
-  not_allowed: 'You may not do that here.',
-  unknown_message: 'That message is not there any more.',
-  unknown_file: 'That file is not there any more.',
-  unknown_user: 'There is nobody by that name.',
-  too_large: 'That is too long for one message. Shorten it, or send it as a file.',
-  storage: 'This browser cannot save anything right now, perhaps for lack of space. Roost keeps trying.',
-  storage_denied: 'This browser lets Roost save nothing: a reload signs you out and loses unsent messages.',
-  full: 'Too much is waiting to be sent. Try again when you are connected.',
-}
+const sentences = () => ({
+  unreachable: t('No connection. Try again in a moment.'),
+  unavailable: t('The server is busy. Try again in a moment.'),
+  rate_limited: t('Too much at once. Wait a moment and try again.'),
+  closed: t('No connection. Try again in a moment.'),
+  not_member: t('You are not a member of this chat any more.'),
+  not_allowed: t('You may not do that here.'),
+  unknown_conversation: t('This is not there, or you may not see it.'),
+  unknown_message: t('That message is not there any more.'),
+  unknown_file: t('That file is not there any more.'),
+  unknown_user: t('There is nobody by that name.'),
+  too_large: t('That is too long for one message. Shorten it, or send it as a file.'),
+  storage: t('This browser cannot save anything right now, perhaps for lack of space. Roost keeps trying.'),
+  storage_denied: t('This browser lets Roost save nothing: a reload signs you out and loses unsent messages.'),
+  full: t('Too much is waiting to be sent. Try again when you are connected.'),
+  registration_closed: t('You cannot create an account here. Ask whoever runs this server.'),
+  replaced: t('Roost is open in another window.'),
+})
 
 /** What a status or code means depends on what was asked for. */
-const REFUSALS = {
-  login: { 401: 'Wrong username or password.' },
-  register: { 409: 'That username is taken.' },
-  password: { 401: 'That password is not right.', 403: 'That password is not right.' },
-  upload: { too_large: 'That file is too large.', rate_limited: 'You have sent too many files for now.' },
-  send: { not_allowed: 'They do not take messages from you.' },
+const refusals = ({ message }) => ({
+  login: { 401: t('Wrong username or password.') },
+  register: { 400: brokenRule(message), 409: t('That username is taken.') },
+  password: { 400: brokenRule(message), 401: t('That password is not right.'), 403: t('That password is not right.') },
+  upload: { too_large: t('That file is too large.'), rate_limited: t('You have sent too many files for now.') },
+  send: { not_allowed: t('They do not take messages from you.') },
+})
+
+/** The server states all its rules for names and passwords, in words for programmers. */
+function brokenRule(detail = '') {
+  if (detail.startsWith('username')) {
+    return t('That username will not work. Use letters of one alphabet and digits, without emoji or a colon.')
+  }
+  const [, shortest] = /at least (\d+)/.exec(detail) ?? []
+  return shortest ? t('Choose a password of at least {count} characters.', { count: Number(shortest) })
+    : t('That password is too long.')
 }
 
 /** What went wrong, for people. The server's own detail stands where there is no better sentence. */
-export const explain = (error, doing) =>
-  REFUSALS[doing]?.[error.status ?? error.code] ?? SENTENCES[error.code] ?? error.message ?? 'That did not work.'
+export const explain = (error, doing) => refusals(error)[doing]?.[error.status ?? error.code] ?? sentences()[error.code]
+  ?? error.message ?? t('That did not work.')
 
 /** Waits for what the user asked for, and says so where it fails. Gives undefined then. */
 export async function attempt(promise, doing) {

@@ -1,19 +1,32 @@
+import './announcer.js'
 import './avatar.js'
 import './chat/chat-view.js'
 import './sidebar/connection-notice.js'
 import './sidebar/conversation-list.js'
 import './sidebar/search-results.js'
-import './attention.js'
-import './shortcuts.js'
+import { claimDrafts } from './chat/drafts.js'
 import { preload, show } from './dialogs/show.js'
-import { keepPage } from './offline.js'
+import { floatIn } from './dom.js'
+import { copy } from './markup.js'
 import { roost } from './roost.js'
+import { listenForKeys } from './shortcuts.js'
 
-document.getElementById('app').hidden = false
+/** Fills the frame of an element with the list and the open chat, until the signal ends. */
+export function showMessenger(frame, route, signal) {
+  claimDrafts(roost.me?.id)
+  route.attach(frame, signal)
+  floatIn(frame)
+  for (const touch of ['pointerdown', 'focusin']) frame.addEventListener(touch, () => floatIn(frame), true)
+  listenForKeys(frame)
+  frame.append(copy('messenger'))
 
-const me = document.querySelector('roost-avatar')
-roost.subscribe(state => state.me && me.show(state.me))
-
-document.getElementById('open-settings').addEventListener('click', () => show('settings'))
-document.getElementById('new-group').addEventListener('click', () => show('new-group'))
-preload().then(keepPage).catch(() => {})
+  const me = frame.querySelector('roost-avatar')
+  signal.addEventListener('abort', roost.subscribe(state => state.me && me.show(state.me)))
+  frame.addEventListener('click', ({ target }) => {
+    const name = target.closest('[data-show]')?.dataset.show
+    // A page can show settings of its own instead.
+    if (name === 'settings' && !frame.dispatchEvent(new Event(name, { composed: true, cancelable: true }))) return
+    if (name) show(name)
+  })
+  preload()
+}

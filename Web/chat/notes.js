@@ -4,12 +4,11 @@ import { inTab, own } from './storage.js'
 const SHOWN_MS = 5000
 const KEPT = own('roost.note')
 
-/** A short sentence at the edge of the page that goes by itself. Screen readers speak it. */
-export function note(text) {
-  const shown = element('p', { className: 'notice', popover: 'manual', role: 'alert' }, text)
-  document.querySelector('.notice')?.remove()
-  layer().append(shown)
-  shown.showPopover()
+/** A short sentence at the edge of the chat that goes by itself. Screen readers speak it. */
+export function note(text, place = layer()) {
+  const shown = element('p', { className: 'notice', role: 'alert' }, text)
+  place.querySelector('.notice')?.remove()
+  place.append(shown)
   setTimeout(() => shown.remove(), SHOWN_MS)
 }
 

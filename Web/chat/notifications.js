@@ -1,3 +1,5 @@
+import { t } from './language.js'
+import { note } from './notes.js'
 import { ready, registration } from './offline.js'
 import { roost } from './roost.js'
 import { onDevice, own } from './storage.js'
@@ -8,10 +10,12 @@ const OFF = own('roost.notifications.off')
 
 export const isOn = () => globalThis.Notification?.permission === 'granted' && !onDevice.getItem(OFF)
 
-/** Resolves to false if notifications work only while the page is open. */
-export function turnOn() {
+/** Turns notifications on, if the user allows them in the browser's prompt. Resolves to whether they did. */
+export async function askForPermission() {
+  if (await Notification.requestPermission() !== 'granted') return false
   onDevice.removeItem(OFF)
-  return subscribe()
+  subscribe().then(isPushed => isPushed || note(t('This browser can notify you only while Roost is open')))
+  return true
 }
 
 export function turnOff() {

@@ -1,36 +1,42 @@
-// As much of the Popover API as this page uses, for Safari 16. Other browsers do not load this.
+// Safari 16 has no popovers. There, this does as much of their work as the menus need.
 
-/** @type {WeakMap<HTMLElement, Element | null>} What had the focus before a popover was shown. */
-const openers = new WeakMap()
+const isNative = 'showPopover' in HTMLElement.prototype
 
-/** @returns {HTMLElement | null} */
-const openMenu = () => document.querySelector('[popover=auto]')
+/** @type {{ popover: HTMLElement, opener: Element | null } | null} The open one, and what had the focus before. */
+let shown = null
 
-Object.defineProperty(HTMLElement.prototype, 'popover', {
-  /** @param {string} kind */
-  set(kind) { this.setAttribute('popover', kind) },
+/**
+ * Shows an element on top of the page until the user leaves it, and removes it then.
+ * @param {HTMLElement} popover @param {Element} parent
+ */
+export function showPopover(popover, parent) {
+  hidePopover()
+  shown = { popover, opener: /** @type {ShadowRoot} */ (parent.getRootNode()).activeElement }
+  popover.setAttribute('popover', 'auto')
+  popover.addEventListener('toggle', event => Reflect.get(event, 'newState') === 'closed' && popover.remove())
+  parent.append(popover)
+  if (isNative) popover.showPopover()
+  else Object.assign(popover.style, { display: 'block', position: 'fixed', zIndex: 10 })
+}
+
+export function hidePopover() {
+  if (!shown?.popover.isConnected) return
+  const { popover, opener } = shown
+  shown = null
+  if (isNative) return popover.hidePopover()
+  if (opener instanceof HTMLElement && popover.matches(':focus-within')) opener.focus()
+  popover.dispatchEvent(Object.assign(new Event('toggle'), { newState: 'closed' }))
+}
+
+// Before version 18.3, iOS leaves even its own popovers open when one taps elsewhere.
+addEventListener('pointerdown', event => {
+  if (shown && !event.composedPath().includes(shown.popover)) hidePopover()
 })
 
-/** @this {HTMLElement} */
-HTMLElement.prototype.showPopover = function () {
-  if (this.matches('[popover=auto]') && openMenu() !== this) openMenu()?.hidePopover()
-  openers.set(this, document.activeElement)
-  Object.assign(this.style, { display: 'block', position: 'fixed', zIndex: 10 })
-}
-
-/** @this {HTMLElement} */
-HTMLElement.prototype.hidePopover = function () {
-  const opener = openers.get(this)
-  if (opener instanceof HTMLElement && this.contains(document.activeElement)) opener.focus()
-  this.dispatchEvent(Object.assign(new Event('toggle'), { newState: 'closed' }))
-}
-
 addEventListener('keydown', event => {
-  if (event.key !== 'Escape' || !openMenu()) return
+  if (isNative || event.key !== 'Escape' || !shown?.popover.isConnected) return
   // A dialog below the menu stays open.
   event.preventDefault()
   event.stopPropagation()
-  openMenu()?.hidePopover()
+  hidePopover()
 }, { capture: true })
-
-export {}

@@ -1,79 +1,80 @@
-/**
- * Which conversation is open stands in the address, so links and reloads work. The browser's history is as deep as the
- * page looks: the list, a chat on top of it, and dialogs on top of that. Back takes away what is on top.
- */
-const inAddress = () => location.hash.slice(1) || null
+import { layer } from './dom.js'
 
-let open = inAddress()
-const dialogs = []
-const listeners = []
-/** Of the current entry in the history. The list has 0. */
-let depth = history.state?.depth ?? 0
-/** The page has asked to go back, and the browser has not arrived yet. */
-let isReturning = false
+/** By the frames of the elements that show chats. */
+const routes = new Map()
 
-export const current = () => open
+/** Of the chat that a node is part of, or of the one that the user has touched last. */
+export const routeOf = (node = layer()) => routes.get(node.closest('#frame'))
+
+/** Whether any element of the page shows this conversation, or is about to. */
+export const isOpen = conversationId => [...routes.values()].some(({ open }) => open === conversationId)
 
 export const addressOf = conversationId => `#${conversationId}`
 
-export function go(conversationId) {
-  show(conversationId, 0)
+/** Where one element is: which conversation is open, and which dialogs lie on top. Tells by `change`. */
+export class Route extends EventTarget {
+  open = null
+  dialogs = []
+  /** The page keeps `open` in its address, so links to chats work in other tabs. */
+  isInAddress = false
+  #fixed = null
+  #frame
+
+  /** The page has chosen the conversation, and there is no list. */
+  get isFixed() { return this.#fixed !== null }
+
+  attach(frame, signal) {
+    this.#frame = frame
+    routes.set(frame, this)
+    frame.toggleAttribute('fixed', this.isFixed)
+    frame.addEventListener('click', event => this.#followLink(event))
+    signal.addEventListener('abort', () => {
+      routes.delete(frame)
+      // Somebody else may sign in next. The built-in chat reloads for that, which a step in its history would cancel.
+      if (!this.isInAddress) this.go(this.#fixed)
+    })
+  }
+
+  /** Shows only this conversation. Null brings the list back. */
+  fix(conversationId) {
+    this.#fixed = conversationId || null
+    this.#frame?.toggleAttribute('fixed', this.isFixed)
+    this.go(this.#fixed)
+  }
+
+  go(conversationId, dialogsKept = 0) {
+    for (const dialog of this.dialogs.splice(dialogsKept)) dialog.close()
+    for (const menu of this.#frame?.querySelectorAll('[popover]') ?? []) menu.remove()
+    this.open = conversationId
+    this.dispatchEvent(new Event('change'))
+  }
+
+  /** Calls the listener now, and when another conversation is to be shown. Returns what ends that. */
+  follow(listener) {
+    let told
+    const tell = () => told !== this.open && listener(told = this.open)
+    this.addEventListener('change', tell)
+    tell()
+    return () => this.removeEventListener('change', tell)
+  }
+
+  /** Shows a dialog, and removes it when it is closed. */
+  showOnTop(dialog) {
+    this.dialogs.push(dialog)
+    dialog.addEventListener('close', () => {
+      dialog.remove()
+      this.dialogs = this.dialogs.filter(other => other !== dialog)
+      this.dispatchEvent(new Event('change'))
+    })
+    this.#frame.append(dialog)
+    dialog.showModal()
+    this.dispatchEvent(new Event('change'))
+  }
+
+  #followLink(event) {
+    const link = event.target.closest('a[href^="#"]')
+    if (!link || (this.isInAddress && (event.ctrlKey || event.metaKey || event.shiftKey))) return
+    event.preventDefault()
+    this.go(link.getAttribute('href').slice(1) || null)
+  }
 }
-
-/** Calls the listener now, and when another conversation is to be shown. */
-export function follow(listener) {
-  listeners.push(listener)
-  listener(open)
-}
-
-/** Shows a dialog that Back closes, and removes it afterwards. */
-export function showOnTop(dialog) {
-  dialogs.push(dialog)
-  dialog.addEventListener('close', () => {
-    dialog.remove()
-    if (dialogs.includes(dialog)) dialogs.splice(dialogs.indexOf(dialog), 1)
-    record()
-  })
-  document.body.append(dialog)
-  dialog.showModal()
-  record()
-}
-
-function show(conversationId, dialogsKept) {
-  for (const dialog of dialogs.splice(dialogsKept)) dialog.close()
-  for (const menu of document.querySelectorAll('[popover=auto]')) menu.remove()
-  const isOther = conversationId !== open
-  open = conversationId
-  record()
-  if (isOther) for (const listener of listeners) listener(open)
-}
-
-/** Makes the history match the page. */
-function record() {
-  if (isReturning) return
-  const wanted = (open ? 1 : 0) + dialogs.length
-  isReturning = depth > wanted
-  if (isReturning) return history.go(wanted - depth)
-  const list = location.pathname + location.search
-  const address = open ? addressOf(open) : list
-  history.replaceState({ depth }, '', depth ? address : list)
-  while (depth < wanted) history.pushState({ depth: ++depth }, '', address)
-}
-
-addEventListener('popstate', ({ state }) => {
-  // An entry without a state is new: somebody has changed the address.
-  depth = state?.depth ?? depth + 1
-  const wasAskedFor = isReturning && state
-  isReturning = false
-  if (wasAskedFor) record()
-  else show(inAddress(), state ? Math.max(0, depth - (inAddress() ? 1 : 0)) : 0)
-})
-
-addEventListener('click', event => {
-  const link = event.target.closest('a[href^="#"]')
-  if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return
-  event.preventDefault()
-  go(link.getAttribute('href').slice(1) || null)
-})
-
-record()

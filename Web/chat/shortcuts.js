@@ -1,36 +1,42 @@
-import { go } from './route.js'
+import { routeOf } from './route.js'
 
-/**
- * While an input method composes a word, Enter, Escape and the arrows are its keys, in every field of the page. Safari
- * ends the composition before it reports the key that did so: only the code 229 gives that one away.
- */
-addEventListener('keydown', event => {
-  if (event.isComposing || event.keyCode === 229) event.stopImmediatePropagation()
-}, { capture: true })
+export function listenForKeys(frame) {
+  // While an input method composes a word, Enter, Escape and the arrows are its keys, in every field. Safari ends the
+  // composition before it reports the key that did so: only the code 229 gives that one away.
+  frame.addEventListener('keydown', event => {
+    if (event.isComposing || event.keyCode === 229) event.stopImmediatePropagation()
+  }, { capture: true })
+  frame.addEventListener('keydown', event => useShortcut(event, frame))
+  // The page cannot see that these keys go to a field, and would take them for its own shortcuts.
+  for (const name of ['keydown', 'keypress', 'keyup']) {
+    frame.addEventListener(name, event => isField(event.target) && event.stopPropagation())
+  }
+}
+
+const isField = element => element.matches('input, textarea')
 
 /** Ctrl K or / searches, Alt with an arrow goes to the next chat, Escape back to what one writes. */
-addEventListener('keydown', event => {
-  const run = meaningOf(event)
+export function useShortcut(event, frame) {
+  const run = routeOf(frame)?.isFixed === false && meaningOf(event, frame)
   if (!run) return
   event.preventDefault()
-  run()
-})
+  run(frame)
+}
 
-function meaningOf({ key, altKey, ctrlKey, metaKey }) {
+function meaningOf({ key, altKey, ctrlKey, metaKey, target }, frame) {
   if (key === 'k' && (ctrlKey || metaKey)) return search
-  if (altKey && key === 'ArrowDown') return () => goTo(1)
-  if (altKey && key === 'ArrowUp') return () => goTo(-1)
-  const busy = document.activeElement.matches('input, textarea') || document.querySelector('[popover], dialog[open]')
-  if (busy) return null
+  if (altKey && key === 'ArrowDown') return () => goTo(frame, 1)
+  if (altKey && key === 'ArrowUp') return () => goTo(frame, -1)
+  if (isField(target) || frame.querySelector('[popover], dialog[open]')) return null
   if (key === '/') return search
   if (key === 'Escape') return write
   return null
 }
 
-const search = () => document.getElementById('search').focus()
-const write = () => document.querySelector('roost-composer').focus()
+const search = frame => frame.querySelector('#search').focus()
+const write = frame => frame.querySelector('roost-composer').focus()
 
-function goTo(step) {
-  const next = document.querySelector('roost-conversations').neighbour(step)
-  if (next) go(next.id)
+function goTo(frame, step) {
+  const next = frame.querySelector('roost-conversations').neighbour(step)
+  if (next) routeOf(frame).go(next.id)
 }

@@ -1,17 +1,17 @@
 import { parts, write } from './dom.js'
 import { explain } from './errors.js'
+import { t } from './language.js'
 import { showKeptNote } from './notes.js'
 import { roost } from './roost.js'
 
-const WORDS = {
-  login: {
-    title: 'Sign in to Roost', submit: 'Sign in', question: 'New here?', other: 'Create an account',
-    autocomplete: 'current-password',
-  },
-  register: {
-    title: 'Create your account', submit: 'Create account', question: 'Have an account?', other: 'Sign in',
-    autocomplete: 'new-password',
-  },
+/** The server takes shorter ones unless `password_min` says otherwise, since programs have always set them. */
+export const SHORTEST_PASSWORD = 8
+
+const wordsFor = way => way === 'login' ? {
+  title: t('Sign in to Roost'), submit: t('Sign in'), question: t('New here?'), other: t('Create an account'), hint: '',
+} : {
+  title: t('Create your account'), submit: t('Create account'), question: t('Have an account?'), other: t('Sign in'),
+  hint: t('At least {count} characters', { count: SHORTEST_PASSWORD }),
 }
 
 /** The first page: one form that signs in, or makes an account and signs in. Tells by `signed-in`. */
@@ -30,7 +30,7 @@ export class SignIn extends HTMLElement {
     const { passwords = true, registration } =
       await fetch('api/auth', { signal }).then(answer => answer.json()).catch(() => ({}))
     this.#parts.other.parentElement.hidden = !passwords || registration === 'closed'
-    if (!passwords) write(this.#parts.error, 'This server takes no passwords. Sign in from the app that uses it.')
+    if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
     showKeptNote()
     this.querySelector('input').focus()
@@ -38,16 +38,19 @@ export class SignIn extends HTMLElement {
 
   #take(way) {
     this.#way = way
-    const { autocomplete, ...words } = WORDS[way]
-    for (const [part, text] of Object.entries(words)) write(this.#parts[part], text)
+    for (const [part, text] of Object.entries(wordsFor(way))) write(this.#parts[part], text)
     write(this.#parts.error, '')
-    this.#parts.password.autocomplete = autocomplete
+    this.#parts.password.autocomplete = way === 'login' ? 'current-password' : 'new-password'
     this.querySelector('input').focus()
   }
 
   async #submit(event) {
     event.preventDefault()
     const { username, password } = this.#parts
+    if (this.#way === 'register' && [...password.value].length < SHORTEST_PASSWORD) {
+      write(this.#parts.error, t('Choose a password of at least {count} characters.', { count: SHORTEST_PASSWORD }))
+      return password.focus()
+    }
     write(this.#parts.error, '')
     this.#parts.submit.disabled = true
     try {

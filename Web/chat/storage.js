@@ -16,8 +16,8 @@ function storage(name) {
   }
 }
 
-/** The address of this page's node. It may have a path. */
-export const HERE = new URL('.', location.href).href
+/** The address of the node that has served the chat. It may have a path. */
+export const HERE = new URL('.', import.meta.url).href
 
 /**
  * The name of something stored. Clusters under other paths of this origin have the same storage.

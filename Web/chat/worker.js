@@ -76,12 +76,15 @@ const shownOf = async tag => (await registration.getNotifications({ tag })).sort
 async function notify({ conversation, sender, message }) {
   const shownSeq = (await shownOf(conversation.id)).at(-1)?.data.seq ?? 0
   if (message.seq < shownSeq) return
-  const where = conversation.name ? ` in ${conversation.name}` : ''
+  const t = await translation()
+  const name = sender.name ?? t('Somebody')
+  const values = { '{name}': name, '{chat}': conversation.name }
+  const title = conversation.name ? t('{name} in {chat}').replace(/\{\w+\}/g, key => values[key]) : name
   const isText = message.type === 'text' && typeof message.content === 'string'
   const text = isText && [...message.content].slice(0, 200).join('')
-  await registration.showNotification(`${sender.name ?? 'Somebody'}${where}`, {
+  await registration.showNotification(title, {
     // Nothing runs when such a message expires, so its words must not be here.
-    body: message.expires_at ? 'Disappearing message' : text || message.attachments?.[0]?.name || 'New message',
+    body: message.expires_at ? t('Disappearing message') : text || message.attachments?.[0]?.name || t('New message'),
     tag: conversation.id,
     // A push that is repeated makes no second sound.
     renotify: message.seq > shownSeq,
@@ -90,6 +93,13 @@ async function notify({ conversation, sender, message }) {
   })
   // Safari replaces no notification by its tag.
   for (const earlier of (await shownOf(conversation.id)).slice(0, -1)) earlier.close()
+}
+
+/** By the file that the page has loaded: see `language.js`. */
+async function translation() {
+  const files = navigator.languages.map(tag => caches.match(`languages/${tag.slice(0, 2)}.json`))
+  const words = await Promise.all(files).then(found => found.find(Boolean)?.json()).catch(() => null)
+  return english => words?.[english] ?? english
 }
 
 async function clear({ conversation_id, read }) {

@@ -1,5 +1,6 @@
 import { show } from '../dialogs/show.js'
 import { element, icon } from '../dom.js'
+import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { note } from '../notes.js'
 import { isPicture } from '../text/summary.js'
@@ -13,8 +14,8 @@ export class FileTray extends HTMLElement {
   #files = []
   #items = element('div')
   #asFiles = element('input', { type: 'checkbox' })
-  #choice = element('label', { hidden: true }, this.#asFiles, 'Send as file',
-    element('small', {}, 'The original, which may say where it was taken'))
+  #choice = element('label', { hidden: true }, this.#asFiles, t('Send as file'),
+    element('small', {}, t('The original, which may say where it was taken')))
 
   get files() { return this.#files }
 
@@ -24,6 +25,7 @@ export class FileTray extends HTMLElement {
   connectedCallback() {
     this.append(this.#items, this.#choice)
     const view = this.closest('roost-view')
+    view.dataset.dropping = t('Drop files to attach them')
     const take = (event, { files }) => {
       if (!files.length) return
       event.preventDefault()
@@ -46,7 +48,9 @@ export class FileTray extends HTMLElement {
     const photograph = () => 'capture' in HTMLInputElement.prototype
       ? choose({ accept: 'image/*', capture: 'environment' })
       : show('camera', photo => this.#add([photo]))
-    openMenu('Attach', [['Photo or file', () => choose({ multiple: true })], ['Camera', photograph]], place)
+    openMenu(t('Attach'), [
+      ['file', t('Photo or file'), () => choose({ multiple: true })], ['camera', t('Camera'), photograph],
+    ], place)
   }
 
   show(files, asFiles) {
@@ -66,8 +70,8 @@ export class FileTray extends HTMLElement {
   #add(files) {
     const all = [...this.#files]
     for (const file of files) {
-      if (!file.size) note(`${file.name} is empty.`)
-      else if (all.length >= MAX_FILES) note(`A message can have ${MAX_FILES} files.`)
+      if (!file.size) note(t('{file} is empty.', { file: file.name }))
+      else if (all.length >= MAX_FILES) note(t('A message can have {count} files.', { count: MAX_FILES }))
       else all.push(file)
     }
     this.#change(all)
@@ -82,7 +86,8 @@ export class FileTray extends HTMLElement {
     const onclick = () => this.#change(this.#files.filter((_, other) => other !== index))
     return element('div', {},
       isPicture(file) ? thumbnail(file) : element('div', { className: 'file' }, ...fileLabel(file)),
-      element('button', { type: 'button', className: 'icon', onclick }, icon('close', `Remove ${file.name}`)))
+      element('button', { type: 'button', className: 'icon', onclick },
+        icon('close', t('Remove {name}', { name: file.name }))))
   }
 }
 

@@ -1,15 +1,21 @@
 import { element, icon } from '../dom.js'
+import { t } from '../language.js'
 import { roost } from '../roost.js'
-import { fileSize, isPicture } from '../text/summary.js'
+import { fileSize, kindOf } from '../text/summary.js'
 
 /** Larger pictures are loaded only when somebody opens them. */
 const MAX_SHOWN_BYTES = 16e6
 const RETRY_MS = 2000
 
-export const fileLabel = ({ name, size }) => [icon('file'), element('span', {},
-  element('strong', { className: 'clip', dir: 'auto' }, name), element('small', {}, fileSize(size)))]
+/** An icon for its kind, the name, and below that the ending and the size. */
+export function fileLabel(file) {
+  const ending = /.\.(\w{1,5})$/.exec(file.name)?.[1].toUpperCase()
+  return [icon(kindOf(file) === 'picture' ? 'camera' : kindOf(file)), element('span', {},
+    element('strong', { className: 'clip', dir: 'auto' }, file.name),
+    element('small', {}, ending ? `${ending} · ` : '', element('bdi', {}, fileSize(file.size))))]
+}
 
-/** A file of a message. A picture has its final size from the start, and loads when it comes into view. */
+/** A file of a message. A picture or a video's poster has its final size from the start, and loads when in view. */
 export class MessageFile extends HTMLElement {
   #file
   #image
@@ -23,9 +29,14 @@ export class MessageFile extends HTMLElement {
     if (this.firstChild) return
     const button = element('button', { type: 'button', tabIndex: -1 })
     this.append(button)
-    button.className = isPicture(file) && file.size <= MAX_SHOWN_BYTES ? 'picture' : 'file'
+    const isVideo = kindOf(file) === 'video'
+    button.className = isVideo || (kindOf(file) === 'picture' && file.size <= MAX_SHOWN_BYTES) ? 'picture' : 'file'
     if (button.className === 'file') return button.append(...fileLabel(file))
-    this.#image = button.appendChild(element('img', { alt: file.name }))
+    // Of a video, the browser fetches only what its first frame needs.
+    this.#image = isVideo ? element('video', { preload: 'metadata', muted: true, playsInline: true, ariaHidden: true })
+      : element('img', { alt: file.name })
+    button.append(this.#image, ...(isVideo ? [icon('play', file.name)] : []))
+    button.dataset.broken = isVideo ? file.name : t('This picture cannot be shown')
     if (file.width && file.height) button.style.setProperty('--ratio', file.width / file.height)
     if (file.preview) button.style.setProperty('--preview', `url("${file.preview}")`)
     this.connectedCallback()
@@ -43,8 +54,7 @@ export class MessageFile extends HTMLElement {
   async #load(failures = 0) {
     this.#inView.disconnect()
     try {
-      this.#image.src = await roost.fileURL(this.#file, { fresh: failures > 0 })
-      await this.#image.decode()
+      await draw(this.#image, await roost.fileURL(this.#file, { fresh: failures > 0 }))
       this.className = 'loaded'
     } catch (error) {
       // Without a connection it is worth waiting. Otherwise the file is gone, or is no picture.
@@ -55,6 +65,13 @@ export class MessageFile extends HTMLElement {
   }
 }
 
+function draw(image, address) {
+  if (image.decode) return Object.assign(image, { src: address }).decode()
+  // Safari draws no frame unless the address names a time.
+  image.src = `${address}#t=0.001`
+  return new Promise((onloadedmetadata, onerror) => Object.assign(image, { onloadedmetadata, onerror }))
+}
+
 /**
  * The bytes of a file of a message.
  * @param {import('/client.js').Attachment} file
@@ -62,7 +79,7 @@ export class MessageFile extends HTMLElement {
 export async function download(file) {
   if (file.blob) return file.blob
   const response = await fetch(await roost.fileURL(file, { fresh: true }), { cache: 'no-store' })
-  if (!response.ok) throw new Error('The download failed. Try again in a moment.')
+  if (!response.ok) throw new Error(t('The download failed. Try again in a moment.'))
   return response.blob()
 }
 

@@ -1,16 +1,21 @@
 import '../attachments/message-file.js'
-import { arrange, copy, element, icon, parts, write } from '../dom.js'
+import { hueOf } from '../avatar.js'
+import { arrange, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
+import { t } from '../language.js'
+import { copy } from '../markup.js'
 import { roost } from '../roost.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
-import { summary } from '../text/summary.js'
+import { nameOf, summary } from '../text/summary.js'
 import { clock, day, exact, sameDay } from '../text/time.js'
 
 const TOGETHER_MS = 5 * 60_000
 const LONG = 2000
 
-const STATES = { sending: 'Waiting to be sent', sent: 'Sent', delivered: 'Delivered', read: 'Read', failed: 'Not sent' }
+const STATES = {
+  sending: t('Waiting to be sent'), sent: t('Sent'), delivered: t('Delivered'), read: t('Read'), failed: t('Not sent'),
+}
 
 const goesOn = (before, message) =>
   before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS
@@ -36,13 +41,15 @@ export class ChatMessage extends HTMLElement {
     if (newDay) write(this.#parts.day, day(message.sentAt, roost.now()))
     this.#parts.unread.hidden = !unread
     this.classList.toggle('mine', message.mine)
+    this.#parts.bubble.part.toggle('mine', message.mine)
     this.classList.toggle('group', group)
     this.classList.toggle('joined', joined)
     this.classList.toggle('failed', message.state === 'failed')
     this.#parts.avatar.hidden = this.#parts.sender.hidden = !introduced
     if (introduced) {
       this.#parts.avatar.show(message.sender)
-      write(this.#parts.sender, message.sender.name)
+      write(this.#parts.sender, nameOf(message.sender))
+      this.#parts.sender.style.setProperty('--hue', hueOf(message.sender.id))
     }
     if (drawn.message !== message || drawn.names !== names) this.#drawMessage(message, drawn, names)
   }
@@ -76,16 +83,19 @@ export class ChatMessage extends HTMLElement {
     this.classList.toggle('note', !readable)
     this.classList.toggle('emoji', readable && !message.replyTo && !message.attachments[0] && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
-    text.replaceChildren(...richText(message.text, names, LONG))
+    text.replaceChildren(richText(message.text, names, LONG))
     if (message.text.length <= LONG) return
-    const all = () => text.replaceChildren(...richText(message.text, names))
-    text.append('…', element('button', { type: 'button', className: 'link', onclick: all }, 'Read more'))
+    const all = () => text.replaceChildren(richText(message.text, names))
+    text.append('…', element('button', { type: 'button', className: 'link', onclick: all }, t('Read more')))
   }
 
   #drawQuote({ replyTo }) {
     this.#parts.quote.hidden = !replyTo
-    write(this.#parts.quoteName, replyTo ? replyTo.message?.sender.name ?? 'Earlier message' : '')
-    write(this.#parts.quoteText, replyTo?.message ? summary(replyTo.message) : replyTo ? 'Show it' : '')
+    const sender = replyTo?.message?.sender
+    this.#parts.quote.classList.toggle('named', Boolean(sender))
+    if (sender) this.#parts.quote.style.setProperty('--hue', hueOf(sender.id))
+    write(this.#parts.quoteName, sender ? nameOf(sender) : replyTo ? t('Earlier message') : '')
+    write(this.#parts.quoteText, replyTo?.message ? summary(replyTo.message) : replyTo ? t('Show it') : '')
   }
 
   #drawFiles({ attachments, progress }) {
@@ -101,7 +111,7 @@ export class ChatMessage extends HTMLElement {
     const shown = mine && !deleted ? state : ''
     if (this.#parts.state.dataset.state === shown) return
     this.#parts.state.dataset.state = shown
-    this.#parts.state.replaceChildren(...(shown ? [icon(shown === 'read' ? 'delivered' : shown, STATES[shown])] : []))
+    this.#parts.state.replaceChildren(...(shown ? [icon(shown, STATES[shown])] : []))
   }
 
   #drawReactions({ reactions }) {
@@ -114,7 +124,7 @@ export class ChatMessage extends HTMLElement {
 
 function remark({ state, error, deleted, pinned, editedAt, attachments }) {
   if (state === 'failed') return explain(error, attachments.some(file => !file.id) ? 'upload' : 'send')
-  return [pinned && 'Pinned', editedAt && !deleted && 'Edited'].filter(Boolean).join(' · ')
+  return [pinned && t('Pinned'), editedAt && !deleted && t('Edited')].filter(Boolean).join(' · ')
 }
 
 customElements.define('roost-message', ChatMessage)

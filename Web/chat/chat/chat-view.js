@@ -1,28 +1,30 @@
 import './message-composer.js'
 import './message-list.js'
 import { show } from '../dialogs/show.js'
-import { parts, write } from '../dom.js'
-import { attempt } from '../errors.js'
+import { Follower, layer, parts, write } from '../dom.js'
+import { attempt, explain } from '../errors.js'
+import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { follow, go } from '../route.js'
-import { groupNews, howMany, lifetime, names } from '../text/summary.js'
+import { routeOf } from '../route.js'
+import { groupNews, howMany, lifetime, titleOf, typists } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
 import { conversationMenu } from './conversation-menu.js'
 import { loadDrafts } from './drafts.js'
 import { firstUnread, hasEarlierUnread } from './read-mark.js'
-import { UnstartedChat } from './unstarted-chat.js'
+import { UnstartedChat, release, userIn } from './unstarted-chat.js'
 
 const PAGE = 50
 /** After this long without an answer, a chat opens with what is stored on this device. */
 const PATIENCE_MS = 1500
 
 /** The open conversation: who it is with, its messages, and where one writes. */
-export class ChatView extends HTMLElement {
+export class ChatView extends Follower {
   #parts = parts(this.querySelector('header'))
   #list = this.querySelector('roost-messages')
   #composer = this.querySelector('roost-composer')
+  #route
   #chat
   #leave
   #announced
@@ -30,24 +32,34 @@ export class ChatView extends HTMLElement {
   #wanted
   #opening
   #isJumping = false
+  /** Why the wanted conversation could not be opened. */
+  #problem = ''
 
   connectedCallback() {
+    this.#route = routeOf(this)
     this.#parts.about.addEventListener('click', () => this.#details())
-    this.#parts.more.addEventListener('click', event =>
-      conversationMenu(this.#chat.conversation, placeOf(event), [
-        ['Details', () => this.#details()],
-        ['Search in this chat', () => document.querySelector('roost-results').within(this.#chat.conversation)],
-      ]))
-    this.#composer.addEventListener('sent', () => this.#list.toLatest())
+    this.#parts.more.addEventListener('click', event => {
+      const { conversation } = this.#chat
+      conversationMenu(conversation, placeOf(event), [
+        ['info', t('Details'), () => this.#details()],
+        !this.#route.isFixed &&
+          ['search', t('Search in this chat'), () => this.#find('roost-results').within(conversation)],
+      ])
+    })
+    this.#composer.addEventListener('sent', ({ detail }) => detail === this.#list.chat?.id && this.#list.toLatest())
     this.#list.addEventListener('reply', ({ detail }) => this.#composer.reply(detail))
     this.#list.addEventListener('edit', ({ detail }) => this.#composer.edit(detail))
-    follow(id => this.#show(id))
+    this.untilRemoved(
+      roost.on('status', status => status === 'online' && this.#retry()),
+      () => this.#replace(this.#wanted = null))
+    // Once the list and the field are in the page too.
+    queueMicrotask(() => this.isConnected && this.untilRemoved(this.#route.follow(id => this.#show(id))))
     loadDrafts().then(() => this.#composer.restore())
   }
 
   async jumpTo(conversationId, seq) {
     this.#isJumping = true
-    go(conversationId)
+    this.#route.go(conversationId)
     await this.#opening
     this.#isJumping = false
     if (this.#chat?.id === conversationId) await attempt(this.#list.jumpTo(seq))
@@ -61,27 +73,55 @@ export class ChatView extends HTMLElement {
     return this.#opening
   }
 
+  /** A conversation that the page has chosen stays wanted although it could not be opened. */
+  #retry() {
+    if (this.#wanted && !this.#chat && this.#problem) this.#opening = this.#open(this.#wanted)
+  }
+
   async #open(id) {
-    const started = conversationId => id === this.#wanted && go(conversationId)
-    const chat = id && await attempt(id.startsWith('@') ? UnstartedChat.open(id, started) : this.#load(id))
+    this.#problem = ''
+    const chat = id && await this.#get(id).catch(error => {
+      if (id === this.#wanted) this.#problem = explain(error)
+    })
     if (chat && chat === this.#chat) return
-    if (id !== this.#wanted) return chat?.id === this.#wanted || chat?.close()
-    const isUnstarted = chat instanceof UnstartedChat
-    // On a phone the chat takes the place of the list: not before there is something to see, and a way back.
-    document.getElementById('app').toggleAttribute('open', Boolean(chat))
+    if (id !== this.#wanted) return release(chat)
+    this.#replace(chat)
+    if (id && !chat && !this.#route.isFixed) {
+      if (this.#problem) note(this.#problem)
+      this.#route.go(null)
+    }
+  }
+
+  async #get(id) {
+    if (!id.startsWith('@')) return this.#load(id)
+    const started = conversationId => id === this.#wanted && this.#route.go(conversationId)
+    const chat = await UnstartedChat.open(id, started)
+    // A page may name somebody whom no search finds.
+    if (!chat && this.#route.isFixed) started((await roost.openDirect(userIn(id))).id)
+    return chat
+  }
+
+  #replace(chat) {
     this.#leave?.()
-    this.#chat?.close()
+    release(this.#chat)
     this.#chat = chat
     this.#announced = null
+    if (!this.isConnected) return
+    const isUnstarted = chat instanceof UnstartedChat
+    // On a phone the chat takes the place of the list: not before there is something to see, and a way back.
+    this.#find('#app').toggleAttribute('open', Boolean(chat))
     this.hidden = !chat
     this.#parts.more.hidden = isUnstarted
-    document.getElementById('nothing-open').hidden = Boolean(chat)
+    this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
+    write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
     this.#list.show(isUnstarted ? null : chat, this.#isJumping)
-    this.#composer.show(chat)
-    if (!chat) return id && go(null)
+    // A chat that the page has chosen must not take the focus from it.
+    this.#composer.show(chat, !this.#route.isFixed)
     if (isUnstarted) this.#draw()
-    else this.#leave = chat.subscribe(() => this.#draw())
+    else this.#leave = chat?.subscribe(() => this.#draw())
   }
+
+  #find(selector) { return this.closest('#frame').querySelector(selector) }
 
   async #load(id) {
     const chat = await roost.open(id, { history: 1 })
@@ -96,7 +136,7 @@ export class ChatView extends HTMLElement {
   #draw() {
     const { conversation } = this.#chat
     this.#parts.avatar.show(conversation)
-    write(this.#parts.title, conversation.title)
+    write(this.#parts.title, titleOf(conversation))
     write(this.#parts.status, statusOf(conversation))
     this.#composer.draw()
     this.#announce(this.#chat.getSnapshot())
@@ -109,7 +149,7 @@ export class ChatView extends HTMLElement {
     const before = this.#announced
     const news = before && (before.conversation.ttl === ttl ? groupNews(before, state) : lifetime(ttl))
     this.#announced = state
-    if (news) note(news)
+    if (news) note(news, layer(this.closest('#frame')))
   }
 
   #details() { show('details', this.#chat) }
@@ -122,10 +162,10 @@ async function loadToUnread(chat) {
 }
 
 function statusOf({ type, typing, peer, role, memberCount }) {
-  if (typing.length) return type === 'direct' ? 'typing…' : `${names(typing)} typing…`
-  if (type === 'self') return 'Notes to yourself'
+  if (typing.length) return typists({ type, typing })
+  if (type === 'self') return t('Notes to yourself')
   if (type !== 'direct') return role ? howMany(memberCount) : ''
-  if (peer?.online) return 'online'
+  if (peer?.online) return t('online')
   return peer?.lastSeen ? lastSeen(peer.lastSeen, roost.now()) : ''
 }
 

@@ -2,7 +2,7 @@ import { roost } from '../roost.js'
 import { lookUp } from './gone.js'
 
 /**
- * Closes a dialog or a menu when the message that it is about is deleted, cleared or expires.
+ * Closes a dialog or a menu when the message that it is about is deleted, cleared or expires. Returns what ends that.
  * @param {import('/client.js').Chat} chat @param {import('/client.js').Message} message @param {HTMLElement} shown
  */
 export function closeWith(chat, message, shown) {
@@ -15,4 +15,5 @@ export function closeWith(chat, message, shown) {
   const stop = chat.on('change', check)
   shown.addEventListener(shown instanceof HTMLDialogElement ? 'close' : 'toggle', () => shown.isConnected || stop())
   check()
+  return stop
 }

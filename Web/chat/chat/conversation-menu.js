@@ -1,7 +1,9 @@
 import { ask } from '../ask.js'
 import { attempt } from '../errors.js'
+import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { roost } from '../roost.js'
+import { routeOf } from '../route.js'
 
 const HOUR = 3_600_000
 
@@ -9,25 +11,26 @@ const HOUR = 3_600_000
 export function conversationMenu(conversation, place, more = []) {
   const { id, muted, pinned, archived, unread } = conversation
   const list = roost.conversations()
+  const hasList = !routeOf().isFixed
   openMenu(conversation.title, [
     ...more,
-    unread > 0 && ['Mark as read', () => list.markRead(id)],
-    [pinned ? 'Unpin' : 'Pin to the top', () => attempt(list.pin(id, !pinned))],
-    !muted && ['Mute for 8 hours', () => attempt(list.mute(id, roost.now() + 8 * HOUR))],
-    [muted ? 'Unmute' : 'Mute', () => attempt(list.mute(id, !muted))],
-    [archived ? 'Take out of the archive' : 'Archive', () => attempt(list.archive(id, !archived))],
-    ['Clear history', () => clear(list, id)],
-    conversation.peer && !conversation.blocked && ['Block', () => block(conversation.peer)],
-    conversation.blocked && ['Unblock', () => attempt(roost.unblock(conversation.peer.id))],
+    unread > 0 && ['sent', t('Mark as read'), () => list.markRead(id)],
+    hasList && ['pin', pinned ? t('Unpin') : t('Pin to the top'), () => attempt(list.pin(id, !pinned))],
+    !muted && ['sending', t('Mute for 8 hours'), () => attempt(list.mute(id, roost.now() + 8 * HOUR))],
+    [muted ? 'bell' : 'muted', muted ? t('Unmute') : t('Mute'), () => attempt(list.mute(id, !muted))],
+    hasList && ['archive', archived ? t('Unarchive') : t('Archive'), () => attempt(list.archive(id, !archived))],
+    ['delete', t('Clear history'), () => clear(list, id)],
+    conversation.peer && !conversation.blocked && ['block', t('Block'), () => block(conversation.peer)],
+    conversation.blocked && ['person', t('Unblock'), () => attempt(roost.unblock(conversation.peer.id))],
   ], place)
 }
 
 async function clear(list, id) {
-  const answer = await ask('Remove all messages of this chat, for you alone?', ['Clear history'])
+  const answer = await ask(t('Remove all messages of this chat, for you alone?'), [t('Clear history')])
   if (answer) await attempt(list.clear(id))
 }
 
-async function block(person) {
-  const answer = await ask(`Block ${person.name}? Their messages will not reach you any more.`, ['Block'])
-  if (answer) await attempt(roost.block(person.id))
+async function block({ id, name }) {
+  const answer = await ask(t('Block {name}? Their messages will not reach you any more.', { name }), [t('Block')])
+  if (answer) await attempt(roost.block(id))
 }

@@ -1,7 +1,9 @@
 import { indexedDBStore } from '../client.js'
+import { listen } from '../dom.js'
 import { onDevice, own } from '../storage.js'
 
 const KEY = own('roost-draft-')
+const OWNER = own('roost.drafts.owner')
 /** Of so many drafts the reply and the files are kept. The one that was left alone the longest goes first. */
 const MAX_EXTRAS = 50
 /** Larger files are kept only until the page is closed: the browser would have to copy them. */
@@ -16,14 +18,23 @@ const NO_EXTRAS = { replyTo: null, files: [], asFiles: false }
 const extras = new Map()
 const otherTabs = new BroadcastChannel(KEY)
 
-/** Calls the listener with the conversation whose draft another tab has changed, or sent. */
-export function followDrafts(listener) {
-  addEventListener('storage', ({ key }) => key?.startsWith(KEY) && listener(key.slice(KEY.length)))
-  otherTabs.onmessage = ({ data: [id, kept] }) => {
-    extras.delete(id)
-    if (kept) extras.set(id, kept)
-    listener(id)
-  }
+otherTabs.onmessage = ({ data: [id, kept] }) => {
+  extras.delete(id)
+  if (kept) extras.set(id, kept)
+}
+
+/** Calls the listener with the conversation whose draft another tab has changed, or sent. Returns what ends that. */
+export const followDrafts = listener => [
+  listen(window, 'storage', ({ key }) => key?.startsWith(KEY) && listener(key.slice(KEY.length))),
+  listen(otherTabs, 'message', ({ data: [id] }) => listener(id)),
+]
+
+/** A page with its own sign-in does not say when somebody else takes over the browser. */
+export function claimDrafts(userId) {
+  const owner = onDevice.getItem(OWNER)
+  if (!userId || userId === owner) return
+  if (owner) forgetDrafts().catch(() => {})
+  onDevice.setItem(OWNER, userId)
 }
 
 export async function loadDrafts() {

@@ -1,7 +1,8 @@
 import '../attachments/file-tray.js'
 import { show } from '../dialogs/show.js'
-import { parts, write } from '../dom.js'
+import { Follower, parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
 import { lifetime } from '../text/summary.js'
@@ -14,7 +15,7 @@ import { WritingAbout } from './writing-about.js'
 const typesOnGlass = matchMedia('(pointer: coarse)')
 
 /** Where one writes: a new message, an answer, or another version of an old one. */
-export class MessageComposer extends HTMLElement {
+export class MessageComposer extends Follower {
   #parts = parts(this)
   #mentions = new MentionList(this.#parts.input, this.#parts.mentions, () => peopleIn(this.#chat))
   #about = new WritingAbout(this.#parts)
@@ -36,16 +37,16 @@ export class MessageComposer extends HTMLElement {
       this.#grow()
       this.focus()
     })
-    followDrafts(id => id === this.#chat?.id && this.restore())
+    this.untilRemoved(...followDrafts(id => id === this.#chat?.id && this.restore()))
   }
 
   /** A chat, or null for none. */
-  show(chat) {
+  show(chat, mayFocus) {
     this.#chat = chat
     this.#about.editing = null
     this.#mentions.close()
     this.restore()
-    if (chat && !typesOnGlass.matches) this.focus()
+    if (chat && mayFocus && !typesOnGlass.matches) this.focus()
   }
 
   /** Shows the chat's draft, unless a message is being edited. */
@@ -157,7 +158,7 @@ export class MessageComposer extends HTMLElement {
   /** What cannot be sent becomes a draft again. */
   async #sendNew(chat, draft) {
     dropDraft(chat.id)
-    if (await send(chat, draft)) return chat === this.#chat && this.dispatchEvent(new Event('sent'))
+    if (await send(chat, draft)) return this.dispatchEvent(new CustomEvent('sent', { composed: true, detail: chat.id }))
     addToDraft(chat.id, draft)
     this.restore()
   }
@@ -187,10 +188,10 @@ function takeOverDraft({ id, type, peer }) {
 }
 
 function whyClosed({ blocked, peer, role, type }) {
-  if (peer?.deleted) return 'This account has been deleted.'
-  if (blocked) return `You have blocked ${peer.name}.`
-  if (!role) return 'You are not a member of this chat any more.'
-  return type === 'channel' ? 'Only admins write here.' : 'You can read this chat, but not write in it.'
+  if (peer?.deleted) return t('This account has been deleted.')
+  if (blocked) return t('You have blocked {name}.', { name: peer.name })
+  if (!role) return t('You are not a member of this chat any more.')
+  return type === 'channel' ? t('Only admins write here.') : t('You can read this chat, but not write in it.')
 }
 
 customElements.define('roost-composer', MessageComposer)

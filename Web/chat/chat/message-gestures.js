@@ -1,6 +1,7 @@
 import { arrowKeys } from '../arrow-keys.js'
 import { show } from '../dialogs/show.js'
 import { attempt } from '../errors.js'
+import { direction } from '../language.js'
 import { placeOf } from '../menu.js'
 import { messageMenu } from './message-menu.js'
 
@@ -26,7 +27,7 @@ export function listenTo(items, list) {
   items.addEventListener('contextmenu', event => {
     const message = messageOf(event)
     // Links and selected text have a menu of their own, the browser's.
-    if (!message || event.target.closest('a') || !getSelection().isCollapsed) return
+    if (!message || event.target.closest('a') || String(getSelection())) return
     event.preventDefault()
     menu(message, event)
   })
@@ -51,5 +52,6 @@ const isTap = ({ pointerType, target }) =>
 /** Left and right go through what is to press in a message. */
 function moveInside(item, event) {
   const stops = [item, ...item.querySelectorAll('button')].filter(stop => stop.offsetParent)
-  stops[stops.indexOf(document.activeElement) + (event.key === 'ArrowRight' ? 1 : -1)]?.focus()
+  const isOnward = (event.key === 'ArrowRight') === (direction() === 'ltr')
+  stops[stops.indexOf(event.target) + (isOnward ? 1 : -1)]?.focus()
 }

@@ -1,26 +1,27 @@
 import './chat-message.js'
 import { enterAt } from '../arrow-keys.js'
-import { arrange, element, icon, write } from '../dom.js'
+import { Follower, arrange, element, icon, listen, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
-import { ReadMark, firstUnread, isWatched } from './read-mark.js'
+import { ReadMark, firstUnread } from './read-mark.js'
 import { ScrollAnchor } from './scroll-anchor.js'
 
 const PAUSE_AFTER_FAILURE_MS = 3000
 
 /** The messages of a chat, as far as they are near the view. Tells by `reply` and `edit` what is to be written. */
-export class MessageList extends HTMLElement {
+export class MessageList extends Follower {
   chat
   #view = element('div', { className: 'view' })
-  #items = element('div', { role: 'list', ariaLabel: 'Messages' })
+  #items = element('div', { role: 'list', ariaLabel: t('Messages') })
   #below = element('b', { className: 'count' })
   #latest = element('button', { type: 'button', className: 'latest', hidden: true },
-    icon('down', 'Go to the latest message'), this.#below)
+    icon('down', t('Go to the latest message')), this.#below)
   #anchor = new ScrollAnchor(this.#view, this.#items)
-  #readMark = new ReadMark(this.#view, this.#items)
+  #readMark = new ReadMark(this.#view, this.#items, () => this.#schedule())
   #window
   /** Where the line "New messages" stands. */
   #unread
@@ -43,12 +44,16 @@ export class MessageList extends HTMLElement {
     const beginAbsence = () => {
       if (!this.chat?.conversation.unread) this.#missed = null
     }
-    addEventListener('blur', beginAbsence)
-    roost.on('status', () => {
-      this.#liveSince = roost.now()
-      beginAbsence()
-    })
-    for (const event of ['focus', 'visibilitychange', 'close']) addEventListener(event, () => this.#schedule(), true)
+    this.untilRemoved(
+      listen(window, 'blur', beginAbsence),
+      roost.on('status', () => {
+        // The cluster's time comes right behind the status.
+        queueMicrotask(() => { this.#liveSince = roost.now() })
+        beginAbsence()
+      }),
+      ...['focus', 'visibilitychange', 'close'].map(event => listen(window, event, () => this.#schedule(), true)),
+      listen(this.getRootNode(), 'close', () => this.#schedule(), true),
+      () => this.show(null))
   }
 
   tell(event, detail) { this.dispatchEvent(new CustomEvent(event, { detail })) }
@@ -85,7 +90,7 @@ export class MessageList extends HTMLElement {
     if (chat !== this.chat) return
     this.#missed = null
     const message = find()
-    if (!message) return note('That message is not there any more.')
+    if (!message) return note(t('That message is not there any more.'))
     this.#window.around(this.chat.messages, message.id)
     this.#draw()
     const shown = this.#elementOf(message)
@@ -123,7 +128,7 @@ export class MessageList extends HTMLElement {
     const arrived = this.chat.messages.filter(({ seq, mine, deleted }) => seq > this.#checkedSeq && !mine && !deleted)
     this.#checkedSeq = Math.max(this.#checkedSeq, newestSeq(this.chat))
     if (!arrived.length || !this.#anchor.atEnd) return
-    if (isWatched() && arrived[0].sentAt >= this.#liveSince) this.#missed = null
+    if (this.#readMark.isWatched && arrived[0].sentAt >= this.#liveSince) this.#missed = null
     else if (!this.#missed) this.#unread = this.#missed = arrived[0]
   }
 

@@ -2,9 +2,10 @@ import { ask } from '../ask.js'
 import { download } from '../attachments/message-file.js'
 import { forSending } from '../attachments/photo.js'
 import { attempt } from '../errors.js'
-import { current } from '../route.js'
+import { t } from '../language.js'
+import { isOpen } from '../route.js'
 import { EVERYBODY, mentionsAfterEdit, mentionsIn } from '../text/mentions.js'
-import { UnstartedChat } from './unstarted-chat.js'
+import { UnstartedChat, release } from './unstarted-chat.js'
 
 /**
  * @typedef {import('/client.js').Chat} Chat
@@ -55,15 +56,17 @@ export function send(chat, draft) {
 async function handOver(shown, { text, replyTo, files, asFiles }) {
   const prepared = asFiles ? files : await Promise.all(files.map(forSending))
   const unread = files.filter((_, index) => !prepared[index]).map(({ name }) => name).join(', ')
-  const warning = `This browser cannot read ${unread}, so it cannot remove details such as where the photo was taken.`
-  if (unread && !await ask(warning, ['Send the original'])) return false
+  const warning = t('This browser cannot read {file}, so it cannot remove details such as where the photo was taken.', {
+    file: unread,
+  })
+  if (unread && !await ask(warning, [t('Send the original')])) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
   await learnPeople(chat, text)
   chat.send({
     text, files: files.map((file, index) => prepared[index] ?? file), mentions: mentionsIn(text, peopleIn(chat)),
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
   })
-  if (chat !== shown && current() !== shown.id && current() !== chat.id) chat.close()
+  if (chat !== shown && !isOpen(shown.id)) release(chat)
   return true
 }
 

@@ -1,9 +1,6 @@
 /** So much of a message must be in view: its first line. */
 const SEEN_PIXELS = 28
 
-/** Somebody uses this window, and nothing covers the chat. */
-export const isWatched = () => !document.hidden && document.hasFocus() && !document.querySelector('dialog[open]')
-
 /** The first loaded message that one has not read. */
 export const firstUnread = ({ messages, conversation }) =>
   messages.find(({ seq, mine, deleted }) => seq > conversation.readSeq && !mine && !deleted)
@@ -22,13 +19,27 @@ export class ReadMark {
   #view
   #items
   #chat
+  #isOnScreen = false
 
-  constructor(view, items) {
+  /** `moved` is called when the page around shows more or less of the view. */
+  constructor(view, items, moved) {
     this.#view = view
     this.#items = items
     for (const event of ['wheel', 'touchmove', 'keydown', 'pointerdown']) {
       view.addEventListener(event, () => { this.maySkip = true }, { passive: true })
     }
+    new IntersectionObserver(entries => {
+      this.#isOnScreen = entries.at(-1).isIntersecting
+      moved()
+    }, { threshold: [0, 0.25, 0.5, 0.75, 0.99] }).observe(view)
+  }
+
+  /** Somebody uses this window, and nothing covers the chat. */
+  get isWatched() {
+    const root = this.#view.getRootNode()
+    const isBelowDialog = document.querySelector(':modal') && !root.host?.closest(':modal')
+    const isCovered = isBelowDialog || root.querySelector('dialog[open]')
+    return this.#isOnScreen && !document.hidden && document.hasFocus() && !isCovered
   }
 
   show(chat) {
@@ -38,11 +49,11 @@ export class ReadMark {
 
   update() {
     const chat = this.#chat
-    if (!chat || !isWatched()) return
+    if (!chat || !this.isWatched) return
     const { top, bottom } = this.#view.getBoundingClientRect()
     const sent = [...this.#items.children].filter(item => item.message.seq)
     const begins = item => item.querySelector('.bubble').getBoundingClientRect().top
-    const seen = sent.findLast(item => begins(item) + SEEN_PIXELS <= bottom)
+    const seen = sent.findLast(item => begins(item) + SEEN_PIXELS <= Math.min(bottom, innerHeight))
     if (!seen || seen.message.seq <= chat.conversation.readSeq) return
     if (!this.maySkip) {
       const topmost = sent.find(item => item.getBoundingClientRect().bottom > top) ?? seen

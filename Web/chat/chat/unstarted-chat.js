@@ -1,4 +1,5 @@
 import { roost } from '../roost.js'
+import { isOpen } from '../route.js'
 
 /** @typedef {import('/client.js').User} User */
 
@@ -13,6 +14,20 @@ let chosen
  * @param {User} person
  */
 export const placeholderOf = person => `@${encodeURIComponent(person.username)}`
+
+/**
+ * The username or id in a placeholder.
+ * @param {string} placeholder
+ */
+export const userIn = placeholder => decodeURIComponent(placeholder.slice(1))
+
+/**
+ * Closes a chat, unless an element shows it: the client gives them all the same one.
+ * @param {import('/client.js').Chat | UnstartedChat | null | undefined} chat
+ */
+export function release(chat) {
+  if (chat instanceof UnstartedChat || (chat && !isOpen(chat.id))) chat.close()
+}
 
 /** @param {User} person */
 export function addressFor(person) {
@@ -39,10 +54,11 @@ export class UnstartedChat {
    * @param {string} placeholder @param {(conversationId: string) => void} started called once there is a conversation
    */
   static async open(placeholder, started) {
-    /** @param {User} person */
-    const fits = person => placeholderOf(person) === placeholder
-    const people = chosen && fits(chosen) ? [chosen] : await roost.findPeople(decodeURIComponent(placeholder.slice(1)))
-    const person = people.find(fits)
+    const user = userIn(placeholder)
+    /** @param {User | null | undefined} person */
+    const fits = person => person?.username === user || person?.id === user
+    const known = [chosen, ...roost.conversations().items.map(({ peer }) => peer)].find(fits)
+    const person = known ?? (await roost.findPeople(user)).find(fits)
     return person ? new UnstartedChat(person, started) : null
   }
 

@@ -1,4 +1,5 @@
 import { write } from '../dom.js'
+import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { summary } from '../text/summary.js'
 import { lookUp } from './gone.js'
@@ -17,7 +18,8 @@ export class WritingAbout {
   draw(chat) {
     const about = this.editing ?? this.replyTo
     const message = about && lookUp(chat.getSnapshot(), about, roost.now())
-    const title = this.editing ? 'Edit message' : `Reply to ${message?.sender.name ?? 'another message'}`
+    const reply = message ? t('Reply to {name}', { name: message.sender.name }) : t('Reply')
+    const title = this.editing ? t('Edit message') : reply
     this.#parts.about.hidden = message === null
     write(this.#parts.aboutTitle, message === null ? '' : title)
     write(this.#parts.aboutText, message ? summary(message) : '')

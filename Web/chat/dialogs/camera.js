@@ -1,15 +1,16 @@
 import { element } from '../dom.js'
+import { t } from '../language.js'
 import { note } from '../notes.js'
 import { openDialog } from './dialog.js'
 
 /** Takes a photo with the computer's camera. */
 export async function show(taken) {
-  if (!isSecureContext) return note('The camera needs an address that begins with https://.')
+  if (!isSecureContext) return note(t('The camera needs an address that begins with https://.'))
   const stream = await navigator.mediaDevices?.getUserMedia({ video: { width: 1920, height: 1080 } }).catch(() => {})
-  if (!stream) return note('There is no camera, or this page may not use it.')
+  if (!stream) return note(t('There is no camera, or this page may not use it.'))
   const video = element('video', { srcObject: stream, autoplay: true, muted: true, playsInline: true })
-  const button = element('button', { type: 'button', className: 'primary', disabled: true }, 'Take photo')
-  const dialog = openDialog('Camera', video, button)
+  const button = element('button', { type: 'button', className: 'primary', disabled: true }, t('Take photo'))
+  const dialog = openDialog(t('Camera'), element('figure', {}, video), button)
   dialog.className = 'viewer'
   dialog.addEventListener('close', () => stream.getTracks().forEach(track => track.stop()))
   video.addEventListener('playing', () => { button.disabled = false })

@@ -1,17 +1,18 @@
 import './people-picker.js'
 import { ask } from '../ask.js'
-import { arrange, element, write } from '../dom.js'
+import { arrange, element, icon, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { t } from '../language.js'
 import { openMenu, placeOf } from '../menu.js'
 import { roost } from '../roost.js'
-import { go } from '../route.js'
-import { duration, howMany } from '../text/summary.js'
+import { routeOf } from '../route.js'
+import { duration, handleOf, howMany } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
 import { aboutPerson, field, form, openDialog, personRow, select } from './dialog.js'
 
 const DAY = 86_400
 
-const ROLES = { owner: 'Owner', admin: 'Admin', member: '' }
+const ROLES = { owner: t('Owner'), admin: t('Admin'), member: '' }
 
 /** Who belongs to a conversation, what it is called, and how to leave it. */
 export function show(chat) {
@@ -19,12 +20,12 @@ export function show(chat) {
   if (type === 'self' || type === 'direct') return showPerson(chat)
   const leads = role === 'owner' || role === 'admin'
   const count = element('h3')
-  const members = element('ul', { ariaLabel: 'Members' })
+  const members = element('ul', { ariaLabel: t('Members') })
   const dialog = openDialog(title,
     ...(leads ? [rename(chat), disappearing(chat), addPeople(chat)] : []),
     count, members,
     element('button', { type: 'button', className: 'danger', hidden: !role, onclick: () => leave(chat) },
-      'Leave group'))
+      t('Leave group')))
   const draw = () => {
     write(dialog.querySelector('h2'), chat.conversation.title)
     write(count, howMany(chat.conversation.memberCount))
@@ -49,28 +50,28 @@ function showPerson(chat) {
 }
 
 function onePerson(person) {
-  const seen = person.online ? 'online' : person.lastSeen ? lastSeen(person.lastSeen, roost.now()) : ''
-  return element('ul', {}, personRow(person, [`@${person.username}`, seen].filter(Boolean).join(' · ')))
+  const seen = person.online ? t('online') : person.lastSeen ? lastSeen(person.lastSeen, roost.now()) : ''
+  return element('ul', {}, personRow(person, [handleOf(person), seen].filter(Boolean).join(' · ')))
 }
 
 function rename(chat) {
-  const name = field('Name', { name: 'name', value: chat.conversation.title, required: true, maxLength: 256 })
-  return form({ className: 'line' }, [name], 'Save', values => attempt(chat.rename(values.name.trim())))
+  const name = field(t('Name'), { name: 'name', value: chat.conversation.title, required: true, maxLength: 256 })
+  return form({ className: 'line' }, [name], t('Save'), values => attempt(chat.rename(values.name.trim())))
 }
 
 function disappearing(chat) {
-  const choices = { 0: 'Never', [DAY]: 'After a day', [7 * DAY]: 'After a week', [90 * DAY]: 'After 90 days' }
   // Other apps offer other times.
   const { ttl } = chat.conversation
-  if (ttl) choices[ttl] ??= `After ${duration(ttl)}`
+  const times = [DAY, 7 * DAY, 90 * DAY, ttl ?? DAY].map(seconds => [seconds, duration(seconds)])
+  const choices = { 0: t('Off'), ...Object.fromEntries(times) }
   const change = seconds => attempt(chat.setTtl(Number(seconds) || null))
-  return select('New messages disappear', choices, ttl ?? 0, change)
+  return select(t('Disappearing messages'), choices, ttl ?? 0, change)
 }
 
 function addPeople(chat) {
   const picker = document.createElement('roost-people')
-  const section = element('details', {}, element('summary', {}, 'Add people'))
-  section.append(form({}, [picker], 'Add to the group', async () => {
+  const section = element('details', {}, element('summary', {}, t('Add people')))
+  section.append(form({}, [picker], t('Add to the group'), async () => {
     const done = await attempt(chat.addPeople([...picker.chosen.keys()]).then(() => true))
     if (done) section.replaceWith(addPeople(chat))
   }))
@@ -78,19 +79,25 @@ function addPeople(chat) {
 }
 
 function aboutMember(chat, member, leads) {
-  const about = [`@${member.username}`, ROLES[member.role]].filter(Boolean).join(' · ')
+  const about = [handleOf(member), ROLES[member.role]].filter(Boolean).join(' · ')
   if (!leads || member.id === roost.me.id || member.role === 'owner') return aboutPerson(member, about)
-  const [change, role] = member.role === 'admin' ? ['Make an ordinary member', 'member'] : ['Make an admin', 'admin']
-  const menu = event => openMenu(member.name, [
-    [change, () => attempt(chat.setRole(member.id, role))],
-    ['Remove from the group', () => attempt(chat.removePerson(member.id))],
+  const [change, role] = member.role === 'admin' ? [t('Dismiss as admin'), 'member'] : [t('Make admin'), 'admin']
+  const onclick = event => openMenu(member.name, [
+    ['person', change, () => attempt(chat.setRole(member.id, role))],
+    ['remove', t('Remove from the group'), () => remove(chat, member)],
   ], placeOf(event))
-  return aboutPerson(member, about,
-    element('button', { type: 'button', ariaLabel: `Manage ${member.name}`, onclick: menu }, 'Manage'))
+  return aboutPerson(member, about, element('button', { type: 'button', className: 'icon', onclick },
+    icon('more', t('Manage {name}', { name: member.name }))))
+}
+
+async function remove(chat, { id, name }) {
+  const question = t('Remove {name} from {chat}?', { name, chat: chat.conversation.title })
+  if (await ask(question, [t('Remove')])) await attempt(chat.removePerson(id))
 }
 
 async function leave(chat) {
-  if (!await ask(`Leave ${chat.conversation.title}?`, ['Leave'])) return
+  if (!await ask(t('Leave {chat}?', { chat: chat.conversation.title }), [t('Leave')])) return
   if (!await attempt(chat.leave().then(() => true))) return
-  go(null)
+  const route = routeOf()
+  route.go(route.isFixed ? route.open : null)
 }

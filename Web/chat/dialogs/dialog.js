@@ -1,14 +1,16 @@
 import { element, icon } from '../dom.js'
-import { showOnTop } from '../route.js'
+import { t } from '../language.js'
+import { routeOf } from '../route.js'
+import { nameOf } from '../text/summary.js'
 
 /** A page on top of the page. Escape, Back, the cross and a click beside it close it. */
 export function openDialog(title, ...content) {
   const heading = element('h2', { dir: 'auto' }, title)
   const close = () => dialog.close()
-  const cross = element('button', { type: 'button', className: 'icon', onclick: close }, icon('close', 'Close'))
+  const cross = element('button', { type: 'button', className: 'icon', onclick: close }, icon('close', t('Close')))
   const dialog = element('dialog', { ariaLabel: title, closedBy: 'any', tabIndex: -1 },
     element('header', {}, heading, cross), ...content)
-  showOnTop(dialog)
+  routeOf().showOnTop(dialog)
   dialog.focus()
   return dialog
 }
@@ -20,7 +22,7 @@ export const personRow = (person, detail, ...actions) =>
 export function aboutPerson(person, detail, ...actions) {
   const avatar = document.createElement('roost-avatar')
   avatar.show(person)
-  const name = element('strong', { className: 'clip', dir: 'auto' }, person.name)
+  const name = element('strong', { className: 'clip', dir: 'auto' }, nameOf(person))
   return [avatar, element('span', {}, name, element('small', { className: 'clip' }, detail)), ...actions]
 }
 

@@ -1,32 +1,105 @@
 import { download } from '../attachments/message-file.js'
 import { closeWith } from '../chat/close-with.js'
-import { element } from '../dom.js'
-import { attempt } from '../errors.js'
+import { element, icon, write } from '../dom.js'
+import { attempt, explain } from '../errors.js'
+import { direction, t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { current } from '../route.js'
-import { fileSize, isPicture } from '../text/summary.js'
+import { kindOf, nameOf } from '../text/summary.js'
+import { clock, day } from '../text/time.js'
 import { openDialog } from './dialog.js'
 
+const TAGS = { picture: 'img', video: 'video', audio: 'audio' }
+const SWIPE_PIXELS = 60
+
 /** Shows a picture, plays a video or a sound, and saves anything else. */
-export async function show(file, chat, message) {
-  const tag = isPicture(file) ? 'img' : /^(video|audio)\//.exec(file.type)?.[1]
-  if (!tag) return attempt(save(file))
-  const src = await attempt(roost.fileURL(file))
-  if (!src || current() !== chat.id) return
-  const onerror = () => media.replaceWith(element('p', { className: 'empty' }, 'This file cannot be shown here.'))
-  const media = element(tag, { src, alt: file.name, controls: true, autoplay: true, onerror })
-  if (file.width && file.height) media.style.aspectRatio = file.width / file.height
-  const onclick = () => attempt(save(file))
-  const button = element('button', { type: 'button', onclick }, `Download (${fileSize(file.size)})`)
-  const dialog = openDialog(file.name, media, button)
-  dialog.className = 'viewer'
-  closeWith(chat, message, dialog)
+export function show(file, chat, message) {
+  if (TAGS[kindOf(file)]) new Viewer(chat).show({ message, index: message.attachments.indexOf(file), file })
+  else attempt(save(file))
+}
+
+/** Fills the screen with one file, and goes on to the other photos and videos of the messages that are loaded. */
+class Viewer {
+  #chat
+  /** `{ message, index, file }`. A file gets its id only with the upload, so it is known by its place. */
+  #shown
+  #stop
+  #stage = element('figure')
+  #caption = element('small', { className: 'clip' })
+  #previous = button('back', t('Previous'), () => this.#step(-1))
+  #next = button('next', t('Next'), () => this.#step(1))
+  #dialog = openDialog('', this.#previous, this.#stage, this.#next)
+
+  constructor(chat) {
+    this.#chat = chat
+    this.#dialog.className = 'viewer'
+    this.#dialog.querySelector('h2').after(
+      this.#caption, button('download', t('Download'), () => attempt(save(this.#shown.file))))
+    const right = direction() === 'rtl' ? -1 : 1
+    this.#dialog.addEventListener('keydown', ({ key, target }) => {
+      const step = { ArrowRight: right, ArrowLeft: -right }[key]
+      if (step && !target.matches('video, audio')) this.#step(step)
+    })
+    onSwipe(this.#stage, way => this.#step(-way * right))
+  }
+
+  async show(shown) {
+    const { message, file } = this.#shown = shown
+    this.#stop?.()
+    this.#stop = closeWith(this.#chat, message, this.#dialog)
+    write(this.#dialog.querySelector('h2'), this.#dialog.ariaLabel = file.name)
+    this.#caption.replaceChildren(element('bdi', {}, nameOf(message.sender)),
+      ` · ${day(message.sentAt, roost.now())} ${clock(message.sentAt)}`)
+    // The keys must go on working when a button that has the focus goes.
+    this.#dialog.focus()
+    this.#previous.hidden = !this.#neighbour(-1)
+    this.#next.hidden = !this.#neighbour(1)
+    this.#stage.replaceChildren()
+    const media = await roost.fileURL(file).then(src => player(file, src), error => problem(explain(error)))
+    if (shown === this.#shown && this.#dialog.open) this.#stage.replaceChildren(media)
+  }
+
+  #step(step) {
+    const neighbour = this.#neighbour(step)
+    if (neighbour) this.show(neighbour)
+  }
+
+  #neighbour(step) {
+    const all = this.#chat.messages
+      .flatMap(message => message.attachments.map((file, index) => ({ message, index, file })))
+      .filter(({ file }) => ['picture', 'video'].includes(kindOf(file)))
+    const shown = this.#shown
+    const at = all.findIndex(({ message, index }) => message.id === shown.message.id && index === shown.index)
+    return at < 0 ? undefined : all[at + step]
+  }
+}
+
+const button = (name, label, onclick) =>
+  element('button', { type: 'button', className: `icon ${name}`, onclick }, icon(name, label))
+
+const problem = text => element('p', { className: 'empty' }, text)
+
+const player = (file, src) => element(TAGS[kindOf(file)], {
+  src, alt: file.name, controls: true, autoplay: true, playsInline: true,
+  onerror: ({ target }) => target.replaceWith(problem(t('This file cannot be shown here.'))),
+})
+
+/** Calls the listener with 1 after a swipe to the right, and with -1 after one to the left. */
+function onSwipe(stage, listener) {
+  let start
+  stage.addEventListener('touchstart', ({ touches, target }) => {
+    // Not while zooming or zoomed in, nor on the controls of a video.
+    start = touches.length === 1 && visualViewport.scale < 1.05 && !target.matches('video, audio') ? touches[0] : null
+  }, { passive: true })
+  stage.addEventListener('touchend', ({ changedTouches: [end] }) => {
+    const [x, y] = start ? [end.clientX - start.clientX, end.clientY - start.clientY] : [0, 0]
+    if (Math.abs(x) > Math.max(SWIPE_PIXELS, Math.abs(y))) listener(Math.sign(x))
+  })
 }
 
 /** By way of a blob: browsers ignore `download` on a link to another node, and would leave the page. */
 async function save(file) {
-  if (!file.blob) note(`Downloading ${file.name}…`)
+  if (!file.blob) note(t('Downloading {file}…', { file: file.name }))
   // A blob has this page's origin, so it must never be opened as what its sender says it is.
   const href = URL.createObjectURL(new Blob([await download(file)], { type: 'application/octet-stream' }))
   element('a', { href, download: file.name }).click()

@@ -1,6 +1,8 @@
-import { element } from '../dom.js'
+import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { t } from '../language.js'
 import { roost } from '../roost.js'
+import { handleOf } from '../text/summary.js'
 import { personRow } from './dialog.js'
 
 const PAUSE_MS = 200
@@ -8,15 +10,18 @@ const PAUSE_MS = 200
 /** Finds people by their names; a click takes one in, another takes them out again. */
 export class PeoplePicker extends HTMLElement {
   chosen = new Map()
-  #chosenList = element('ul', { className: 'chosen', ariaLabel: 'Chosen people' })
+  /** @type {((person: import('/client.js').User) => void) | null} Gets who is clicked, instead of taking them in. */
+  pick = null
+  #chosenList = element('ul', { className: 'chosen', ariaLabel: t('Chosen people') })
   #field = element('input', {
-    type: 'search', placeholder: 'Find people', ariaLabel: 'Find people', autocomplete: 'off', dir: 'auto',
+    type: 'search', placeholder: t('Find people'), ariaLabel: t('Find people'), autocomplete: 'off', dir: 'auto',
   })
-  #found = element('ul', { ariaLabel: 'People found' })
+  #found = element('ul', { ariaLabel: t('People found') })
+  #remark = element('p', { className: 'empty', role: 'status' })
   #timer
 
   connectedCallback() {
-    this.append(this.#chosenList, this.#field, this.#found)
+    this.append(this.#chosenList, this.#field, element('div', {}, this.#found, this.#remark))
     this.#field.addEventListener('input', () => {
       clearTimeout(this.#timer)
       this.#timer = setTimeout(() => this.#find(), PAUSE_MS)
@@ -43,13 +48,17 @@ export class PeoplePicker extends HTMLElement {
 
   #show(people) {
     const others = people.filter(({ id }) => id !== roost.me.id && !this.chosen.has(id))
-    this.#found.replaceChildren(...others.map(person => personRow(person, `@${person.username}`,
-      element('button', { type: 'button', onclick: () => this.#take(person) }, 'Add'))))
+    this.#found.replaceChildren(...others.map(person => personRow(person, handleOf(person),
+      element('button', { type: 'button', onclick: () => this.pick ? this.pick(person) : this.#take(person) },
+        this.pick ? t('Write') : t('Add')))))
+    const why = this.#field.value.trim().length > 1 ? t('Nothing found.') : t('Type a name to find somebody.')
+    write(this.#remark, others.length ? '' : why)
   }
 
   #take(person) {
     this.chosen.set(person.id, person)
-    const chip = element('button', { type: 'button', ariaLabel: `Remove ${person.name}` }, `${person.name} ×`)
+    const { name } = person
+    const chip = element('button', { type: 'button', ariaLabel: t('Remove {name}', { name }) }, `${name} ×`)
     const item = element('li', {}, chip)
     chip.addEventListener('click', () => {
       this.chosen.delete(person.id)

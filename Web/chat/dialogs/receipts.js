@@ -1,8 +1,9 @@
 import { element } from '../dom.js'
 import { attempt } from '../errors.js'
+import { t } from '../language.js'
 import { openDialog, personRow } from './dialog.js'
 
-const stateOf = ({ read, delivered }) => read ? 'Read' : delivered ? 'Delivered' : 'Not there yet'
+const stateOf = ({ read, delivered }) => read ? t('Read') : delivered ? t('Delivered') : t('Not delivered yet')
 
 /** Who has got a message, and who has read it. */
 export async function show(chat, message) {
@@ -10,5 +11,5 @@ export async function show(chat, message) {
   if (!receipts) return
   const readersFirst = receipts.toSorted((one, other) => other.read - one.read || other.delivered - one.delivered)
   const rows = readersFirst.map(receipt => personRow(receipt.user, stateOf(receipt)))
-  openDialog('Who has read it', element('ul', {}, ...rows))
+  openDialog(t('Read by'), element('ul', {}, ...rows))
 }

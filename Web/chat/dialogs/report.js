@@ -1,15 +1,16 @@
 import { attempt } from '../errors.js'
+import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { field, form, openDialog } from './dialog.js'
 
 /** Tells those who run the server about a message. */
 export function show(message) {
-  const reason = field('What is wrong with it?', { name: 'reason', required: true, maxLength: 1000 })
-  const dialog = openDialog('Report message', form({}, [reason], 'Report', async values => {
+  const reason = field(t('What is wrong with it?'), { name: 'reason', required: true, maxLength: 1000 })
+  const dialog = openDialog(t('Report message'), form({}, [reason], t('Report'), async values => {
     const done = await attempt(roost.report(message, values.reason).then(() => true))
     if (!done) return
     dialog.close()
-    note('Thank you. The people who run this server will look at it.')
+    note(t('Thank you. The people who run this server will look at it.'))
   }))
 }

@@ -1,30 +1,30 @@
-import { element } from '../dom.js'
+import { Follower, element } from '../dom.js'
 import { explain } from '../errors.js'
+import { t } from '../language.js'
 import { roost } from '../roost.js'
 
 const PATIENCE_MS = 2000
 
 const NOTICES = {
-  offline: ['No connection. What you write is sent as soon as there is one.', 'Try now', () => roost.retryNow()],
-  replaced: ['Roost is open in another window.', 'Use it here', () => roost.connect()],
+  offline: [t('No connection. What you write is sent as soon as there is one.'), t('Try now'), () => roost.retryNow()],
+  replaced: [t('Roost is open in another window.'), t('Use it here'), () => roost.connect()],
 }
 
 /**
  * Says so where there is no connection, or nothing can be saved. A short gap is nobody's business: it would only
  * flicker.
  */
-export class ConnectionNotice extends HTMLElement {
+export class ConnectionNotice extends Follower {
   #timer = null
   #notice
   #storageError = null
 
   connectedCallback() {
-    roost.on('status', () => this.#watch())
-    roost.subscribe(({ storageError }) => {
+    this.untilRemoved(roost.on('status', () => this.#watch()), roost.subscribe(({ storageError }) => {
       if (storageError === this.#storageError) return
       this.#storageError = storageError
       this.#show(this.#notice)
-    })
+    }))
     this.#watch()
   }
 

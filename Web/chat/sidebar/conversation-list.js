@@ -1,27 +1,28 @@
 import './conversation-row.js'
 import { arrowKeys, enterAt } from '../arrow-keys.js'
-import { arrange, element, write } from '../dom.js'
+import { Follower, arrange, element, write } from '../dom.js'
 import { conversationMenu } from '../chat/conversation-menu.js'
+import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
-import { current, follow } from '../route.js'
+import { routeOf } from '../route.js'
 
 const NEAR_END = 600
 
 /** All conversations, the latest first. The archived ones are behind a line at the top. */
-export class ConversationList extends HTMLElement {
+export class ConversationList extends Follower {
   #archive = element('button', { type: 'button', className: 'link', hidden: true })
   #rows = element('div', { role: 'list' })
-  #empty = element('p', { className: 'empty', hidden: true }, 'No chats yet. Search for somebody by their name.')
+  #empty = this.querySelector('div')
   #archived = false
 
   connectedCallback() {
-    this.append(this.#archive, this.#rows, this.#empty)
-    roost.conversations().subscribe(() => this.draw())
-    follow(() => this.draw())
+    this.prepend(this.#archive, this.#rows)
+    this.untilRemoved(roost.conversations().subscribe(() => this.draw()), routeOf(this).follow(() => this.draw()))
     this.addEventListener('scroll', () => this.#loadMore(), { passive: true })
     this.#rows.addEventListener('keydown', event => arrowKeys(event, this.#links))
     this.addEventListener('contextmenu', event => this.#menu(event))
+    this.addEventListener('click', event => event.target.closest('.more') && this.#menu(event))
     this.#archive.addEventListener('click', () => {
       this.#archived = !this.#archived
       this.draw()
@@ -29,16 +30,18 @@ export class ConversationList extends HTMLElement {
   }
 
   draw() {
+    const route = routeOf(this)
+    // Without a list to see, nothing ends the loading of more.
+    if (!route || route.isFixed) return
     const { items, loaded } = roost.conversations()
     const archived = items.filter(conversation => conversation.archived)
     if (!archived.length) this.#archived = false
     const shown = this.#archived ? archived : items.filter(conversation => !conversation.archived)
-    const open = current()
     arrange(this.#rows, shown, () => document.createElement('roost-conversation'),
-      (row, conversation) => row.show(conversation, conversation.id === open))
+      (row, conversation) => row.show(conversation, conversation.id === route.open))
     enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
     this.#archive.hidden = !archived.length
-    write(this.#archive, this.#archived ? 'Back to all chats' : `Archived (${archived.length})`)
+    write(this.#archive, this.#archived ? t('Back to all chats') : t('Archived ({count})', { count: archived.length }))
     this.#empty.hidden = !loaded || items.length > 0
     this.#loadMore()
   }
@@ -46,7 +49,7 @@ export class ConversationList extends HTMLElement {
   /** The conversation above or below the open one. */
   neighbour(step) {
     const rows = [...this.#rows.children]
-    const index = rows.findIndex(row => row.conversation.id === current())
+    const index = rows.findIndex(row => row.conversation.id === routeOf(this).open)
     return rows[index + step]?.conversation
   }
 

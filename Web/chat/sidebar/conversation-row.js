@@ -1,5 +1,7 @@
-import { copy, element, parts, write } from '../dom.js'
-import { lastWords, names } from '../text/summary.js'
+import { element, parts, write } from '../dom.js'
+import { t } from '../language.js'
+import { copy } from '../markup.js'
+import { lastWords, titleOf, typists } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { roost } from '../roost.js'
 import { addressOf } from '../route.js'
@@ -18,16 +20,18 @@ export class ConversationRow extends HTMLElement {
     const { avatar, title, time, last, timer, muted, pinned, unread } = this.#parts
     this.link.href = addressOf(conversation.id)
     avatar.show(conversation)
-    write(title, conversation.title)
+    write(title, titleOf(conversation))
     write(time, brief(conversation.activeAt, roost.now()))
-    writeLine(last, conversation.typing.length ? { words: [typing(conversation)] } : lastWords(conversation))
+    writeLine(last, conversation.typing.length ? { words: [typists(conversation)] } : lastWords(conversation))
     last.classList.toggle('typing', conversation.typing.length > 0)
     timer.toggleAttribute('hidden', !conversation.ttl)
     muted.toggleAttribute('hidden', !conversation.muted)
     pinned.toggleAttribute('hidden', !conversation.pinned)
     unread.hidden = !conversation.unread
     write(unread, `${conversation.mentions ? '@ ' : ''}${conversation.unread > 999 ? '999+' : conversation.unread}`)
-    unread.ariaLabel = `${conversation.unread} unread${conversation.mentions ? ', you are mentioned' : ''}`
+    const count = conversation.unread
+    unread.ariaLabel = conversation.mentions ? t('{count} unread, you are mentioned', { count })
+      : t('{count} unread', { count })
     this.toggleAttribute('unread', conversation.unread > 0)
     this.toggleAttribute('muted', conversation.muted)
   }
@@ -54,7 +58,5 @@ export function writeLine(line, { by = '', words }) {
   line.replaceChildren(element('bdi', {}, by), by && ': ',
     ...words.map((text, index) => index % 2 ? element('mark', {}, text) : text))
 }
-
-const typing = ({ type, typing }) => type === 'direct' ? 'typing…' : `${names(typing)} typing…`
 
 customElements.define('roost-conversation', ConversationRow)

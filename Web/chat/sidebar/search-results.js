@@ -1,11 +1,12 @@
 import { arrowKeys } from '../arrow-keys.js'
 import { addressFor } from '../chat/unstarted-chat.js'
-import { arrange, element, write } from '../dom.js'
+import { Follower, arrange, element, write } from '../dom.js'
 import { explain } from '../errors.js'
+import { t } from '../language.js'
 import { roost } from '../roost.js'
-import { go } from '../route.js'
+import { routeOf } from '../route.js'
 import { searchable } from '../text/names.js'
-import { lastWords, nearMatch, speaker, summary } from '../text/summary.js'
+import { handleOf, lastWords, nearMatch, speaker, summary } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { writeLine } from './conversation-row.js'
 import { Hits } from './hits.js'
@@ -13,13 +14,15 @@ import { Hits } from './hits.js'
 const PAUSE_MS = 200
 
 /** One field finds all: chats by their title, people to write to, and one's own messages. */
-export class SearchResults extends HTMLElement {
-  #field = /** @type {HTMLInputElement} */ (document.getElementById('search'))
+export class SearchResults extends Follower {
+  #field = /** @type {HTMLInputElement} */ (this.parentElement.querySelector('#search'))
   #everywhere = this.#field.placeholder
   #sections = {
-    chats: section('Chats', chatRow), people: section('People', personRow), messages: section('Messages', messageRow),
+    chats: section(t('Chats'), chatRow),
+    people: section(t('People'), personRow),
+    messages: section(t('Messages'), messageRow),
   }
-  #more = element('button', { type: 'button', className: 'link more' }, 'Show more')
+  #more = element('button', { type: 'button', className: 'link more' }, t('Show more'))
   #remark = element('p', { className: 'empty' })
   /** The conversation to search in; null: all. */
   #within = null
@@ -41,16 +44,16 @@ export class SearchResults extends HTMLElement {
       root.addEventListener('click', ({ target }) => target.closest('.result') && this.close())
     }
     this.#more.addEventListener('click', () => this.#hits.loadMore())
-    roost.conversations().on('change', () => this.#text && this.#draw())
+    this.untilRemoved(roost.conversations().on('change', () => this.#text && this.#draw()), () => this.#forget())
   }
 
   /** Searches the messages of one conversation next. */
   within(conversation) {
     this.close()
     this.#within = conversation
-    this.#field.placeholder = `Search in ${conversation.title}`
+    this.#field.placeholder = t('Search in {chat}', { chat: conversation.title })
     // On a phone the list is another page.
-    if (!this.#field.offsetParent) go(null)
+    if (!this.#field.offsetParent) routeOf(this).go(null)
     this.#field.focus()
   }
 
@@ -117,9 +120,9 @@ export class SearchResults extends HTMLElement {
 
 function remark({ problem, isIncomplete, isFull, hasMore }, isEmpty) {
   if (problem && (isEmpty || problem.retryable)) return explain(problem)
-  if (isIncomplete) return 'Some chats cannot be searched right now.'
-  if (isFull) return 'There are more. Add a word to find older ones.'
-  return isEmpty && !hasMore ? 'Nothing found.' : ''
+  if (isIncomplete) return t('Some chats cannot be searched right now.')
+  if (isFull) return t('There are more. Add a word to find older ones.')
+  return isEmpty && !hasMore ? t('Nothing found.') : ''
 }
 
 /** A heading with what was found; nothing where there is nothing. `describe` says what stands in a row. */
@@ -133,12 +136,12 @@ function section(title, describe) {
   return { root, show }
 }
 
-const chatRow = chat => ({ who: chat, ...lastWords(chat), open: () => go(chat.id) })
+const chatRow = chat => ({ who: chat, ...lastWords(chat), open: route => route.go(chat.id) })
 
 const personRow = person => ({
   who: person,
-  words: [person.id === roost.me.id ? 'You: notes to yourself' : `@${person.username}`],
-  open: () => go(addressFor(person)),
+  words: [person.id === roost.me.id ? t('Notes to yourself') : handleOf(person)],
+  open: route => route.go(addressFor(person)),
 })
 
 function messageRow(message) {
@@ -148,7 +151,7 @@ function messageRow(message) {
     by: speaker(chat?.type, message),
     words: nearMatch(message.excerpt ?? [summary(message)]),
     time: brief(message.sentAt, roost.now()),
-    open: () => document.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
+    open: (_, frame) => frame.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
   }
 }
 
@@ -158,7 +161,7 @@ const emptyRow = () => element('li', {}, element('button', { type: 'button', cla
 
 function fill(button, { who, by, words, time = '', open }) {
   const [avatar, title, when, detail] = button.children
-  button.onclick = open
+  button.onclick = () => open(routeOf(button), button.closest('#frame'))
   avatar.show(who)
   write(title, who.title ?? who.name)
   write(when, time)

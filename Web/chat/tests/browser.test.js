@@ -23,10 +23,10 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     await cluster?.stop()
   })
 
-  test('load less than 100 kB', async () => {
+  test('load less than 130 kB', async () => {
     await alice.run(async () => void await navigator.serviceWorker.ready) // it is registered last
     const bytes = await alice.loadedBytes()
-    assert.ok(bytes > 10_000 && bytes < 100_000, `${bytes} bytes`)
+    assert.ok(bytes > 10_000 && bytes < 130_000, `${bytes} bytes`)
   })
 
   test('find each other, write, and see that it is read', async () => {
@@ -75,7 +75,7 @@ describe('two people', { skip, timeout: 600_000 }, () => {
   test('what somebody writes is never read as HTML', async () => {
     await say(alice, '<img src=x onerror="document.title=1"> javascript:alert(1)')
     await bob.see('roost-message', '<img src=x')
-    assert.equal(await bob.run(() => document.querySelectorAll('roost-message :is(img, a)').length), 0)
+    assert.equal(await bob.run(() => $$('roost-message :is(img, a)').length), 0)
   })
 
   test('each message has the direction of its text', async () => {
@@ -87,13 +87,13 @@ describe('two people', { skip, timeout: 600_000 }, () => {
   test('pictures come by drop, paste and camera, and have their size before they load', async () => {
     await bob.run(() => {
       window.heights = new Set()
-      new MutationObserver(() => document.querySelectorAll('roost-file').forEach(file => heights.add(file.offsetHeight)))
-        .observe(document.body, { subtree: true, childList: true, attributes: true })
+      new MutationObserver(() => $$('roost-file').forEach(file => heights.add(file.offsetHeight)))
+        .observe($('#frame'), { subtree: true, childList: true, attributes: true })
     })
     await alice.run(givePicture, 'drop')
     await say(alice, 'dropped')
     await bob.see('roost-file.loaded [style*="data:image/"]')
-    assert.deepEqual(await bob.run(() => [...heights]), [146])
+    assert.deepEqual(await bob.run(() => [...heights]), [156])
 
     await alice.run(givePicture, 'paste')
     await alice.click('[aria-label=Attach]')
@@ -110,11 +110,11 @@ describe('two people', { skip, timeout: 600_000 }, () => {
 
   test('reading goes on where it was while others write', async () => {
     await alice.run(() => {
-      for (let line = 1; line <= 60; line++) document.querySelector('roost-messages').chat.send(`line ${line}`)
+      for (let line = 1; line <= 60; line++) $('roost-messages').chat.send(`line ${line}`)
     })
     await bob.see('roost-message', 'line 60')
-    const place = () => document.querySelector('roost-messages .view').scrollTop
-    await bob.run(() => { document.querySelector('roost-messages .view').scrollTop -= 600 })
+    const place = () => $('roost-messages .view').scrollTop
+    await bob.run(() => { $('roost-messages .view').scrollTop -= 600 })
     await bob.see('.latest')
     const before = await bob.run(place)
     await say(alice, 'one more')
@@ -125,7 +125,7 @@ describe('two people', { skip, timeout: 600_000 }, () => {
   })
 
   test('deleting an account is confirmed', async () => {
-    await bob.click('#open-settings')
+    await bob.click('[data-show=settings]')
     await bob.click('summary', 'Delete')
     await bob.type('.final [name=password]', 'correct horse battery' + Key.Enter)
     await bob.see('sign-in')
@@ -148,7 +148,7 @@ async function givePicture(how) {
   const data = new DataTransfer()
   data.items.add(new File([blob], `${how}.png`, { type: blob.type }))
   const options = { bubbles: true, dataTransfer: data, clipboardData: data }
-  document.querySelector('textarea').dispatchEvent(new (how === 'drop' ? DragEvent : ClipboardEvent)(how, options))
+  $('textarea').dispatchEvent(new (how === 'drop' ? DragEvent : ClipboardEvent)(how, options))
 }
 
 const say = (browser, text) => browser.type('textarea', text + Key.Enter)
@@ -156,6 +156,6 @@ const say = (browser, text) => browser.type('textarea', text + Key.Enter)
 /** Chooses something from the menu of a message. */
 async function press(browser, message, entry) {
   await browser.click('roost-message', message)
-  await browser.run(() => document.activeElement.querySelector('[data-do=menu]').click())
+  await browser.run(() => $('roost-message:focus').querySelector('[data-do=menu]').click())
   await browser.click('.menu button', entry)
 }

@@ -29,7 +29,6 @@ declare global {
   interface HTMLElement {
     showPopover(): void
     hidePopover(): void
-    popover: string | null
   }
   /** Events of this page happen to elements. */
   interface EventTarget { closest(selector: string): Element | null }
@@ -42,6 +41,7 @@ declare global {
     clearAppBadge?(): Promise<void>
   }
   interface HTMLElementEventMap {
+    sent: CustomEvent<string>
     reply: CustomEvent<Message>
     edit: CustomEvent<Message>
   }

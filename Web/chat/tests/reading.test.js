@@ -75,7 +75,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     const fits = mark => mark.getBoundingClientRect().right <= mark.parentNode.getBoundingClientRect().right
     assert.ok(await page.run(fits, mark))
     await page.click('roost-results .more')
-    await page.until(() => document.querySelectorAll('.result').length === 45)
+    await page.until(() => $$('.result').length === 45)
     await page.click('.result', 'quince 40.')
     await page.see('roost-message:focus', 'quince 40.')
     await scene.settle()
@@ -168,7 +168,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
       await page.see('.viewer img')
       await end(chat, message, async () => {
         await page.seeNo(secret)
-        await page.see('body:not(:has(dialog))')
+        await page.see('#frame:not(:has(dialog))')
       })
       await page.type('#search', Key.Escape)
       assert.equal((await scene.say(chat, 'well')).replyTo, null)
@@ -273,7 +273,7 @@ async function reconnect(aheadMs) {
 
 /** In the page: the messages that are on screen, and how far the chat is read. */
 function inView() {
-  const { chat, firstElementChild: view } = document.querySelector('roost-messages')
+  const { chat, firstElementChild: view } = $('roost-messages')
   const { top, bottom } = view.getBoundingClientRect()
   const shown = [...view.querySelectorAll('roost-message')].filter(item => {
     const place = item.getBoundingClientRect()

@@ -43,7 +43,7 @@ test('pushes leave one notification of a conversation, although a tag replaces n
   runInNewContext(readFileSync(new URL('../worker.js', import.meta.url), 'utf8'), {
     AbortSignal,
     addEventListener: (name, listener) => { listeners[name] = listener },
-    navigator: { locks: { request: (_name, _options, work) => work() } },
+    navigator: { languages: [], locks: { request: (_name, _options, work) => work() } },
     registration: {
       showNotification: (_title, options) => shown.add({ ...options, close() { shown.delete(this) } }),
       getNotifications: ({ tag }) => [...shown].filter(each => each.tag === tag),

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { speak } from '../language.js'
 import { duration, groupNews, nearMatch, summary } from '../text/summary.js'
+import { wordsOf } from './support/languages.js'
+
+speak('en', wordsOf('en'))
 
 const group = (title, names, memberCount = names.length) =>
   ({ conversation: { type: 'group', title, memberCount }, members: names.map(name => ({ id: name, name })) })

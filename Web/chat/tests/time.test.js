@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { speak } from '../language.js'
 import { day, lastSeen } from '../text/time.js'
+
+speak('en-GB', {})
 
 const now = new Date(2026, 2, 30, 0, 30).getTime()
 const at = (...parts) => new Date(...parts).getTime()

@@ -19,7 +19,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     const message = await scene.say(chat, `@${bob.me.username}, @all: not \`@${cem.me.username}\``)
     assert.deepEqual(message.mentions, [bob.me.id, 'all'])
     await scene.press('not', 'Edit')
-    await page.run(() => { document.querySelector('textarea').value = '@all' })
+    await page.run(() => { $('textarea').value = '@all' })
     await page.type('textarea', ` and @${cem.me.username}.${Key.Enter}`)
     await until(chat, () => chat.messages[0].editedAt)
     assert.deepEqual(chat.messages[0].mentions, ['all', cem.me.id])
@@ -58,7 +58,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
       await page.see('roost-tray', 'keys.txt')
       assert.equal((await scene.say(chat, '')).text, 'I do')
     })
-    await page.until(() => !document.querySelector('textarea').value)
+    await page.until(() => !$('textarea').value)
     await page.see('roost-composer:has(roost-tray[hidden]):has(.about[hidden])')
   })
 
@@ -110,7 +110,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
   test('a message or an edit that is too long can be copied and shortened', async () => {
     const chat = await scene.openGroup('Long')
     const fill = text => page.run(text => {
-      const field = Object.assign(document.querySelector('textarea'), { value: text })
+      const field = Object.assign($('textarea'), { value: text })
       field.dispatchEvent(new Event('input'))
     }, text)
     const long = '长'.repeat(23_000)
@@ -161,10 +161,10 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     const compose = selector => page.run(selector => {
       for (const state of [{ isComposing: true }, { keyCode: 229 }]) {
         for (const key of ['Enter', 'Escape']) {
-          document.querySelector(selector).dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, ...state }))
+          $(selector).dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, ...state }))
         }
       }
-      return document.querySelector(selector).value
+      return $(selector).value
     }, selector)
     await page.type('textarea', 'にほん')
     assert.equal(await compose('textarea'), 'にほん')
@@ -173,7 +173,8 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await page.see('.result', '東京')
     assert.equal(await compose('#search'), '東京')
     await page.type('#search', Key.Escape)
-    await page.click('#new-group')
+    await page.click('#sidebar header [data-show=new-chat]')
+    await page.click('dialog button', 'New group')
     await page.type('roost-people input', '王')
     await page.see('roost-people .person', '王芳')
     assert.equal(await compose('roost-people input'), '王')
@@ -186,7 +187,7 @@ describe('writing', { skip, timeout: 600_000 }, () => {
     await page.see('.reactions', '❤')
     await scene.press('lovely', '❤️')
     await page.see('.reactions [aria-pressed=true]', '2')
-    assert.equal(await page.run(() => document.querySelectorAll('.reactions button').length), 1)
+    assert.equal(await page.run(() => $$('.reactions button').length), 1)
   })
 
   test('being signed out from elsewhere leaves no draft behind', async () => {

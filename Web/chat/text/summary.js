@@ -1,27 +1,50 @@
+import { locale, t } from '../language.js'
+import { format, wordsOf } from './format.js'
 import { beginning, parse } from './parse.js'
 
 /** A message in one line, for lists, quotes and notifications. */
 export function summary(message) {
-  if (message.deleted) return 'Message deleted'
-  if (message.type !== 'text') return 'Something this page cannot show'
-  const pieces = beginning(parse(message.text), 200).map(({ kind, text }) => kind === 'block' ? ` ${text} ` : text)
-  const text = pieces.join('').replace(/\s+/g, ' ').trim()
+  if (message.deleted) return t('Message deleted')
+  if (message.type !== 'text') return t('Something this page cannot show')
+  const text = wordsOf(format(beginning(parse(message.text), 200))).replace(/\s+/g, ' ').trim()
   const { attachments: files } = message
   if (!files.length) return text
-  if (files.every(isPicture)) return `📷 ${text || (files.length > 1 ? `${files.length} photos` : 'Photo')}`
-  return `📎 ${text || (files.length > 1 ? `${files.length} files` : files[0].name)}`
+  const [count, kind] = [files.length, kindOf(files[0])]
+  if (files.every(isPicture)) return `📷 ${text || (count > 1 ? t('{count} photos', { count }) : t('Photo'))}`
+  if (count > 1) return `📎 ${text || t('{count} files', { count })}`
+  return kind === 'video' ? `🎥 ${text || t('Video')}` : `${kind === 'audio' ? '🎵' : '📎'} ${text || files[0].name}`
 }
 
 export const isPicture = ({ type }) => /^image\/(png|jpeg|gif|webp|avif)$/.test(type)
 
-export const fileSize = bytes => bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`
+/** `picture`, `video`, `audio` or `file`. */
+export const kindOf = file => isPicture(file) ? 'picture' : /^(video|audio)(?=\/)/.exec(file.type)?.[0] ?? 'file'
+
+const amount = (count, unit, options) => count.toLocaleString(locale, { style: 'unit', unit, ...options })
+
+export const fileSize = bytes => bytes < 1e6 ? amount(Math.ceil(bytes / 1e3), 'kilobyte')
+  : amount(bytes / 1e6, 'megabyte', { maximumFractionDigits: 1 })
+
+export const nameOf = person => person.deleted ? t('Deleted account') : person.name
+
+export const titleOf = ({ peer, title }) => peer?.deleted ? nameOf(peer) : title
+
+/** Isolated, since the @ would stand behind a Latin name in an Arabic line. */
+export const handleOf = ({ username }) => `\u2068@${username}\u2069`
 
 /** Who said it, where that is not plain. */
-export const speaker = (type, { mine, sender }) => mine ? 'You' : type === 'direct' ? '' : sender.name
+export const speaker = (type, { mine, sender }) => mine ? t('You') : type === 'direct' ? '' : nameOf(sender)
+
+/** Who said it, and where. */
+export const origin = ({ sender: { name } }, { type, title }) =>
+  type === 'direct' ? name : t('{name} in {chat}', { name, chat: title })
+
+export const typists = ({ type, typing }) =>
+  type === 'direct' ? t('typing…') : t('{names} are typing…', { names: names(typing), count: typing.length })
 
 /** What was said last in a conversation, and by whom. */
 export const lastWords = ({ type, lastMessage }) =>
-  lastMessage ? { by: speaker(type, lastMessage), words: [summary(lastMessage)] } : { words: ['No messages yet'] }
+  lastMessage ? { by: speaker(type, lastMessage), words: [summary(lastMessage)] } : { words: [t('No messages yet')] }
 
 const letters = new Intl.Segmenter(undefined, { granularity: 'grapheme' })
 
@@ -33,14 +56,13 @@ export function nearMatch(excerpt) {
   return [`…${all.slice(-14).join('').replace(/^\S* (?=\S)/, '')}`, ...rest]
 }
 
-export const howMany = count => count === 1 ? '1 member' : `${count} members`
+export const howMany = count => t('{count} members', { count })
 
 /** "Ann", "Ann and Bob", "Ann, Bob and 3 others". */
-export function names(people, count = people.length) {
-  const shown = people.slice(0, 2).map(person => person.name)
-  const others = count - shown.length
-  if (others > 0) return `${shown.join(', ')} and ${others} ${others === 1 ? 'other' : 'others'}`
-  return shown.join(' and ')
+function names(people) {
+  const shown = people.slice(0, 2).map(nameOf)
+  const count = people.length - shown.length
+  return new Intl.ListFormat(locale).format(count ? [...shown, t('{count} others', { count })] : shown)
 }
 
 /** Who joined or left between two states of a chat, or its new name. */
@@ -49,9 +71,10 @@ export function groupNews(old, now) {
   const isComplete = [old, now].every(({ members, conversation }) => members.length === conversation.memberCount)
   const only = (a, b) => a.members.filter(({ id }) => isComplete && !b.members.some(other => other.id === id))
   const [joined, left] = [only(now, old), only(old, now)]
-  if (joined.length) return `${names(joined)} joined`
-  if (left.length) return `${names(left)} left`
-  return old.conversation.title === now.conversation.title ? '' : `The group is now called ${now.conversation.title}`
+  if (joined.length) return t('{names} joined', { names: names(joined), count: joined.length })
+  if (left.length) return t('{names} left', { names: names(left), count: left.length })
+  const { title } = now.conversation
+  return old.conversation.title === title ? '' : t('The group is now called {name}', { name: title })
 }
 
 const UNITS = { week: 604_800, day: 86_400, hour: 3600, minute: 60, second: 1 }
@@ -59,8 +82,8 @@ const UNITS = { week: 604_800, day: 86_400, hour: 3600, minute: 60, second: 1 }
 /** "1 week", "90 days", "36 hours": in the largest unit that is exact. */
 export function duration(seconds) {
   const [unit, size] = Object.entries(UNITS).find(([, size]) => seconds % size === 0) ?? ['second', 1]
-  return `${seconds / size} ${unit}${seconds === size ? '' : 's'}`
+  return amount(seconds / size, unit, { unitDisplay: 'long' })
 }
 
 export const lifetime = ttl =>
-  ttl ? `New messages disappear after ${duration(ttl)}` : 'New messages no longer disappear'
+  ttl ? t('New messages disappear after {time}', { time: duration(ttl) }) : t('New messages no longer disappear')

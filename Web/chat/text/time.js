@@ -1,11 +1,24 @@
+import { language, locale, t } from '../language.js'
+
 const DAY = 86_400_000
 
-const clockFormat = new Intl.DateTimeFormat(undefined, { hour: 'numeric', minute: '2-digit' })
-const weekdayFormat = new Intl.DateTimeFormat('en', { weekday: 'long' })
-const dateFormat = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long' })
-const yearFormat = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'long', year: 'numeric' })
-const shortFormat = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'numeric', year: '2-digit' })
-const exactFormat = new Intl.DateTimeFormat(undefined, { dateStyle: 'full', timeStyle: 'medium' })
+const clockFormat = inNumbers({ hour: 'numeric', minute: '2-digit' })
+const shortFormat = inNumbers({ day: 'numeric', month: 'numeric', year: '2-digit' })
+const weekdayFormat = inWords({ weekday: 'long' })
+const dateFormat = inWords({ day: 'numeric', month: 'long' })
+const yearFormat = inWords({ day: 'numeric', month: 'long', year: 'numeric' })
+const exactFormat = inWords({ dateStyle: 'full', timeStyle: 'medium' })
+
+/** The language is known only after this has been loaded. */
+function inWords(options, choose = () => locale) {
+  const formats = {}
+  return { format: time => (formats[locale] ??= new Intl.DateTimeFormat(choose(), options)).format(time) }
+}
+
+/** English also stands in for other languages, whose readers keep their own way of writing times. */
+function inNumbers(options) {
+  return inWords(options, () => language === 'en' ? undefined : locale)
+}
 
 /** How many midnights lie between a time and now. Here `now` is always the cluster's time, as all other times are. */
 const daysAgo = (time, now) => Math.round((midnight(now) - midnight(time)) / DAY)
@@ -21,8 +34,8 @@ export const sameDay = (one, other) => daysAgo(one, other) === 0
 /** "Today", "Yesterday", "Friday", "3 March", "3 March 2024". */
 export function day(time, now) {
   const days = daysAgo(time, now)
-  if (days === 0) return 'Today'
-  if (days === 1) return 'Yesterday'
+  if (days === 0) return t('Today')
+  if (days === 1) return t('Yesterday')
   if (days > 1 && days < 7) return weekdayFormat.format(time)
   const thisYear = new Date(time).getFullYear() === new Date(now).getFullYear()
   return (thisYear ? dateFormat : yearFormat).format(time)
@@ -38,7 +51,9 @@ export function brief(time, now) {
 /** When somebody was there last. */
 export function lastSeen(time, now) {
   const minutes = Math.floor((now - time) / 60_000)
-  if (minutes < 1) return 'last seen just now'
-  if (minutes < 60) return `last seen ${minutes} min ago`
-  return `last seen ${day(time, now).replace('Today', 'today').replace('Yesterday', 'yesterday')} at ${clock(time)}`
+  if (minutes < 1) return t('last seen just now')
+  if (minutes < 60) return t('last seen {count} min ago', { count: minutes })
+  const when = { day: day(time, now), time: clock(time) }
+  return [t('last seen today at {time}', when), t('last seen yesterday at {time}', when)][daysAgo(time, now)]
+    ?? t('last seen {day} at {time}', when)
 }

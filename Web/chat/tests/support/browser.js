@@ -14,19 +14,25 @@ const OPTIONS = [
   '--host-resolver-rules=MAP roost.test 127.0.0.1',
 ]
 
+/** What functions in the page can use: `$` and `$$` find elements also inside of `roost-chat`. */
+const FINDERS = `
+  const roots = () => [document, ...[...document.querySelectorAll('roost-chat')].flatMap(chat => chat.shadowRoot ?? [])]
+  const $$ = selector => roots().flatMap(root => [...root.querySelectorAll(selector)])
+  const $ = selector => $$(selector)[0]`
+
 /** A browser of its own, driven by WebDriver (https://www.w3.org/TR/webdriver2/). */
 export class Browser {
   #process = spawn(driver, ['--port=0'])
   #session
 
-  static async open(address) {
+  static async open(address, language = 'en-US') {
     const browser = new Browser()
-    await browser.#start()
+    await browser.#start([...OPTIONS, `--accept-lang=${language}`])
     await browser.visit(address)
     return browser
   }
 
-  async #start() {
+  async #start(args) {
     const port = await new Promise((resolve, reject) => {
       let said = ''
       this.#process.on('exit', () => reject(new Error(`${driver} ended: ${said}`)))
@@ -37,7 +43,7 @@ export class Browser {
       })
     })
     this.#session = `http://127.0.0.1:${port}/session`
-    const alwaysMatch = { 'goog:chromeOptions': { args: OPTIONS }, 'goog:loggingPrefs': { browser: 'ALL' } }
+    const alwaysMatch = { 'goog:chromeOptions': { args }, 'goog:loggingPrefs': { browser: 'ALL' } }
     const { sessionId } = await this.#call('POST', '', { capabilities: { alwaysMatch } })
     this.#session += `/${sessionId}`
     await this.#call('POST', '/timeouts', { script: 90_000 })
@@ -87,9 +93,13 @@ export class Browser {
 
   /** Of the page's own files, as they travelled. */
   loadedBytes() {
-    return this.run(() => performance.getEntries()
-      .filter(({ initiatorType }) => initiatorType && initiatorType !== 'fetch')
-      .reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0))
+    return this.run(() => {
+      const files = performance.getEntries()
+        .filter(({ encodedBodySize, name }) => encodedBodySize && !/\/(api|files)\//.test(name))
+      // The sign-in and the element share styles, which travel once.
+      const sizes = new Map(files.map(file => [file.name, file.encodedBodySize]))
+      return [...sizes.values()].reduce((sum, size) => sum + size)
+    })
   }
 
   /** Calls a function in the page until it returns something true. */
@@ -105,12 +115,12 @@ export class Browser {
 
   /** Calls a function in the page. */
   run(work, ...args) {
-    return this.#call('POST', '/execute/sync', { script: `return (${work})(...arguments)`, args })
+    return this.#call('POST', '/execute/sync', { script: `${FINDERS}; return (${work})(...arguments)`, args })
   }
 
   /** The first visible element with a text, as soon as there is one. */
   async see(selector, text = '') {
-    const find = (selector, text) => [...document.querySelectorAll(selector)]
+    const find = (selector, text) => $$(selector)
       .find(element => element.checkVisibility() && element.innerText.includes(text))
     try {
       return await this.until(find, selector, text)
@@ -127,7 +137,7 @@ export class Browser {
 
   /** Waits until a text is nowhere in the page, shown or hidden. */
   async seeNo(text) {
-    await this.until(text => !document.body.textContent.includes(text), text)
+    await this.until(text => !$$('body, #frame').some(root => root.textContent.includes(text)), text)
       .catch(error => { throw new Error(`"${text}" is still there: ${error.message}`) })
   }
 
@@ -172,11 +182,17 @@ export class Browser {
 /** In the page: collects the text of each note. */
 function keepNotes() {
   const notes = globalThis.notes = []
-  new MutationObserver(changes => {
+  const observer = new MutationObserver(changes => {
     const added = changes.flatMap(({ addedNodes }) => [...addedNodes])
     notes.push(...added.filter(node => node.className === 'notice').map(node => node.textContent))
-  }).observe(document, { subtree: true, childList: true })
+  })
+  const observe = root => observer.observe(root, { subtree: true, childList: true }) ?? root
+  const { attachShadow } = Element.prototype
+  Element.prototype.attachShadow = function (options) { return observe(attachShadow.call(this, options)) }
+  observe(document)
 }
 
 /** Keys as WebDriver names them. */
-export const Key = { Enter: '\uE007', ArrowUp: '\uE013', Escape: '\uE00C', Control: '\uE009' }
+export const Key = {
+  Enter: '\uE007', ArrowUp: '\uE013', ArrowDown: '\uE015', ArrowLeft: '\uE012', Escape: '\uE00C', Control: '\uE009',
+}

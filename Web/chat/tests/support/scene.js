@@ -9,12 +9,12 @@ export const skip = noBrowser || noCluster
 
 /** One node, Ann in a browser, and Bob and Cem as programs. `ann` is a program too: another device of hers. */
 export class Scene {
-  static async start(port) {
+  static async start(port, language) {
     const scene = new Scene()
     const limits = { messages_per_second_user: 0, bytes_per_second_user: 0, calls_per_second_user: 0 }
     const cluster = scene.cluster = await Cluster.start(port, { nodes: 1, config: { partitions: 2, limits } })
     for (const name of ['ann', 'bob', 'cem']) scene[name] = await scene.join(name)
-    scene.page = await Browser.open(cluster.urls[0])
+    scene.page = await Browser.open(cluster.urls[0], language)
     await scene.signIn()
     return scene
   }
@@ -67,7 +67,8 @@ export class Scene {
 
   /** Chooses something from the menu of a message. */
   async press(text, entry) {
-    await this.page.run(item => item.querySelector('[data-do=menu]').click(), await this.page.see('roost-message', text))
+    const item = await this.page.see('roost-message', text)
+    await this.page.run(item => item.querySelector('[data-do=menu]').click(), item)
     await this.page.click('.menu button', entry)
   }
 
@@ -76,7 +77,7 @@ export class Scene {
     return this.page.run((name, type, base64) => {
       const dataTransfer = new DataTransfer()
       dataTransfer.items.add(new File([Uint8Array.from(atob(base64), letter => letter.charCodeAt(0))], name, { type }))
-      document.querySelector('textarea').dispatchEvent(new DragEvent('drop', { bubbles: true, dataTransfer }))
+      $('textarea').dispatchEvent(new DragEvent('drop', { bubbles: true, dataTransfer }))
     }, name, type, bytes.toString('base64'))
   }
 
@@ -85,7 +86,7 @@ export class Scene {
     return this.page.run(async method => (await import('/roost.js')).roost[method](), method)
   }
 
-  field() { return this.page.run(() => document.querySelector('textarea').value) }
+  field() { return this.page.run(() => $('textarea').value) }
 
   /** Lets the page draw twice, so that whatever it would do by itself is done. */
   settle() {

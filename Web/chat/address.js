@@ -1,0 +1,39 @@
+import { addressOf } from './route.js'
+
+const inAddress = () => location.hash.slice(1) || null
+
+/**
+ * Puts the open conversation into the address, so links and reloads work. The browser's history is as deep as the page
+ * looks: the list, a chat on top of it, and dialogs on top of that. Back takes away what is on top.
+ * @param {import('./route.js').Route} route
+ */
+export function keepInAddress(route) {
+  /** @type {number} Of the current entry in the history. The list has 0. */
+  let depth = history.state?.depth ?? 0
+  /** The page has asked to go back, and the browser has not arrived yet. */
+  let isReturning = false
+
+  /** Makes the history match the page. */
+  function record() {
+    if (isReturning) return
+    const wanted = (route.open ? 1 : 0) + route.dialogs.length
+    isReturning = depth > wanted
+    if (isReturning) return history.go(wanted - depth)
+    const list = location.pathname + location.search
+    const address = route.open ? addressOf(route.open) : list
+    history.replaceState({ depth }, '', depth ? address : list)
+    while (depth < wanted) history.pushState({ depth: ++depth }, '', address)
+  }
+
+  addEventListener('popstate', ({ state }) => {
+    // An entry without a state is new: somebody has changed the address.
+    depth = state?.depth ?? depth + 1
+    const wasAskedFor = isReturning && state
+    isReturning = false
+    if (wasAskedFor) record()
+    else route.go(inAddress(), state ? Math.max(0, depth - (inAddress() ? 1 : 0)) : 0)
+  })
+  route.isInAddress = true
+  route.addEventListener('change', record)
+  route.go(inAddress())
+}

@@ -1,0 +1,86 @@
+import { forgetDrafts } from '../chat/drafts.js'
+import { element } from '../dom.js'
+import { attempt } from '../errors.js'
+import { t } from '../language.js'
+import { note, noteAfterReload } from '../notes.js'
+import { askForPermission, isOn, subscribe, turnOff, unsubscribe } from '../notifications.js'
+import { roost } from '../roost.js'
+import { SHORTEST_PASSWORD } from '../sign-in.js'
+import { field, form, option } from './dialog.js'
+import { section, show as showSettings } from './settings.js'
+
+/** @typedef {Record<string, string>} Values */
+
+/** The settings of the built-in chat. A page that has the element signs its users in, and notifies them, by itself. */
+export function show() {
+  showSettings(
+    section(t('Notifications'), notifications),
+    section(t('Password'), password),
+    section(t('Delete account'), deletion),
+    element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
+}
+
+/** The browser asks once, and keeps the answer. */
+function notifications() {
+  const permission = isSecureContext && globalThis.Notification?.permission || 'denied'
+  const box = option(t('Notify me of new messages'), {
+    checked: isOn(), disabled: permission === 'denied',
+    onchange: async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+      if (target.checked) target.checked = await askForPermission()
+      else await attempt(turnOff())
+    },
+  })
+  if (permission === 'denied') box.append(element('small', {}, whyNoNotifications()))
+  return box
+}
+
+function whyNoNotifications() {
+  if (!isSecureContext) {
+    return t('Notifications need an address that begins with https://. Ask whoever runs this server.')
+  }
+  return 'Notification' in globalThis
+    ? t('Notifications are blocked for this site. Allow them in the settings of your browser.')
+    : t('This browser has no notifications. On an iPhone, add Roost to the Home Screen.')
+}
+
+function password() {
+  const secret = { type: 'password', required: true }
+  const old = field(t('Old password'), { ...secret, name: 'old', autocomplete: 'current-password' })
+  const fresh = field(t('New password'), {
+    ...secret, name: 'fresh', autocomplete: 'new-password', minLength: SHORTEST_PASSWORD,
+  })
+  // So that password managers know whose it is.
+  const username = element('input', { autocomplete: 'username', value: roost.me.username, hidden: true })
+  return form({}, [username, old, fresh], t('Change password'), changePassword)
+}
+
+/** @param {Values} values @param {HTMLFormElement} form */
+async function changePassword({ old, fresh }, form) {
+  if (!await attempt(roost.changePassword(old, fresh).then(() => true), 'password')) return
+  form.reset()
+  subscribe()
+  note(t('Your password is changed'))
+}
+
+const logout = () => unsubscribe().catch(() => {}).then(() => roost.logout())
+
+/** The password again: somebody else may sit at this device. */
+function deletion() {
+  const warning = element('p', {}, t('Your account is deleted for good. Nobody can bring it back.'))
+  const password = field(t('Password'), {
+    name: 'password', type: 'password', required: true, autocomplete: 'current-password',
+  })
+  const messages = option(t('Also delete all my messages, for everyone'), { name: 'messages', value: 'remove' })
+  const end = (/** @type {Values} */ values) => leave(async () => {
+    await roost.deleteAccount(values.password, { messages: values.messages })
+    noteAfterReload(t('Your account has been deleted'))
+  })
+  return form({ className: 'final' }, [warning, messages, password], t('Delete my account'), end)
+}
+
+/** @param {() => Promise<unknown>} end */
+async function leave(end) {
+  if (!await attempt(end().then(() => true), 'password')) return
+  await forgetDrafts().catch(() => {})
+  location.replace('.')
+}

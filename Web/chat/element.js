@@ -1,0 +1,154 @@
+import { element, write } from './dom.js'
+import { explain } from './errors.js'
+import { direction, locale, t } from './language.js'
+import { loadMarkup } from './markup.js'
+import { roost, share } from './roost.js'
+import { Route } from './route.js'
+import { loadStyles, sheetOf } from './styles.js'
+
+/**
+ * @typedef {import('/client.js').Roost} Roost
+ * @typedef {import('/client.js').RoostOptions['getToken']} GetToken
+ */
+
+const PROPERTIES = ['getToken', 'client', 'conversation', 'with']
+
+/** Holds the element's place in the page while the other styles load. */
+const BOX = new CSSStyleSheet()
+BOX.replaceSync(':host { display: block; block-size: 560px; overflow: clip } :host([hidden]) { display: none }')
+
+/** `<roost-chat>`: a whole chat for any page. docs/guide/element.md describes its interface. */
+export class RoostChat extends HTMLElement {
+  static observedAttributes = ['conversation', 'with', 'theme']
+
+  route = new Route()
+  #root = this.attachShadow({ mode: 'open' })
+  /** @type {GetToken} */
+  #getToken
+  /** @type {Roost | undefined} The one that the page has given. */
+  #client
+  /** @type {AbortController | null} Ends all that the element does for as long as it is in a page and signed in. */
+  #showing = null
+  #isReady = false
+
+  constructor() {
+    super()
+    this.#root.adoptedStyleSheets = [BOX]
+  }
+
+  connectedCallback() {
+    // What a page has set before this script came hides the accessors.
+    for (const name of PROPERTIES.filter(name => Object.hasOwn(this, name))) {
+      const value = Reflect.get(this, name)
+      Reflect.deleteProperty(this, name)
+      Reflect.set(this, name, value)
+    }
+    this.#start()
+  }
+
+  disconnectedCallback() { this.#stop() }
+
+  /** @param {string} name */
+  attributeChangedCallback(name) {
+    if (name !== 'theme') this.route.fix(this.conversation || (this.with && `@${encodeURIComponent(this.with)}`))
+    else if (this.#root.firstChild) this.#dress()
+  }
+
+  get conversation() { return this.getAttribute('conversation') }
+  set conversation(id) { this.setAttribute('conversation', id ?? '') }
+
+  get with() { return this.getAttribute('with') }
+  set with(user) { this.setAttribute('with', user ?? '') }
+
+  get getToken() { return this.#getToken }
+  set getToken(getToken) {
+    this.#getToken = getToken
+    this.#start()
+  }
+
+  /** @returns {Roost | undefined} */
+  get client() { return this.#client ?? (this.#isReady ? roost : undefined) }
+  set client(client) {
+    this.#client = client
+    this.#start()
+  }
+
+  /** @param {string | null} conversationId null shows the list alone */
+  open(conversationId) {
+    if (!this.route.isFixed) this.route.go(conversationId)
+  }
+
+  /** @override */
+  focus() {
+    const field = this.#root.querySelector(this.route.open ? 'textarea' : 'input')
+    field?.focus()
+  }
+
+  async #start() {
+    if (this.#showing || !this.isConnected) return
+    const { signal } = this.#showing = new AbortController()
+    try {
+      await Promise.all([loadMarkup(this.lang), loadStyles()]).catch(() => Promise.reject({ code: 'unreachable' }))
+      signal.throwIfAborted()
+      this.#dress()
+      const status = this.#say(t('Connecting…'))
+      if (!this.#getToken && !this.#client) return this.#fail({ code: 'unauthorized' })
+      const [{ showMessenger }] = await Promise.all([import('./messenger.js'), this.#connect(status, signal)])
+      signal.throwIfAborted()
+      showMessenger(this.#newFrame(), this.route, signal)
+      this.#isReady = true
+      this.dispatchEvent(new Event('ready'))
+    } catch (error) {
+      if (!signal.aborted) this.#fail(error)
+    }
+  }
+
+  /** @param {HTMLElement} status @param {AbortSignal} signal */
+  async #connect(status, signal) {
+    const client = await share(this, signal)
+    signal.throwIfAborted()
+    for (const stop of [
+      client.on('signedOut', () => this.#fail({ code: 'unauthorized' })),
+      client.subscribe(({ storageError }) => storageError && write(status, explain(storageError))),
+    ]) signal.addEventListener('abort', stop)
+    await client.connect()
+  }
+
+  #stop() {
+    this.#showing?.abort()
+    this.#showing = null
+    this.#isReady = false
+    this.#root.replaceChildren()
+  }
+
+  /** @param {any} error */
+  #fail(error) {
+    const wasAsked = Boolean(this.#getToken || this.#client)
+    this.#stop()
+    if (error.code !== 'unauthorized') {
+      const retry = element('button', { type: 'button', onclick: () => this.#start() }, t('Try again'))
+      return this.#say(explain(error)).after(retry)
+    }
+    this.#say(t('Sign in to chat.'))
+    if (wasAsked) this.dispatchEvent(new Event('signedout'))
+  }
+
+  #dress() { this.#root.adoptedStyleSheets = [BOX, sheetOf(this.getAttribute('theme'))] }
+
+  /** @param {string} text @returns {HTMLElement} */
+  #say(text) {
+    const status = element('p', { role: 'status' }, text)
+    this.#newFrame().append(element('div', { id: 'waiting' }, status))
+    return status
+  }
+
+  /** @returns {HTMLElement} */
+  #newFrame() {
+    const frame = element('div', { id: 'frame', lang: locale, dir: direction() })
+    this.#root.replaceChildren(frame)
+    return frame
+  }
+}
+
+// A page may load this script from several nodes, so that one of them can be down.
+if (!customElements.get('roost-chat')) customElements.define('roost-chat', RoostChat)

@@ -1,0 +1,37 @@
+import { loadLanguage, translate } from './language.js'
+import { HERE } from './storage.js'
+
+/** @type {Document} */
+let markup
+/** @type {Promise<void> | undefined} */
+let loading
+
+/**
+ * Loads the templates of `messenger.html`, in the user's language.
+ * @param {string} language goes before the browser's
+ */
+export const loadMarkup = language => loading ??= Promise.all([request(), loadLanguage(language)]).then(([loaded]) => {
+  for (const { content } of loaded.querySelectorAll('template')) translate(content)
+  markup = loaded
+}, error => {
+  loading = undefined
+  throw error
+})
+
+/**
+ * A copy of what a template holds.
+ * @param {string} id
+ */
+export const copy = id =>
+  document.importNode(/** @type {HTMLTemplateElement} */ (markup.getElementById(id)).content, true)
+
+/**
+ * Unlike `fetch`, this parses the file, so a page that demands Trusted Types has nothing to allow.
+ * @returns {Promise<Document>}
+ */
+const request = () => new Promise((resolve, reject) => {
+  const call = Object.assign(new XMLHttpRequest(), { responseType: 'document' })
+  call.open('GET', `${HERE}messenger.html`)
+  call.onloadend = () => call.status === 200 ? resolve(call.response) : reject(new Error(`status ${call.status}`))
+  call.send()
+})

@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { after, before, describe, test } from 'node:test'
+import { signUp, until } from '../../../Clients/JavaScript/test/support/clients.js'
+import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
+import { barriers, skip as noAxe } from './support/axe.js'
+import { Browser, Key } from './support/browser.js'
+import { skip } from './support/scene.js'
+
+/** A page that does what it can to disturb the element. */
+const PAGE = `<!doctype html><html lang="en"><title>Shop</title><link rel="icon" href="data:,">
+  <link rel="stylesheet" href="shop.css"><script src="shop.js"></script>
+  <main><input aria-label="Coupon" autofocus></main>`
+const STYLES = `html { font-size: 62.5% }
+  * { font: italic 30px/3 serif; letter-spacing: 4px; text-transform: uppercase; --text: red; --size: 99px }
+  .tall { height: 200vh } .brand { --roost-accent: rgb(120, 0, 60) } .brand::part(header) { opacity: 0.99 }`
+const SCRIPT = `customElements.define('user-avatar', class extends HTMLElement {})
+  window.keys = []
+  addEventListener('keydown', ({ key }) => keys.push(key))`
+
+describe('the element in a page of another origin', { skip, timeout: 600_000 }, () => {
+  let cluster, shop, page, ann, bob, team
+  const tokens = {}
+
+  before(async () => {
+    cluster = await Cluster.start(22_950, { config: { partitions: 4 } })
+    ;[ann, bob] = await Promise.all(['ann', 'bob'].map(name => signUp(cluster.urls, name)))
+    for (const [name, client] of Object.entries({ ann, bob })) {
+      await client.connect()
+      const body = JSON.stringify({ username: client.me.username, password: 'correct horse battery' })
+      tokens[name] = (await (await fetch(`${cluster.urls[0]}/api/login`, { method: 'POST', body })).json()).access_token
+    }
+    team = await bob.createGroup({ name: 'Team', people: [ann.me.id] })
+    const nodes = cluster.urls.flatMap(url => [url, url.replace('http', 'ws')]).join(' ')
+    const policy = `default-src 'self'; script-src 'self' ${cluster.urls[0]}; connect-src ${nodes}; ` +
+      `img-src ${nodes} blob: data:; require-trusted-types-for 'script'`
+    shop = createServer(({ url }, response) => {
+      const [type, body] = { '/shop.css': ['css', STYLES], '/shop.js': ['javascript', SCRIPT] }[url] ?? ['html', PAGE]
+      response.writeHead(200, { 'content-type': `text/${type}`, 'content-security-policy': policy }).end(body)
+    })
+    await once(shop.listen(0, '127.0.0.1'), 'listening')
+    page = await Browser.open(`http://localhost:${shop.address().port}/`)
+  })
+
+  after(async () => {
+    await Promise.all([page?.close(), ann?.close(), bob?.close()])
+    shop?.close()
+    await cluster?.stop()
+  })
+
+  /** Replaces the page's elements, as a framework does when it renders. The first time, the script comes after them. */
+  const show = (token, ...attributes) => page.run(async (token, attributes, script) => {
+    for (const old of $$('roost-chat, .tall')) old.remove()
+    $('main').append(...attributes.map(each => {
+      const chat = document.createElement('roost-chat')
+      for (const [name, value] of Object.entries(each)) chat.setAttribute(name, value)
+      return Object.assign(chat, { getToken: () => token })
+    }))
+    await import(script)
+  }, token, attributes, `${cluster.urls[0]}/element.js`)
+  const say = async (text, chat) => {
+    await page.type('textarea', text + Key.Enter)
+    await until(chat, () => chat.messages.at(-1)?.text === text)
+  }
+
+  test('is a whole chat, and leaves the address, the title, the focus and the keys of the page alone', async () => {
+    await show(tokens.ann, { conversation: team.id })
+    await page.see('roost-view header', 'Team')
+    assert.equal(await page.run(() => document.activeElement.localName), 'input')
+    await say('a/b', team)
+    await team.send('*welcome*')
+    await page.see('roost-message b', 'welcome')
+    await page.click('[data-part=about]')
+    await page.click('dialog :has(> [aria-label=Close])')
+    const state = await page.run(() => [location.hash, history.state, document.title, keys, $('#sidebar').offsetWidth])
+    assert.deepEqual(state, ['', null, 'Shop', [], 0])
+    assert.deepEqual(await page.complaints(), [])
+  })
+
+  test('takes nothing from the styles of the page but its properties and parts', async () => {
+    const look = () => page.run(() => {
+      const { fontSize, fontStyle, letterSpacing, textTransform, color } = getComputedStyle($('.bubble'))
+      return {
+        text: [fontSize, fontStyle, letterSpacing, textTransform, $('roost-view roost-avatar').offsetWidth], color,
+        accent: getComputedStyle($('[data-state]')).color, opacity: getComputedStyle($('roost-view header')).opacity,
+      }
+    })
+    team.markRead()
+    await page.see('[data-state=read]')
+    const plain = await look()
+    assert.deepEqual(plain.text, ['15px', 'normal', 'normal', 'none', 40])
+    await page.run(() => $('roost-chat').classList.add('brand'))
+    assert.deepEqual(await look(), { ...plain, accent: 'rgb(120, 0, 60)', opacity: '0.99' })
+    await page.run(() => $('roost-chat').setAttribute('theme', 'dark'))
+    assert.notEqual((await look()).color, plain.color)
+  })
+
+  test('two share a client, and one goes on when the other leaves their conversation', async () => {
+    await show(tokens.ann, { conversation: team.id }, {})
+    await page.run(() => $$('roost-chat')[1].scrollIntoView())
+    await page.click('roost-conversation a', 'Team')
+    await page.until(() => $$('roost-view:not([hidden])').length === 2)
+    assert.ok(await page.run(() => new Set($$('roost-chat').map(({ client }) => client)).size === 1))
+    await page.run(() => $$('roost-chat')[1].remove())
+    await team.send('still there?')
+    await page.see('roost-message', 'still there?')
+  })
+
+  test('axe finds no barrier', { skip: noAxe }, async () => {
+    await show(tokens.ann, { theme: 'system' })
+    await page.click('roost-conversation a', 'Team')
+    await page.see('roost-message', 'welcome')
+    assert.deepEqual(await barriers(page), [])
+  })
+
+  test('nothing is read while it is out of sight', async () => {
+    await show(tokens.ann, { conversation: team.id })
+    await page.see('roost-message', 'still there?')
+    await page.run(async () => {
+      $('roost-chat').before(Object.assign(document.createElement('div'), { className: 'tall' }))
+      scrollTo(0, 0)
+      await new Promise(resolve => new IntersectionObserver(resolve).observe($('roost-chat')))
+    })
+    const { seq } = await team.send('below the fold')
+    await page.see('roost-message', 'below the fold')
+    await page.run(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))))
+    assert.equal(await page.run(() => $('roost-messages').chat.conversation.unread), 1)
+    await page.run(() => $('roost-chat').scrollIntoView())
+    await until(ann.conversations(), list => list.get(team.id).readSeq === seq)
+  })
+
+  test('with a person, the conversation begins with the first message', async () => {
+    await show(tokens.ann, { with: bob.me.username })
+    await page.see('roost-view header', bob.me.name)
+    assert.equal(bob.conversations().items.length, 1)
+    await page.type('textarea', `hello${Key.Enter}`)
+    await until(bob.conversations(), ({ items }) => items[0].lastMessage?.text === 'hello')
+    await page.run(id => { $('roost-chat').conversation = id }, team.id)
+    await page.see('roost-view header', 'Team')
+  })
+
+  test('says what is wrong with a person, a conversation or a token', async () => {
+    await show(tokens.ann, { with: 'nobody-here' })
+    await page.see('#problem', 'nobody by that name')
+    await show(tokens.ann, { conversation: '00000000-0000-4000-8000-000000000000' })
+    await page.see('#problem', 'not there')
+    await show(null, {})
+    await page.see('#waiting', 'Sign in to chat')
+    await page.run(token => { $('roost-chat').getToken = () => token }, tokens.ann)
+    await page.see('roost-conversation', 'Team')
+  })
+
+  test('the next user finds nothing of the last', async () => {
+    await show(tokens.ann, { conversation: team.id })
+    await page.type('textarea', 'a secret draft')
+    await show(tokens.bob, { conversation: team.id })
+    await page.see('.mine', 'welcome')
+    assert.equal(await page.run(() => $('textarea').value), '')
+  })
+
+  test('goes on when the node that served it is killed', async () => {
+    await page.until(() => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/settings.js')))
+    cluster.kill(0)
+    await say('nothing is lost', team)
+  })
+})
