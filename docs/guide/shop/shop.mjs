@@ -34,11 +34,17 @@ async function handle({ id, type, data }) {
 
 const file = (name, type) => async () => [200, await readFile(new URL(name, import.meta.url)), type]
 
+/** Without a partner, the chat shows the list of all conversations. */
+async function page(partner) {
+  const html = await readFile(new URL('index.html', import.meta.url), 'utf8')
+  return [200, html.replace('{node}', nodes[0]).replace('{partner}', partner), 'text/html']
+}
+
 const routes = {
-  '/': file('index.html', 'text/html'),
-  '/chat.js': file('chat.js', 'text/javascript'),
+  '/': request => page(loggedIn(request)?.id === 'support' ? '' : 'shop:support'),
+  '/inbox': () => page(''),
+  '/notify.js': file('notify.js', 'text/javascript'),
   '/worker.js': file('worker.js', 'text/javascript'),
-  '/nodes': () => [200, JSON.stringify(nodes)],
   '/chat-token': request => loggedIn(request) ? [200, chatToken(loggedIn(request))] : [401],
   '/webhook': async request => {
     const events = verifiedEvents(request.headers, await text(request))
