@@ -82,6 +82,7 @@ export class ChatView extends Follower {
     this.#problem = ''
     const chat = id && await this.#get(id).catch(error => {
       if (id === this.#wanted) this.#problem = explain(error)
+      return null
     })
     if (chat && chat === this.#chat) return
     if (id !== this.#wanted) return release(chat)

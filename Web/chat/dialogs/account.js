@@ -50,7 +50,7 @@ function password() {
     ...secret, name: 'fresh', autocomplete: 'new-password', minLength: SHORTEST_PASSWORD,
   })
   // So that password managers know whose it is.
-  const username = element('input', { autocomplete: 'username', value: roost.me.username, hidden: true })
+  const username = element('input', { autocomplete: 'username', value: roost.me?.username, hidden: true })
   return form({}, [username, old, fresh], t('Change password'), changePassword)
 }
 
@@ -70,9 +70,9 @@ function deletion() {
   const password = field(t('Password'), {
     name: 'password', type: 'password', required: true, autocomplete: 'current-password',
   })
-  const messages = option(t('Also delete all my messages, for everyone'), { name: 'messages', value: 'remove' })
+  const messages = option(t('Also delete all my messages, for everyone'), { name: 'messages' })
   const end = (/** @type {Values} */ values) => leave(async () => {
-    await roost.deleteAccount(values.password, { messages: values.messages })
+    await roost.deleteAccount(values.password, { messages: values.messages ? 'remove' : 'keep' })
     noteAfterReload(t('Your account has been deleted'))
   })
   return form({ className: 'final' }, [warning, messages, password], t('Delete my account'), end)
