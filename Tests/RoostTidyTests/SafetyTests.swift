@@ -65,9 +65,12 @@ import Testing
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(
                     "Sources/RoostServer/Files/FileStore.swift", "Task {",
-                    because: "one loop that is cancelled at the end, and a bounded number of other nodes' questions"),
+                    because: "one loop that is cancelled at the end"),
                 Allowed(
-                    "Sources/RoostServer/Files/FileStore+Copies.swift", "Task {",
+                    "Sources/RoostServer/Files/FileStore.swift", "Task(priority: .background) {",
+                    because: "a bounded number of other nodes' questions"),
+                Allowed(
+                    "Sources/RoostServer/Files/FileStore+Copies.swift", "Task(priority: .background) {",
                     because: "a fetch outlives the question that began it; they are bounded, and cancelled at the end"),
                 Allowed(
                     "Sources/RoostServer/Push/PushDispatcher.swift", "Task {",
