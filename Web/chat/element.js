@@ -48,8 +48,9 @@ export class RoostChat extends HTMLElement {
 
   disconnectedCallback() { this.#stop() }
 
-  /** @param {string} name */
-  attributeChangedCallback(name) {
+  /** @param {string} name @param {string | null} old @param {string | null} value */
+  attributeChangedCallback(name, old, value) {
+    if (old === value) return
     if (name !== 'theme') this.route.fix(this.conversation || (this.with && `@${encodeURIComponent(this.with)}`))
     else if (this.#root.firstChild) this.#dress()
   }

@@ -1,7 +1,7 @@
 import { element } from './dom.js'
 import { t } from './language.js'
 import { askForPermission } from './notifications.js'
-import { onDevice, own } from './storage.js'
+import { keep, onDevice, own } from './storage.js'
 
 const OFFERED = own('roost.notifications.offered')
 
@@ -19,7 +19,7 @@ export function offerNotifications(chat) {
       offer.remove()
       chat.focus()
       run()
-      onDevice.setItem(OFFERED, 'true')
+      keep(OFFERED, 'true')
     } }, label)
     const offer = element('aside', { slot: 'notice', className: 'offer' },
       element('p', {}, t('Get notified when somebody answers?')),

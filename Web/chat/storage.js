@@ -27,3 +27,15 @@ export const own = name => new URL(name, HERE).pathname.slice(1)
 
 export const onDevice = storage('localStorage')
 export const inTab = storage('sessionStorage')
+
+/**
+ * Stores something on this device if there is room. Nothing may depend on it.
+ * @param {string} key @param {string} value
+ */
+export function keep(key, value) {
+  try {
+    onDevice.setItem(key, value)
+  } catch {
+    // There is no room.
+  }
+}

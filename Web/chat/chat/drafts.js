@@ -1,6 +1,6 @@
 import { indexedDBStore } from '../client.js'
 import { listen } from '../dom.js'
-import { onDevice, own } from '../storage.js'
+import { keep, onDevice, own } from '../storage.js'
 
 const KEY = own('roost-draft-')
 const OWNER = own('roost.drafts.owner')
@@ -34,7 +34,7 @@ export function claimDrafts(userId) {
   const owner = onDevice.getItem(OWNER)
   if (!userId || userId === owner) return
   if (owner) forgetDrafts().catch(() => {})
-  onDevice.setItem(OWNER, userId)
+  keep(OWNER, userId)
 }
 
 export async function loadDrafts() {
@@ -52,12 +52,8 @@ export function keepDraft(conversationId, { text = undefined, ...changed }) {
     keepExtras(conversationId, { ...NO_EXTRAS, ...extras.get(conversationId), ...changed })
   }
   if (text === undefined) return
-  try {
-    if (text) onDevice.setItem(KEY + conversationId, text)
-    else onDevice.removeItem(KEY + conversationId)
-  } catch {
-    // There is no room. The text is still in its field, and can be sent.
-  }
+  if (text) keep(KEY + conversationId, text)
+  else onDevice.removeItem(KEY + conversationId)
 }
 
 function keepExtras(id, kept) {

@@ -1,5 +1,5 @@
 import { language } from '../language.js'
-import { HERE, onDevice, own } from '../storage.js'
+import { HERE, keep, onDevice, own } from '../storage.js'
 import { searchable } from '../text/names.js'
 
 /**
@@ -56,7 +56,7 @@ const comparable = (/** @type {string} */ text) =>
 
 export const chosenTone = () => onDevice.getItem(TONE) ?? ''
 
-export const chooseTone = (/** @type {string} */ tone) => onDevice.setItem(TONE, tone)
+export const chooseTone = (/** @type {string} */ tone) => keep(TONE, tone)
 
 /** @param {Entry} entry */
 export const toned = ([emoji, , , light]) => light && chosenTone() ? light.replaceAll(TONES[1], chosenTone()) : emoji
@@ -71,5 +71,5 @@ export function recentEmoji(groups) {
 
 /** @param {string} emoji without a tone */
 export function remember(emoji) {
-  onDevice.setItem(RECENT, [...new Set([emoji, ...recent()])].slice(0, MAX_RECENT).join(' '))
+  keep(RECENT, [...new Set([emoji, ...recent()])].slice(0, MAX_RECENT).join(' '))
 }
