@@ -2,7 +2,7 @@ import { element, write } from './dom.js'
 import { explain } from './errors.js'
 import { direction, locale, t } from './language.js'
 import { loadMarkup } from './markup.js'
-import { roost, share } from './roost.js'
+import { grant, hasAccess, roost, share } from './roost.js'
 import { Route } from './route.js'
 import { loadStyles, sheetOf } from './styles.js'
 
@@ -20,6 +20,8 @@ BOX.replaceSync(':host { display: block; block-size: 560px; overflow: clip } :ho
 /** `<roost-chat>`: a whole chat for any page. docs/guide/element.md describes its interface. */
 export class RoostChat extends HTMLElement {
   static observedAttributes = ['conversation', 'with', 'theme']
+  /** @type {Set<RoostChat>} Those in the page. */
+  static #all = new Set()
 
   route = new Route()
   #root = this.attachShadow({ mode: 'open' })
@@ -43,10 +45,14 @@ export class RoostChat extends HTMLElement {
       Reflect.deleteProperty(this, name)
       Reflect.set(this, name, value)
     }
-    this.#start()
+    RoostChat.#all.add(this)
+    this.#startAll()
   }
 
-  disconnectedCallback() { this.#stop() }
+  disconnectedCallback() {
+    RoostChat.#all.delete(this)
+    this.#stop()
+  }
 
   /** @param {string} name @param {string | null} old @param {string | null} value */
   attributeChangedCallback(name, old, value) {
@@ -64,14 +70,14 @@ export class RoostChat extends HTMLElement {
   get getToken() { return this.#getToken }
   set getToken(getToken) {
     this.#getToken = getToken
-    this.#start()
+    this.#startAll()
   }
 
   /** @returns {Roost | undefined} */
   get client() { return this.#client ?? (this.#isReady ? roost : undefined) }
   set client(client) {
     this.#client = client
-    this.#start()
+    this.#startAll()
   }
 
   /** @param {string | null} conversationId null shows the list alone */
@@ -85,15 +91,22 @@ export class RoostChat extends HTMLElement {
     field?.focus()
   }
 
+  /** What one element is given serves all. */
+  #startAll() {
+    if (!RoostChat.#all.has(this)) return
+    for (const each of [...RoostChat.#all, this]) grant(each.#getToken, each.#client)
+    for (const each of RoostChat.#all) each.#start()
+  }
+
   async #start() {
-    if (this.#showing || !this.isConnected) return
+    if (this.#showing) return
     const { signal } = this.#showing = new AbortController()
     try {
       await Promise.all([loadMarkup(this.lang), loadStyles()]).catch(() => Promise.reject({ code: 'unreachable' }))
       signal.throwIfAborted()
       this.#dress()
       const status = this.#say(t('Connecting…'))
-      if (!this.#getToken && !this.#client) return this.#fail({ code: 'unauthorized' })
+      if (!hasAccess()) return this.#fail({ code: 'unauthorized' })
       const [{ showMessenger }] = await Promise.all([import('./messenger.js'), this.#connect(status, signal)])
       signal.throwIfAborted()
       showMessenger(this.#newFrame(), this.route, signal)
@@ -106,7 +119,7 @@ export class RoostChat extends HTMLElement {
 
   /** @param {HTMLElement} status @param {AbortSignal} signal */
   async #connect(status, signal) {
-    const client = await share(this, signal)
+    const client = await share(this.getAttribute('nodes')?.match(/[^\s,]+/g), signal)
     signal.throwIfAborted()
     for (const stop of [
       client.on('signedOut', () => this.#fail({ code: 'unauthorized' })),
@@ -124,10 +137,10 @@ export class RoostChat extends HTMLElement {
 
   /** @param {any} error */
   #fail(error) {
-    const wasAsked = Boolean(this.#getToken || this.#client)
+    const wasAsked = hasAccess()
     this.#stop()
     if (error.code !== 'unauthorized') {
-      const retry = element('button', { type: 'button', onclick: () => this.#start() }, t('Try again'))
+      const retry = element('button', { type: 'button', onclick: () => this.#startAll() }, t('Try again'))
       return this.#say(explain(error)).after(retry)
     }
     this.#say(t('Sign in to chat.'))

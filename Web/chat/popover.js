@@ -1,40 +1,41 @@
-// Safari 16 has no popovers. There, this does as much of their work as the menus need.
+// Browsers' own dismissal is no use: it closes a context menu when the mouse button is released, iOS lacks it before
+// version 18.3, and Safari 16 has no popovers at all. They only lift it above the page.
 
-const isNative = 'showPopover' in HTMLElement.prototype
-
-/** @type {{ popover: HTMLElement, opener: Element | null } | null} The open one, and what had the focus before. */
+/** @type {{ popover: HTMLElement, opener: Element | null, back?: { destroy(): void } } | null} */
 let shown = null
 
 /**
- * Shows an element on top of the page until the user leaves it, and removes it then.
+ * Shows an element on top of the page until the user leaves it. Then it is removed, and tells by `close`.
  * @param {HTMLElement} popover @param {Element} parent
  */
 export function showPopover(popover, parent) {
   hidePopover()
   shown = { popover, opener: /** @type {ShadowRoot} */ (parent.getRootNode()).activeElement }
-  popover.setAttribute('popover', 'auto')
-  popover.addEventListener('toggle', event => Reflect.get(event, 'newState') === 'closed' && popover.remove())
+  // For the Back button of Android.
+  const CloseWatcher = Reflect.get(window, 'CloseWatcher')
+  if (CloseWatcher) shown.back = Object.assign(new CloseWatcher(), { onclose: hidePopover })
+  popover.setAttribute('popover', 'manual')
   parent.append(popover)
-  if (isNative) popover.showPopover()
+  if (popover.showPopover) popover.showPopover()
   else Object.assign(popover.style, { display: 'block', position: 'fixed', zIndex: 10 })
 }
 
 export function hidePopover() {
-  if (!shown?.popover.isConnected) return
-  const { popover, opener } = shown
+  if (!shown) return
+  const { popover, opener, back } = shown
   shown = null
-  if (isNative) return popover.hidePopover()
-  if (opener instanceof HTMLElement && popover.matches(':focus-within')) opener.focus()
-  popover.dispatchEvent(Object.assign(new Event('toggle'), { newState: 'closed' }))
+  back?.destroy()
+  if (opener instanceof HTMLElement && popover.matches(':focus-within')) opener.focus({ preventScroll: true })
+  popover.remove()
+  popover.dispatchEvent(new Event('close'))
 }
 
-// Before version 18.3, iOS leaves even its own popovers open when one taps elsewhere.
 addEventListener('pointerdown', event => {
   if (shown && !event.composedPath().includes(shown.popover)) hidePopover()
-})
+}, { capture: true })
 
 addEventListener('keydown', event => {
-  if (isNative || event.key !== 'Escape' || !shown?.popover.isConnected) return
+  if (event.key !== 'Escape' || event.isComposing || !shown?.popover.isConnected) return
   // A dialog below the menu stays open.
   event.preventDefault()
   event.stopPropagation()

@@ -7,33 +7,30 @@ import { HERE } from './storage.js'
  */
 export let roost
 
-/** The elements that use it. */
-const users = new Set()
-/** Whether an element has made it. Then the last one closes it. */
-let isOurs = false
+/** `{ getToken, client }`, of the element that was given either last. */
+let access = null
+/** How many elements use the client. */
+let users = 0
 let closing
 
-export function useClient(client) {
-  roost = client
-  isOurs = false
+export function useClient(client) { roost = client }
+
+export function grant(getToken, client) {
+  if (getToken || client) access = { getToken, client }
 }
 
-/** Gives an element the client, until the signal ends. The first element decides on its nodes. */
-export async function share(user, signal) {
+export const hasAccess = () => access !== null
+
+/** Gives an element the client, until the signal ends. The first element decides on the nodes. */
+export async function share(nodes, signal) {
   await closing
   signal.throwIfAborted()
-  if (!users.size && user.client) {
-    useClient(user.client)
-  } else if (!users.size) {
-    const nodes = user.getAttribute('nodes')?.match(/[^\s,]+/g) ?? [HERE]
-    roost = new Roost({ nodes, getToken: () => [...users].findLast(({ getToken }) => getToken)?.getToken() ?? null })
-    isOurs = true
-  }
-  users.add(user)
+  if (!users++) roost = access?.client ?? new Roost({ nodes: nodes ?? [HERE], getToken: () => access?.getToken?.() })
   signal.addEventListener('abort', () => {
-    users.delete(user)
+    if (--users) return
     // At once, because the next element may be for somebody else.
-    if (isOurs && !users.size) closing = roost.close().catch(() => {})
+    if (roost !== access?.client) closing = roost.close().catch(() => {})
+    access = null
   })
   return roost
 }

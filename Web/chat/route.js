@@ -1,4 +1,5 @@
 import { layer } from './dom.js'
+import { hidePopover } from './popover.js'
 
 /** By the frames of the elements that show chats. */
 const routes = new Map()
@@ -44,7 +45,7 @@ export class Route extends EventTarget {
 
   go(conversationId, dialogsKept = 0) {
     for (const dialog of this.dialogs.splice(dialogsKept)) dialog.close()
-    for (const menu of this.#frame?.querySelectorAll('[popover]') ?? []) menu.remove()
+    if (this.#frame?.querySelector('[popover]')) hidePopover()
     this.open = conversationId
     this.dispatchEvent(new Event('change'))
   }

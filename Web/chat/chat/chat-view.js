@@ -109,6 +109,8 @@ export class ChatView extends Follower {
     this.#announced = null
     if (!this.isConnected) return
     const isUnstarted = chat instanceof UnstartedChat
+    // A chat that the page around has opened must not take the focus from it.
+    const mayFocus = this.#route.isInAddress || this.closest('#frame').matches(':focus-within')
     // On a phone the chat takes the place of the list: not before there is something to see, and a way back.
     this.#find('#app').toggleAttribute('open', Boolean(chat))
     this.hidden = !chat
@@ -116,8 +118,7 @@ export class ChatView extends Follower {
     this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
     this.#list.show(isUnstarted ? null : chat, this.#isJumping)
-    // A chat that the page has chosen must not take the focus from it.
-    this.#composer.show(chat, !this.#route.isFixed)
+    this.#composer.show(chat, mayFocus)
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())
   }

@@ -1,3 +1,4 @@
+import { hidePopover } from '../popover.js'
 import { roost } from '../roost.js'
 import { lookUp } from './gone.js'
 
@@ -10,10 +11,10 @@ export function closeWith(chat, message, shown) {
     if (lookUp(chat.getSnapshot(), message, roost.now()) !== null) return
     stop()
     if (shown instanceof HTMLDialogElement) shown.close()
-    else shown.remove()
+    else if (shown.isConnected) hidePopover()
   }
   const stop = chat.on('change', check)
-  shown.addEventListener(shown instanceof HTMLDialogElement ? 'close' : 'toggle', () => shown.isConnected || stop())
+  shown.addEventListener('close', stop)
   check()
   return stop
 }

@@ -134,7 +134,9 @@ export class MessageComposer extends Follower {
     if (event.key === 'Enter' && !event.shiftKey && !typesOnGlass.matches) {
       event.preventDefault()
       this.#send()
-    } else if (event.key === 'Escape') {
+    } else if (event.key === 'Escape' && !this.#parts.about.hidden) {
+      // Or a dialog of the page around would close too.
+      event.preventDefault()
       this.#cancel()
     } else if (event.key === 'ArrowUp' && !this.#parts.input.value) {
       event.preventDefault()

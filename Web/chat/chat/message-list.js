@@ -21,7 +21,7 @@ export class MessageList extends Follower {
   #latest = element('button', { type: 'button', className: 'latest', hidden: true },
     icon('down', t('Go to the latest message')), this.#below)
   #anchor = new ScrollAnchor(this.#view, this.#items)
-  #readMark = new ReadMark(this.#view, this.#items, () => this.#schedule())
+  #readMark = new ReadMark(this.#view, this.#items)
   #window
   /** Where the line "New messages" stands. */
   #unread
@@ -41,6 +41,8 @@ export class MessageList extends Follower {
     this.#view.addEventListener('scroll', () => this.#moved(), { passive: true })
     this.#latest.addEventListener('click', () => this.toLatest())
     listenTo(this.#items, this)
+    // While it is hidden, it cannot find the place of the first unread message.
+    new IntersectionObserver(() => this.#schedule()).observe(this)
     const beginAbsence = () => {
       if (!this.chat?.conversation.unread) this.#missed = null
     }

@@ -1,5 +1,7 @@
 /** So much of a message must be in view: its first line. */
 const SEEN_PIXELS = 28
+/** No event tells that the page around has uncovered the chat. */
+const LOOK_EVERY_MS = 500
 
 /** The first loaded message that one has not read. */
 export const firstUnread = ({ messages, conversation }) =>
@@ -19,27 +21,23 @@ export class ReadMark {
   #view
   #items
   #chat
-  #isOnScreen = false
+  #timer
 
-  /** `moved` is called when the page around shows more or less of the view. */
-  constructor(view, items, moved) {
+  constructor(view, items) {
     this.#view = view
     this.#items = items
     for (const event of ['wheel', 'touchmove', 'keydown', 'pointerdown']) {
       view.addEventListener(event, () => { this.maySkip = true }, { passive: true })
     }
-    new IntersectionObserver(entries => {
-      this.#isOnScreen = entries.at(-1).isIntersecting
-      moved()
-    }, { threshold: [0, 0.25, 0.5, 0.75, 0.99] }).observe(view)
   }
 
   /** Somebody uses this window, and nothing covers the chat. */
   get isWatched() {
     const root = this.#view.getRootNode()
-    const isBelowDialog = document.querySelector(':modal') && !root.host?.closest(':modal')
-    const isCovered = isBelowDialog || root.querySelector('dialog[open]')
-    return this.#isOnScreen && !document.hidden && document.hasFocus() && !isCovered
+    if (document.hidden || !document.hasFocus() || !root.host || root.querySelector('dialog[open]')) return false
+    const { left, right, top, bottom } = this.#view.getBoundingClientRect()
+    const middle = (from, to, size) => (Math.max(from, 0) + Math.min(to, size)) / 2
+    return root.contains(root.elementFromPoint(middle(left, right, innerWidth), middle(top, bottom, innerHeight)))
   }
 
   show(chat) {
@@ -49,6 +47,8 @@ export class ReadMark {
 
   update() {
     const chat = this.#chat
+    clearTimeout(this.#timer)
+    if (chat?.conversation.unread && !document.hidden) this.#timer = setTimeout(() => this.update(), LOOK_EVERY_MS)
     if (!chat || !this.isWatched) return
     const { top, bottom } = this.#view.getBoundingClientRect()
     const sent = [...this.#items.children].filter(item => item.message.seq)

@@ -70,11 +70,6 @@ function section(title, entries) {
 
 /** Enter in the search takes the first, and the arrows go through the rows. */
 function move(event, search, buttons) {
-  // The field would only be emptied.
-  if (event.target === search && event.key === 'Escape') {
-    event.preventDefault()
-    return hidePopover()
-  }
   if (event.target === search && event.key === 'Enter') {
     event.preventDefault()
     return buttons[0]?.click()

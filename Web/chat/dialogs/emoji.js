@@ -35,19 +35,22 @@ function drawable() {
 }
 
 /**
- * Those that have all the words of a text. Whole names come first, then words of a name.
+ * Those that have all the words of a text. Whole words go before beginnings, names before keywords, and short before long.
  * @param {Entry[][]} groups @param {string} text
  */
 export function findEmoji(groups, text) {
-  const whole = comparable(text).replace(/^:|:$/g, '')
-  const wanted = whole.split(/[\s_]+/)
-  /** @param {string} words @param {string} before */
-  const has = (words, before) => wanted.every(word => ` ${words}`.includes(before + word))
+  const wanted = comparable(text).replace(/^:|:$/g, '').split(/[\s_]+/)
+  /** @param {string} words @param {string} before @param {string} after */
+  const has = (words, before, after) => wanted.every(word => ` ${words} `.includes(before + word + after))
   const ranked = groups.flat().map(entry => {
     const [name, all] = [entry[1], entry.slice(0, 3).join(' ')].map(comparable)
-    return { entry, rank: [name === whole, has(name, ' '), has(all, ' '), has(all, '')].indexOf(true) }
+    const [isWord, beginsName] = [has(all, ' ', ' '), has(name, ' ', '')]
+    const matches = [has(name, ' ', ' '), isWord && beginsName, isWord, beginsName, has(all, ' ', ''), has(all, '', '')]
+    return { entry, rank: matches.indexOf(true) }
   })
-  return ranked.filter(({ rank }) => rank >= 0).sort((one, other) => one.rank - other.rank).map(({ entry }) => entry)
+  return ranked.filter(({ rank }) => rank >= 0)
+    .sort((one, other) => one.rank - other.rank || one.entry[1].length - other.entry[1].length)
+    .map(({ entry }) => entry)
 }
 
 /** Japanese is typed in hiragana, whereas many names are in katakana. */

@@ -112,6 +112,7 @@ export class SearchResults extends Follower {
   #key(event) {
     const buttons = [...this.querySelectorAll('button')].filter(button => !button.hidden)
     const isCurrent = this.#text === this.#field.value.trim()
+    if (event.key === 'Escape' && (this.#field.value || this.#within)) event.preventDefault()
     if (event.key === 'Escape') this.close()
     else if (event.key === 'Enter' && event.target === this.#field) isCurrent ? buttons[0]?.click() : this.#search()
     else if (event.key.startsWith('Arrow')) arrowKeys(event, [this.#field, ...buttons])

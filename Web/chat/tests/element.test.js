@@ -14,7 +14,8 @@ const PAGE = `<!doctype html><html lang="en"><title>Shop</title><link rel="icon"
   <main><input aria-label="Coupon" autofocus></main>`
 const STYLES = `html { font-size: 62.5% }
   * { font: italic 30px/3 serif; letter-spacing: 4px; text-transform: uppercase; --text: red; --size: 99px }
-  .tall { height: 200vh } .brand { --roost-accent: rgb(120, 0, 60) } .brand::part(header) { opacity: 0.99 }`
+  .tall { height: 200vh } .closed { visibility: hidden } .drawer { position: fixed; inset: 0; translate: 100% }
+  .brand { --roost-accent: rgb(120, 0, 60) } .brand::part(header) { opacity: 0.99 }`
 const SCRIPT = `customElements.define('user-avatar', class extends HTMLElement {})
   window.keys = []
   addEventListener('keydown', ({ key }) => keys.push(key))`
@@ -51,11 +52,11 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
 
   /** Replaces the page's elements, as a framework does when it renders. The first time, the script comes after them. */
   const show = (token, ...attributes) => page.run(async (token, attributes, script) => {
-    for (const old of $$('roost-chat, .tall')) old.remove()
-    $('main').append(...attributes.map(each => {
+    for (const old of $$('main > :not(input)')) old.remove()
+    $('main').append(...attributes.map((each, index) => {
       const chat = document.createElement('roost-chat')
       for (const [name, value] of Object.entries(each)) chat.setAttribute(name, value)
-      return Object.assign(chat, { getToken: () => token })
+      return Object.assign(chat, index ? {} : { getToken: () => token })
     }))
     await import(script)
   }, token, attributes, `${cluster.urls[0]}/element.js`)
@@ -114,20 +115,50 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     assert.deepEqual(await barriers(page), [])
   })
 
-  test('nothing is read while it is out of sight', async () => {
-    await show(tokens.ann, { conversation: team.id })
-    await page.see('roost-message', 'still there?')
-    await page.run(async () => {
-      $('roost-chat').before(Object.assign(document.createElement('div'), { className: 'tall' }))
-      scrollTo(0, 0)
-      await new Promise(resolve => new IntersectionObserver(resolve).observe($('roost-chat')))
+  for (const hiding of ['tall', 'closed', 'drawer']) {
+    test(`nothing is read while it is out of sight: ${hiding}`, async () => {
+      await show(tokens.ann, { conversation: team.id })
+      await page.see('roost-message', 'still there?')
+      await page.run(hiding => {
+        const hider = hiding === 'tall' ? $('main').insertBefore(document.createElement('div'), $('roost-chat')) : null
+        ;(hider ?? $('roost-chat')).className = hiding
+        scrollTo(0, 0)
+      }, hiding)
+      const { seq } = await team.send(hiding)
+      await page.until(seq => $$('roost-message').at(-1).message.seq === seq, seq)
+      await page.run(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))))
+      assert.equal(await page.run(() => $('roost-messages').chat.conversation.unread), 1)
+      await page.run(hiding => { $(`.${hiding}`).className = '' }, hiding)
+      await until(ann.conversations(), list => list.get(team.id).readSeq === seq)
     })
-    const { seq } = await team.send('below the fold')
-    await page.see('roost-message', 'below the fold')
-    await page.run(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))))
-    assert.equal(await page.run(() => $('roost-messages').chat.conversation.unread), 1)
-    await page.run(() => $('roost-chat').scrollIntoView())
-    await until(ann.conversations(), list => list.get(team.id).readSeq === seq)
+  }
+
+  test('a context menu outlasts its click, and Escape ends only the innermost thing', async () => {
+    await show(tokens.ann, { conversation: team.id })
+    await page.run(() => {
+      const dialog = $('main').appendChild(document.createElement('dialog'))
+      dialog.append($('roost-chat'))
+      dialog.style.width = '600px'
+      dialog.showModal()
+    })
+    const { x, y } = await page.run(text => text.getBoundingClientRect().toJSON(), await page.see('.body', 'drawer'))
+    for (const type of ['mousePressed', 'mouseReleased']) {
+      await page.devTools('Input.dispatchMouseEvent', { type, x: x + 2, y: y + 2, button: 'right', clickCount: 1 })
+    }
+    await page.click('.menu button', 'Reply')
+    await page.type('textarea', Key.Escape)
+    await page.see('roost-composer:has(.about[hidden])')
+    await page.type('textarea', Key.Escape)
+    await page.until(() => !$('main dialog').open)
+  })
+
+  test('a chat that the page opens does not take its focus', async () => {
+    await show(tokens.ann, {})
+    await page.see('#nothing-open')
+    await page.click('main > input')
+    await page.run(id => $('roost-chat').open(id), team.id)
+    await page.see('roost-view header', 'Team')
+    assert.equal(await page.run(() => document.activeElement.localName), 'input')
   })
 
   test('with a person, the conversation begins with the first message', async () => {

@@ -16,6 +16,7 @@ test('each language has the same emoji', () => {
 test('they are found by what people type', () => {
   for (const [language, text, emoji] of [
     ['en', 'thumbs up', '👍'], ['en', ':thumbs_up:', '👍'], ['en', 'CAT', '🐈'], ['en', '🌻', '🌻'], ['de', 'kase', '🧀'],
+    ['en', 'heart', '❤️'], ['en', 'tea', '🧋'], ['en', 'sunfl', '🌻'],
     ['es', 'corazon rojo', '❤️'], ['ja', 'ぴざ', '🍕'], ['ar', 'قلب احمر', '❤️'],
   ]) assert.equal(findEmoji(groupsOf(language), text)[0]?.[0], emoji, text)
   assert.deepEqual(findEmoji(groupsOf('en'), 'qqq'), [])
