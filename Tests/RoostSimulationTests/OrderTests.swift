@@ -57,6 +57,22 @@ import Testing
         world.expectAgreement()
     }
 
+    /// Another leader may have made the user a member meanwhile.
+    @Test(arguments: [false, true]) func aLeaderThatIsCutOffRefusesNothing(isPlanted: Bool) throws {
+        let world = try World(seed: 1) { if isPlanted { $0.planted = .refusesUnproven } }
+        let group = try world.conversation(.group, "ada", "bob")
+        world.run(5_000)
+        let leader = try #require(world.cluster.leader(of: world.cluster.partition(of: group)))
+        let others = world.cluster.nodeIDs.filter { $0 != leader }
+        let guest = try world.device("guest", "phone", at: leader)
+        for other in others { world.cluster.network.cut(leader, other) }
+        let sent = guest.send(to: group, "am I in?")
+        world.run(500)
+        #expect((guest.refused[sent] != nil) == isPlanted)
+        for other in others { world.cluster.network.heal(leader, other) }
+        #expect(world.run(10_000) { guest.refused[sent] != nil })
+    }
+
     private func frame(_ number: Int, _ ids: [MessageID], to group: ConversationID) -> ClientSend {
         ClientSend(id: ids[number], conversation: group, content: ByteBuffer(string: "\"m\(number)\""))
     }
