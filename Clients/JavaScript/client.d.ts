@@ -42,6 +42,8 @@ export interface RoostOptions {
    * as a bot wants it that was written to before its first start.
    */
   start?: 'now' | 'all'
+  /** Puts who joined, left or changed what into `chat.timeline`. These events count as messages do when loading. */
+  events?: boolean
   /** Where messages are kept on this device. Default: in browsers IndexedDB, apart for each path; else memory. */
   store?: Store
 }
@@ -101,8 +103,11 @@ export class Roost implements Live<RoostState> {
 
   // -- signing in (without `getToken`)
 
-  /** Makes an account and signs in. */
-  register(username: string, password: string): Promise<Me>
+  /**
+   * Makes an account and signs in. While registration is closed it needs an operator's code as `invite`, and rejects
+   * with `unknown_invite` or `registration_closed`. A group's code does no harm here: `acceptInvite` it afterwards.
+   */
+  register(username: string, password: string, options?: { invite?: string }): Promise<Me>
   /** Signs in. The token is kept in the store: after a reload `connect` is enough. */
   login(username: string, password: string): Promise<Me>
   /**
@@ -134,6 +139,19 @@ export class Roost implements Live<RoostState> {
   openDirect(user: string, options?: { history?: number }): Promise<Chat>
   /** People are ids or usernames. In a `channel` only owner and admins may write. */
   createGroup(options: { name: string; people: string[]; type?: 'group' | 'channel' }): Promise<Chat>
+  /**
+   * Where the code of an invite link leads; null for an operator's code, which is for `register`. Needs no account and
+   * uses nothing up. Rejects with `unknown_invite`, or with `rate_limited` after too many wrong codes.
+   */
+  previewInvite(code: string): Promise<Listing | null>
+  /** Joins, unless one is a member, and opens. Also rejects with `not_allowed` (banned) and `limit_exceeded` (full). */
+  acceptInvite(code: string, options?: { history?: number }): Promise<Chat>
+  /** Open groups and channels, the largest first. */
+  directory(options?: DirectoryOptions): Promise<DirectoryPage>
+  /** Like `acceptInvite`, for one of the directory. Rejects with `unknown_conversation` if it is not open. */
+  join(conversationId: string, options?: { history?: number }): Promise<Chat>
+  /** Sends a message's content and files to a conversation, which need not be open, as `forwarded`. */
+  forward(message: Message, conversationId: string): Promise<Message>
   /** In one's own messages, newest first. */
   search(text: string, options?: { conversationId?: string; limit?: number }): Promise<Found[]>
   /** The same page by page. A page may be short or empty and still have a `cursor`. */
@@ -143,6 +161,8 @@ export class Roost implements Live<RoostState> {
    * it when you need it. If it does not load, its node may be down: ask again with `fresh`.
    */
   fileURL(attachment: Attachment, options?: { fresh?: boolean }): Promise<string>
+  /** The same for an `avatar` that is an uploaded photo; null for any other. One has to be signed in. */
+  avatarURL(avatar: string | null, options?: { fresh?: boolean }): Promise<string | null>
 
   // -- people
 
@@ -157,7 +177,8 @@ export class Roost implements Live<RoostState> {
 
   // -- the account
 
-  updateProfile(profile: { name?: string | null; avatar?: string | null; meta?: Json }): Promise<Me>
+  /** A `Blob` is a photo: it is uploaded as it is, so scale it down first. Every signed-in user may see it. */
+  updateProfile(profile: { name?: string | null; avatar?: Blob | string | null; meta?: Json }): Promise<Me>
   changePassword(old: string, fresh: string): Promise<void>
   settings(): Promise<Settings>
   updateSettings(settings: Partial<Settings>): Promise<Settings>
@@ -206,6 +227,20 @@ export interface SearchPage {
   incomplete?: true
 }
 
+export interface PageOptions {
+  /** Default 50, at most 100. */
+  limit?: number
+  /** Of the page before. */
+  cursor?: number | null
+}
+
+export interface MessagePage {
+  /** Newest first. They are copies, like the results of a search. */
+  messages: Message[]
+  /** Null at the end. */
+  cursor: number | null
+}
+
 export interface Found extends Message {
   /**
    * Joined, the passage around the first match; the odd indexes are the matches. Missing from a 1.0 server, and if the
@@ -251,7 +286,16 @@ export class Conversations implements Live<ConversationsState> {
   clear(conversationId: string): Promise<void>
 }
 
-export interface Conversation {
+export interface Rules {
+  /** An `open` one is in the directory, and anybody may join it. */
+  readonly visibility: 'private' | 'open'
+  /** With `all`, members may read what was sent before they joined. */
+  readonly history: 'joined' | 'all'
+  /** How long plain members wait between two messages: up to 86,400; 0: not at all. */
+  readonly slowSeconds: number
+}
+
+export interface Conversation extends Rules {
   readonly id: string
   readonly type: 'direct' | 'group' | 'channel' | 'self'
   /** What to show: the name, or those who take part. */
@@ -284,11 +328,91 @@ export interface Conversation {
   readonly role: Role | null
   /** One has blocked the other, and can't write to them either before `unblock`. */
   readonly blocked: boolean
+  /** Until when one may not send, edit, react or pin. Null: one is not silenced; `Infinity`: until it is lifted. */
+  readonly silencedUntil: number | null
   /** Whether one may write here. */
   readonly canSend: boolean
 }
 
 export type Role = 'owner' | 'admin' | 'member'
+
+/** A group or channel as those see it who are not in it. */
+export interface Listing {
+  readonly id: string
+  readonly type: 'group' | 'channel'
+  readonly name: string | null
+  readonly avatar: string | null
+  readonly memberCount: number
+}
+
+export interface DirectoryOptions {
+  /** Each of its words has to begin a word of the name. */
+  query?: string
+  /** Default 50, at most 100. */
+  limit?: number
+  /** Of the page before. */
+  cursor?: string | null
+}
+
+export interface DirectoryPage {
+  items: Listing[]
+  /** Null at the end. */
+  cursor: string | null
+  /** A part of the cluster is down, so some may be missing. */
+  incomplete?: true
+}
+
+export interface Invites {
+  /** `expiresIn` is in seconds. Only this answer has the code. The link leads to the chat of the first of `nodes`. */
+  create(limits?: { expiresIn?: number; maxUses?: number }): Promise<Invite & { code: string; link: string }>
+  /** Oldest first, without expired ones. */
+  list(): Promise<Invite[]>
+  revoke(inviteId: string): Promise<void>
+}
+
+export interface Invite {
+  readonly id: string
+  readonly createdAt: number
+  readonly expiresAt: number | null
+  readonly maxUses: number | null
+  readonly uses: number
+}
+
+export interface Restriction {
+  readonly user: User
+  readonly banned: boolean
+  /** `Infinity`: until it is lifted. */
+  readonly silencedUntil: number | null
+}
+
+/** Something that happened to a conversation itself. It is never unread. */
+export type ConversationEvent = MembersChanged | ConversationChanged
+
+interface Happening {
+  readonly id: string
+  readonly conversationId: string
+  readonly seq: number
+  /** Who did it; null: an operator. Those who join or leave by themselves are the sender. */
+  readonly sender: User | null
+  readonly sentAt: number
+}
+
+export interface MembersChanged extends Happening {
+  readonly kind: 'members'
+  readonly added: User[]
+  readonly removed: User[]
+  /** Those that changed. */
+  readonly roles: { readonly user: User; readonly role: Role }[]
+}
+
+export interface ConversationChanged extends Happening {
+  readonly kind: 'conversation'
+  /**
+   * Has a key for each thing that changed, with its new value. A name or avatar that was replaced since may be
+   * undefined. Empty for what version 1.0 stored, which changed name or avatar.
+   */
+  readonly changed: Partial<Rules & { name: string | null; avatar: string | null; ttl: number | null }>
+}
 
 // ---------------------------------------------------------------------------------------------------------- a chat
 
@@ -296,6 +420,8 @@ export interface ChatState {
   conversation: Conversation
   /** Oldest first, without holes. Those not accepted yet stand at the end. */
   messages: Message[]
+  /** The same messages and, if the client was made with `events`, the events between them: those have a `kind`. */
+  timeline: (Message | ConversationEvent)[]
   /** Up to 100 of the members; all after `loadMembers`. */
   members: Member[]
   /** Who is typing right now, without oneself. */
@@ -316,6 +442,7 @@ export class Chat implements Live<ChatState> {
   readonly id: string
   readonly conversation: Conversation
   readonly messages: Message[]
+  readonly timeline: (Message | ConversationEvent)[]
   readonly members: Member[]
   readonly typing: User[]
   readonly firstUnread: Message | null
@@ -331,7 +458,7 @@ export class Chat implements Live<ChatState> {
   send(message: string | Draft): Promise<Message>
   /** Sends one again that has `failed`. */
   retry(message: Message): Promise<Message>
-  /** Takes one away that has `failed`, or whose files are still being uploaded. */
+  /** Takes one away that has `failed`, is `waiting`, or whose files are still being uploaded. */
   discard(message: Message): void
   /** Replaces a text and whom it mentions. */
   edit(message: Message, edit: Edit): Promise<Message>
@@ -361,11 +488,14 @@ export class Chat implements Live<ChatState> {
   /** Shows the messages around this one, such as a hit of a search or what a reply answers. It need not exist. */
   jumpTo(seq: number): Promise<void>
   jumpToLatest(): Promise<void>
+  pinned(options?: PageOptions): Promise<MessagePage>
+  withFiles(options?: PageOptions): Promise<MessagePage>
 
   // -- the conversation
 
   rename(name: string): Promise<void>
-  setAvatar(avatar: string | null): Promise<void>
+  /** A `Blob` is a photo, as in `updateProfile`. */
+  setAvatar(avatar: Blob | string | null): Promise<void>
   /** Messages sent from now on disappear after so many seconds; null: they stay. */
   setTtl(seconds: number | null): Promise<void>
   /** Ids or usernames. */
@@ -374,6 +504,20 @@ export class Chat implements Live<ChatState> {
   setRole(userId: string, role: 'admin' | 'member'): Promise<void>
   leave(): Promise<void>
   loadMembers(): Promise<Member[]>
+
+  // -- for owner and admins of a group or channel
+
+  readonly invites: Invites
+  /** What is left out stays as it is. */
+  setRules(rules: Partial<Rules>): Promise<void>
+  /** Removes somebody (an id or a username), and keeps them from joining or being added. */
+  ban(user: string): Promise<void>
+  /** Lifts a ban, and silence too. */
+  unban(user: string): Promise<void>
+  /** `until`: milliseconds since 1970, by `roost.now()`; true: until it is lifted; false: lifts it. */
+  silence(user: string, until?: number | boolean): Promise<void>
+  /** All who are banned or silenced. */
+  restrictions(): Promise<Restriction[]>
 
   /** Call it when the chat is not on screen any more. */
   close(): void
@@ -394,7 +538,7 @@ export interface Draft {
    * Up to 10 files, such as the `files` of an `<input>`. They are kept on this device until they are uploaded, and then
    * the message is sent. Messages without files do not wait for it.
    */
-  files?: ArrayLike<Blob>
+  files?: ArrayLike<Blob | FileDraft>
   replyTo?: Message
   /** Ids of members, or `all`. */
   mentions?: string[]
@@ -405,6 +549,11 @@ export interface Draft {
   /** Seconds after which it disappears, where that is not what the conversation has. */
   ttl?: number
   meta?: { [key: string]: Json }
+}
+
+/** A file with what only its sender can find out: the length of a voice note, the size and poster of a video. */
+export interface FileDraft extends Pick<Attachment, 'width' | 'height' | 'preview' | 'duration' | 'waveform'> {
+  blob: Blob
 }
 
 /**
@@ -419,6 +568,8 @@ export interface Message {
   /** Stays the same from sending on: the key for lists. */
   readonly id: string
   readonly conversationId: string
+  /** Only events have one. */
+  readonly kind?: undefined
   /** Its place in the conversation; null until it is accepted. */
   readonly seq: number | null
   readonly sender: User
@@ -428,6 +579,8 @@ export interface Message {
   readonly error: RoostError | null
   /** From 0 to 1 while its files are being uploaded, otherwise null. Only browsers report the steps between. */
   readonly progress: number | null
+  /** It is `sending`, and goes by itself at `until`, by `roost.now()`. If several wait, the first goes then. */
+  readonly waiting: { readonly reason: 'slow_mode'; readonly until: number } | null
   readonly sentAt: number
   /** `text`, or what clients agree upon. */
   readonly type: string
@@ -444,6 +597,7 @@ export interface Message {
   readonly deleted: boolean
   readonly reactions: Reaction[]
   readonly pinned: boolean
+  readonly forwarded: boolean
   /** When it disappears. */
   readonly expiresAt: number | null
   readonly meta: { readonly [key: string]: Json } | null
@@ -463,6 +617,10 @@ export interface Attachment {
   readonly height?: number
   /** A tiny version of a picture as a `data:` address, to show until it has loaded. */
   readonly preview?: string
+  /** Of audio or video, in seconds. */
+  readonly duration?: number
+  /** How loud it is over time: 1 to 256 whole numbers from 0 to 1,024. Scale them to the largest. */
+  readonly waveform?: number[]
   /** The bytes of one's own file, until it is uploaded. */
   readonly blob?: Blob
 }
@@ -550,6 +708,8 @@ export class RoostError extends Error {
   readonly status: number | null
   /** Trying again later may help. */
   readonly retryable: boolean
+  /** How many milliseconds to wait, as after `rate_limited`; 0 if the node did not say. */
+  readonly retryAfter: number
 }
 
 // ----------------------------------------------------------------------------------------------------------- stores

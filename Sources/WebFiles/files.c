@@ -76,6 +76,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/drafts.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/drafts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/environment.js"
         };
         return (struct web_file){"Clients/JavaScript/client/environment.js", bytes, sizeof bytes};
@@ -85,6 +91,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/errors.js"
         };
         return (struct web_file){"Clients/JavaScript/client/errors.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/events.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/events.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -136,6 +148,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/invites.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/invites.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/lane.js"
         };
         return (struct web_file){"Clients/JavaScript/client/lane.js", bytes, sizeof bytes};
@@ -157,6 +175,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/live.js"
         };
         return (struct web_file){"Clients/JavaScript/client/live.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/members.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/members.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

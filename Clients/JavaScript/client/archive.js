@@ -58,6 +58,12 @@ export class Archive {
     }
   }
 
+  /** @param {string} conversation begins anew with whatever comes next */
+  async forget(conversation) {
+    await this.remove(conversation, 0, Number.MAX_SAFE_INTEGER)
+    this.#from.set(conversation, Infinity)
+  }
+
   /**
    * A page of history, oldest first: what comes before `before`, or the newest. It is kept where it meets what is
    * stored.

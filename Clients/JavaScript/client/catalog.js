@@ -1,4 +1,5 @@
 import { RoostError } from './errors.js'
+import { isMessage } from './timeline.js'
 import { MAX_COUNTED, needsRecount, stillCounted } from './unread.js'
 
 /**
@@ -120,8 +121,15 @@ export class Catalog {
    */
   async messages(id, query) {
     const messages = await this.#core.http.get(`/conversations/${id}/messages`, query)
-    this.#core.learn([{ op: 'loaded', conversation_id: id, messages }])
+    this.#core.learn([{ op: 'loaded', conversation_id: id, messages: messages.filter(isMessage) }])
     return messages
+  }
+
+  /** @param {string} path of an invite or an open conversation @returns {Promise<string>} the conversation's id */
+  async join(path) {
+    const conversation = await this.#core.http.post(`${path}/join`, {})
+    this.#core.learn([{ op: 'conversation', conversation }])
+    return conversation.id
   }
 
   /** @param {string} id */

@@ -1,8 +1,12 @@
+import { isEdit, send } from './drafts.js'
 import { RoostError } from './errors.js'
 import { History } from './history.js'
+import { Invites } from './invites.js'
 import { Live } from './live.js'
+import { Members } from './members.js'
 import { qualified } from './message-changes.js'
 import { receiptsOf } from './receipts.js'
+import { selected } from './search.js'
 import { Typing } from './typing.js'
 import { reading } from './unread.js'
 
@@ -20,8 +24,7 @@ export class Chat extends Live {
   /** @type {Promise<void> | null} */
   #loaded = null
   #typing
-  /** @type {import('./wire').MemberRecord[]} */
-  #everybody = []
+  #members
   /** What was unread when it was opened: behind the first, up to the second. */
   #unread = [Infinity, 0]
 
@@ -34,17 +37,21 @@ export class Chat extends Live {
     this.#timeline = core.state.timeline(id)
     this.#history = new History(core, id)
     this.#typing = new Typing(core, id)
+    this.#members = new Members(core, id)
+    this.invites = new Invites(core, id)
   }
 
   /** @override @returns {import('../client').ChatState} */
   snapshot() {
     const { views } = this.#core
-    const messages = views.messages(this.id)
+    const timeline = views.timeline(this.id)
+    const messages = /** @type {Message[]} */ (timeline.filter(({ kind }) => !kind))
     const [after, upTo] = this.#unread
     return {
       conversation: /** @type {import('../client').Conversation} */ (views.conversation(this.id)),
       messages,
-      members: this.#members(),
+      timeline,
+      members: this.#members.shown,
       typing: views.typing(this.id),
       firstUnread: messages.find(each => countsAfter(each, after) && (each.seq ?? 0) <= upTo) ?? null,
       hasOlder: this.#timeline.hasOlder,
@@ -54,6 +61,7 @@ export class Chat extends Live {
 
   get conversation() { return this.getSnapshot().conversation }
   get messages() { return this.getSnapshot().messages }
+  get timeline() { return this.getSnapshot().timeline }
   get members() { return this.getSnapshot().members }
   get typing() { return this.getSnapshot().typing }
   get firstUnread() { return this.getSnapshot().firstUnread }
@@ -95,6 +103,12 @@ export class Chat extends Live {
     return this.#history.jumpToLatest().then(() => this.changed())
   }
 
+  /** @param {import('../client').PageOptions} [options] */
+  pinned(options) { return selected(this.#core, this.id, 'pinned', options) }
+
+  /** @param {import('../client').PageOptions} [options] */
+  withFiles(options) { return selected(this.#core, this.id, 'files', options) }
+
   /** @override */
   changed() {
     super.changed()
@@ -106,14 +120,8 @@ export class Chat extends Live {
 
   /** @param {string | import('../client').Draft} message */
   send(message) {
-    const draft = typeof message === 'string' ? { text: message } : message
-    const { text = '', content = text, type = 'text', replyTo, mentions, silent, meta, files = [] } = draft
     this.#typing.sent()
-    const { ttl = this.conversation.ttl ?? undefined, traceparent } = draft
-    const fields = { type, content, reply_to: replyTo?.seq ?? undefined, mentions, silent, ttl, meta, traceparent }
-    if (files.length === 0) return this.#perform('send', fields)
-    return this.#done(this.#core.files.describe(Array.from(files)).then(attachments =>
-      this.#core.operations.perform('send', this.id, { ...fields, attachments })))
+    return this.#done(send(this.#core, this.id, typeof message === 'string' ? { text: message } : message))
   }
 
   /** @param {Message} message */
@@ -213,9 +221,14 @@ export class Chat extends Live {
     return this.#change({ name })
   }
 
-  /** @param {string | null} avatar */
-  setAvatar(avatar) {
-    return this.#change({ avatar })
+  /** @param {Blob | string | null} avatar */
+  async setAvatar(avatar) {
+    await this.#change({ avatar: await this.#core.files.avatar(avatar) })
+  }
+
+  /** @param {Partial<import('../client').Rules>} rules */
+  setRules({ visibility, history, slowSeconds }) {
+    return this.#change({ visibility, history, slow_seconds: slowSeconds })
   }
 
   /** @param {number | null} seconds */
@@ -225,58 +238,46 @@ export class Chat extends Live {
 
   /** @param {string[]} users */
   addPeople(users) {
-    return this.#changeMembers('add', users)
+    return this.#members.change('add', users)
   }
 
   /** @param {string} userId */
   removePerson(userId) {
-    return this.#changeMembers('remove', [userId])
+    return this.#members.change('remove', [userId])
   }
 
   /** @param {string} userId @param {'admin' | 'member'} role */
   setRole(userId, role) {
-    return this.#changeMembers(role === 'admin' ? 'promote' : 'demote', [userId])
+    return this.#members.change(role === 'admin' ? 'promote' : 'demote', [userId])
   }
 
   leave() {
-    return this.#changeMembers('remove', [this.#core.state.me])
+    return this.#members.change('remove', [this.#core.state.me])
   }
+
+  /** @param {string} user */
+  ban(user) { return this.#members.change('ban', [user]) }
+
+  /** @param {string} user */
+  unban(user) { return this.#members.change('unban', [user]) }
+
+  /** @param {string} user @param {number | boolean} until */
+  silence(user, until = true) {
+    return this.#members.change('silence', [user], until === true ? undefined : Number(until) / 1_000)
+  }
+
+  restrictions() { return this.#members.restrictions() }
 
   async loadMembers() {
-    /** @type {import('./wire').MemberRecord[]} */
-    const members = []
-    let after = null
-    do {
-      /** @type {{ members: import('./wire').MemberRecord[], next_cursor: string | null }} */
-      const page = await this.#core.http.get(`/conversations/${this.id}/members`, { after, limit: 1_000 })
-      members.push(...page.members)
-      after = page.next_cursor
-    } while (after)
-    for (const member of members) this.#core.people.learn(member)
-    this.#everybody = members
+    await this.#members.load()
     this.changed()
-    return this.#members()
+    return this.#members.shown
   }
 
-  /** The first 100, or all once they were asked for, as long as there are as many. */
-  #members() {
-    const conversation = this.#core.state.conversations.get(this.id)
-    const isCurrent = this.#everybody.length === conversation?.member_count
-    return this.#core.views.members(isCurrent ? this.#everybody : conversation?.members ?? [])
-  }
-
-  /** @param {{ name?: string, avatar?: string | null, ttl?: number | null }} change */
+  /** @param {Partial<import('./wire').ConversationRecord>} change */
   async #change(change) {
     const conversation = await this.#core.http.put(`/conversations/${this.id}`, change)
     this.#core.learn([{ op: 'conversation', conversation }])
-  }
-
-  /**
-   * All members hear of it by a frame.
-   * @param {string} action @param {string[]} users
-   */
-  async #changeMembers(action, users) {
-    await this.#core.http.post(`/conversations/${this.id}/members`, { user_ids: users, action })
   }
 
   close() {
@@ -290,10 +291,3 @@ export class Chat extends Live {
  * @param {Message} message @param {number} readSeq
  */
 const countsAfter = ({ seq, mine, deleted }, readSeq) => !mine && !deleted && (seq ?? 0) > readSeq
-
-/**
- * Any other object is the new content itself.
- * @param {Message} message @param {any} change @returns {change is import('../client').Edit}
- */
-const isEdit = (message, change) => typeof message.content === 'string' && typeof change?.text === 'string' &&
-  Object.keys(change).sort().join() === 'mentions,text'

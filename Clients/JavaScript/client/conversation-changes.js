@@ -83,7 +83,8 @@ export function without(conversation, from, to) {
  * @param {ConversationRecord} conversation @param {number} now @returns {ConversationRecord}
  */
 export function expired(conversation, now) {
-  const next = uncount(conversation, entry => hasExpired(entry, now))
+  const isLifted = (conversation.silenced_until ?? Infinity) <= now
+  const next = uncount(isLifted ? { ...conversation, silenced_until: null } : conversation, at => hasExpired(at, now))
   const last = next.last_message && erased(next.last_message, now)
   return last === next.last_message ? next : { ...next, last_message: last }
 }
@@ -95,10 +96,14 @@ export function expired(conversation, now) {
 export function changed(conversation, change, me) {
   const { kind, target, mentions } = change
   const next = reached(conversation, change.seq)
+  if (next.slowed_until && mayEndSlowMode(change)) next.slowed_until = 0
   // An answer with this `last_seq` or a higher one includes the change already.
   const isNews = next.last_seq > conversation.last_seq
   if (kind === 'members') return isNews ? withMembers(next, change, me) : next
-  if (kind === 'conversation') return isNews ? { ...next, name: change.name, avatar: change.avatar } : next
+  if (kind === 'conversation') {
+    const rules = pick(change, 'ttl', 'visibility', 'history', 'slow_seconds')
+    return isNews ? { ...next, name: change.name, avatar: change.avatar, ...rules } : next
+  }
   if (next.last_message?.seq === target && target) next.last_message = withChange(next.last_message, change, me)
   if (kind === 'delete') return uncount(next, ({ seq }) => seq === target, isNews)
   return kind === 'edit' && mentions ? withMention(next, target, isMentioned({ mentions }, me), isNews) : next
@@ -118,6 +123,25 @@ function withMembers(conversation, { added, removed, roles }, me) {
     left: conversation.left ? !added.includes(me) : removed.includes(me),
   }
 }
+
+/**
+ * Whether a message that waits for slow mode is worth another try after this change: owner and admins are exempt.
+ * @param {Record<string, any>} frame
+ */
+export const mayEndSlowMode = ({ changed, roles }) =>
+  changed?.includes('slow_seconds') || Object.keys(roles ?? {}).length > 0
+
+/**
+ * Whether the user may read what was sent while they were not a member.
+ * @param {ConversationRecord} conversation
+ */
+export const readsAll = ({ history, left }) => history === 'all' && !left
+
+/**
+ * Whether this frame gives the user what was sent while they were away, which no session brings.
+ * @param {ConversationRecord | undefined} conversation @param {Record<string, any>} frame @param {string} me
+ */
+export const opensPast = (conversation, { added }, me) => conversation?.history === 'all' && added?.includes(me)
 
 /**
  * What one has read on another device comes in this way too.

@@ -66,6 +66,7 @@ export class Core {
       this.files.forget()
       owner.outdated('gone', gone)
     }, edit => owner.outdated('edited', this.views.edit(edit)))
+    this.state.hasEvents = options.events ?? false
     this.people = new People(ids => this.#findPeople(ids), () => owner.changed(), user => this.#keepPerson(user))
     this.views = new Views(this.state, this.people, () => this.now())
     this.catalog = new Catalog(this)

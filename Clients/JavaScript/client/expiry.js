@@ -53,7 +53,7 @@ export class Expiry {
       const record = conversations.get(id)
       const held = record ? [record.last_message?.deleted ? null : record.last_message, ...stillCounted(record)] : []
       const times = held.map(each => each?.expires_at ?? Infinity)
-      this.note(id, Math.min(timelines.get(id)?.expiresAt ?? Infinity, ...times))
+      this.note(id, Math.min(timelines.get(id)?.expiresAt ?? Infinity, record?.silenced_until ?? Infinity, ...times))
     }
     this.#changed.clear()
   }

@@ -5,11 +5,13 @@ const MAX_PREVIEW = 2_048
 /** Nodes sign an address for 5 minutes. Reusing it lets the browser's cache work. */
 const REUSE_FOR = 240_000
 const MAX_ADDRESSES = 500
+/** Begins an avatar that is an uploaded photo. */
+const UPLOAD = 'upload:'
 
 /** Describes the files that the user sends, and finds those that they get. */
 export class Files {
   #core
-  /** @type {Map<string, { url: string, until: number }>} */
+  /** @type {Map<string, { url: Promise<string>, until: number }>} */
   #addresses = new Map()
   /** @type {Promise<AttachmentRecord[]>} */
   #described = Promise.resolve([])
@@ -21,21 +23,32 @@ export class Files {
 
   /**
    * Resolves in the order of the calls, however long a picture takes to decode.
-   * @param {(Blob & { name?: string })[]} blobs
+   * @param {(Blob | import('../client').FileDraft)[]} files
    */
-  describe(blobs) {
-    const described = Promise.all(blobs.map(async blob => ({
-      name: blob.name || 'file',
-      type: blob.type.split(';')[0] || 'application/octet-stream',
-      size: blob.size,
-      // What this platform can't decode is sent without a preview.
-      ...(blob.type.startsWith('image/') && await measure(blob).catch(() => {})),
-      blob,
-    })))
+  describe(files) {
+    const described = Promise.all(files.map(describe))
     return (this.#described = this.#described.catch(() => {}).then(() => described))
   }
 
-  /** @param {import('../client').Attachment} attachment @param {boolean} fresh */
+  /**
+   * Uploads a photo, and returns the avatar that names it. Any other avatar stays as it is.
+   * @param {Blob | string | null | undefined} avatar
+   */
+  async avatar(avatar) {
+    if (!avatar || typeof avatar !== 'object') return avatar
+    const { http } = this.#core
+    const { blob, ...file } = await describe(avatar)
+    const { file_id, upload } = await http.post('/files', file)
+    await http.upload(upload, { body: blob, signal: new AbortController().signal, onProgress() {} })
+    return UPLOAD + file_id
+  }
+
+  /** @param {string | null} avatar @param {boolean} fresh */
+  async avatarURL(avatar, fresh) {
+    return avatar?.startsWith(UPLOAD) && avatar !== UPLOAD ? this.url({ id: avatar.slice(UPLOAD.length) }, fresh) : null
+  }
+
+  /** @param {{ id?: string, blob?: Blob }} attachment @param {boolean} fresh */
   async url({ id, blob }, fresh) {
     if (!id) {
       const url = URL.createObjectURL(/** @type {Blob} */ (blob))
@@ -44,7 +57,10 @@ export class Files {
     }
     const known = this.#addresses.get(id)
     if (known && !fresh && Date.now() < known.until) return known.url
-    const url = this.#core.nodes.complete((await this.#core.http.get(`/files/${id}`, { redirect: 'false' })).url)
+    // The id in an avatar is somebody else's text, and must not turn this into another call.
+    const url = this.#core.http.get(`/files/${encodeURIComponent(id)}`, { redirect: 'false' })
+      .then(answer => this.#core.nodes.complete(answer.url))
+    url.catch(() => this.#addresses.delete(id))
     if (this.#addresses.size >= MAX_ADDRESSES) this.forget()
     this.#addresses.set(id, { url, until: Date.now() + REUSE_FOR })
     return url
@@ -52,6 +68,20 @@ export class Files {
 
   forget() {
     this.#addresses.clear()
+  }
+}
+
+/** @param {Blob | import('../client').FileDraft} file */
+async function describe(file) {
+  const { blob, ...said } = 'blob' in file ? file : { blob: file }
+  return {
+    name: /** @type {File} */ (blob).name || 'file',
+    type: blob.type.split(';')[0] || 'application/octet-stream',
+    size: blob.size,
+    // What this platform can't decode is sent without a preview.
+    ...(blob.type.startsWith('image/') && await measure(blob).catch(() => {})),
+    ...said,
+    blob,
   }
 }
 

@@ -1,10 +1,15 @@
 import { storedMessages } from './archive.js'
+import { isMessage } from './timeline.js'
+
+/** @typedef {import('./wire').MessageRecord} MessageRecord */
 
 /** Behind by more than this, the newest page is loaded instead of all that lies between. */
 const FAR_BEHIND = 200
 const PAGE = 50
 /** Nodes give no more messages at once. */
 const MAX_PAGE = 100
+/** Of a timeline that is stale, so many are loaded again. */
+const MAX_RELOADED = 1_000
 
 /** Loads the messages of an open chat: from the store, and from nodes. */
 export class History {
@@ -25,7 +30,7 @@ export class History {
    */
   async load(count) {
     const { state, buffer } = this.#core
-    const stored = await storedMessages(buffer, this.id)
+    const stored = (await storedMessages(buffer, this.id)).filter(each => state.hasEvents || isMessage(each))
     const { last_seq: newest = 0 } = state.conversations.get(this.id) ?? {}
     const isFarBehind = newest - (stored.at(-1)?.seq ?? 0) > FAR_BEHIND
     if (isFarBehind && count > 0) await this.loadOlder(count).catch(() => {})
@@ -75,18 +80,16 @@ export class History {
     this.#timeline.append([], false)
   }
 
-  /** Gets what loaded messages answer, and what was erased too early. Whether there was any. */
+  /** Gets what is stale, what loaded messages answer, and what was erased too early. Whether there was any. */
   async findMissing() {
-    const seqs = this.#isFinding ? [] : this.#timeline.missing(this.#core.state.now).slice(0, PAGE)
-    if (seqs.length === 0) return false
+    if (this.#isFinding) return false
+    const timeline = this.#timeline
+    const missing = () => timeline.missing(this.#core.state.now).slice(0, PAGE)
+    if (!timeline.isStale && missing().length === 0) return false
     this.#isFinding = true
     try {
-      const found = await this.#page({ seqs: seqs.join() })
-      for (const seq of seqs) {
-        const message = found.find(each => each.seq === seq) ?? null
-        if (!message) this.#timeline.remove(seq, seq)
-        this.#timeline.quoted.set(seq, message)
-      }
+      while (timeline.isStale) await this.#reload()
+      await this.#find(missing())
       return true
     } catch {
       return false // with the next change, then
@@ -95,8 +98,48 @@ export class History {
     }
   }
 
-  /** @param {Record<string, number | string | null>} query @returns {Promise<import('./wire').MessageRecord[]>} */
+  /** @param {number[]} seqs */
+  async #find(seqs) {
+    if (seqs.length === 0) return
+    const { catalog, state } = this.#core
+    const found = state.upToDate(await catalog.messages(this.id, { seqs: seqs.join() }))
+    for (const seq of seqs) {
+      const message = found.find(each => each.seq === seq) ?? null
+      if (!message) this.#timeline.remove(seq, seq)
+      this.#timeline.quoted.set(seq, message)
+    }
+  }
+
+  /** Loads the same stretch again, and swaps it in at once, so that what is on screen stays in its place. */
+  async #reload() {
+    const timeline = this.#timeline
+    const { first, last } = timeline
+    const before = (last?.seq ?? this.#core.state.conversations.get(this.id)?.last_seq ?? 0) + 1
+    /** @type {MessageRecord[]} */
+    const loaded = []
+    let hasOlder
+    timeline.isStale = false
+    try {
+      do {
+        const page = await this.#page({ before: loaded[0]?.seq ?? before, size: MAX_PAGE })
+        loaded.unshift(...page.reverse())
+        hasOlder = page.length === MAX_PAGE
+      } while (hasOlder && first && loaded[0].seq > first.seq && loaded.length < MAX_RELOADED)
+    } catch (error) {
+      timeline.isStale = true
+      throw error
+    }
+    // After a jump it does not connect any more.
+    if (!last || timeline.covers(last.seq)) timeline.replace(this.#core.state.upToDate(loaded), before, hasOlder)
+  }
+
+  /** @param {Record<string, number | string | null>} query @returns {Promise<MessageRecord[]>} */
   async #page(query) {
-    return this.#core.state.upToDate(await this.#core.catalog.messages(this.id, query))
+    const { catalog, state } = this.#core
+    const plain = () => catalog.messages(this.id, query)
+    if (!state.hasEvents) return state.upToDate(await plain())
+    // A cluster gives no events until its last node is upgraded from 1.0.
+    const page = catalog.messages(this.id, { ...query, events: 'true' })
+    return state.upToDate(await page.catch(error => (error.status === 503 ? plain() : Promise.reject(error))))
   }
 }

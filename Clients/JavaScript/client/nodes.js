@@ -8,6 +8,15 @@ export function addressOf(url) {
 }
 
 /**
+ * Clusters under different paths of one origin must not share a store.
+ * @param {string[]} nodes
+ */
+export function storeName(nodes) {
+  const [path, other] = new Set(nodes.map(node => new URL(`${addressOf(node)}/roost`).pathname.slice(1)))
+  return other ? 'roost' : path
+}
+
+/**
  * The part of a file's address that is the same at every node.
  * @param {string} url
  */
@@ -29,6 +38,8 @@ export class Nodes {
   /** @param {string[]} urls @param {() => number} random as `Math.random` */
   constructor(urls, random) {
     this.random = random
+    /** The one that the application named first: for links that people pass on. */
+    this.home = urls.map(addressOf)[0]
     this.learn(urls)
   }
 

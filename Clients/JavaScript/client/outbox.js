@@ -1,3 +1,4 @@
+import { mayEndSlowMode } from './conversation-changes.js'
 import { MAX_FRAME, sendable, tooLarge } from './sendable.js'
 import { Suspects } from './suspects.js'
 
@@ -30,6 +31,8 @@ export class Outbox {
    * @type {Map<string, number>}
    */
   #holds = new Map()
+  /** @type {Map<string, number>} until when slow mode takes no messages in a conversation; changes go on */
+  #slowed = new Map()
   #underWay = 0
   #suspects = new Suspects()
   /** @type {Set<string>} one of these has made a node close the socket, so they go one at a time */
@@ -126,6 +129,7 @@ export class Outbox {
     for (const entry of this.#entries.values()) entry.writtenAt = null
     this.#underWay = 0
     this.#holds.clear()
+    this.#slowed.clear()
   }
 
   /**
@@ -144,6 +148,22 @@ export class Outbox {
   }
 
   /**
+   * Whether it is slow mode that has refused one of ours.
+   * @param {Frame} error @param {number} until
+   */
+  slowDown({ id, code, detail }, until) {
+    const conversation = this.#entries.get(id)?.operation.conversation_id
+    if (!conversation || code !== 'rate_limited' || !detail?.startsWith('slow mode')) return false
+    this.#slowed.set(conversation, until)
+    return this.postpone(id, 0)
+  }
+
+  /** @param {Frame} frame of a conversation's log */
+  follow(frame) {
+    if (mayEndSlowMode(frame)) this.#slowed.delete(frame.conversation_id)
+  }
+
+  /**
    * What may be written now; it counts as written.
    * @param {number} now
    */
@@ -151,12 +171,14 @@ export class Outbox {
     for (const [conversation, until] of this.#holds) {
       if (now >= until && !this.#isUnderWay(conversation)) this.#holds.delete(conversation)
     }
+    for (const [conversation, until] of this.#slowed) if (now >= until) this.#slowed.delete(conversation)
     /** @type {Operation[]} */
     const taken = []
     if (this.#underWay === this.#entries.size) return taken
     for (const entry of this.#entries.values()) {
       if (this.#underWay >= (this.#doubtful.size > 0 ? 1 : this.maxUnderWay)) break
-      if (entry.writtenAt !== null || this.#holds.has(entry.operation.conversation_id)) continue
+      const { op, conversation_id: id } = entry.operation
+      if (entry.writtenAt !== null || this.#holds.has(id) || (op === 'send' && this.#slowed.has(id))) continue
       entry.writtenAt = now
       this.#underWay++
       taken.push(entry.operation)
@@ -167,7 +189,7 @@ export class Outbox {
   /** When a conversation may go on that waits for nothing but the time, or an operation is given up. */
   get releaseAt() {
     const times = [...this.#holds].filter(([conversation]) => !this.#isUnderWay(conversation)).map(([, until]) => until)
-    return Math.min(this.#suspects.dueAt, ...times)
+    return Math.min(this.#suspects.dueAt, ...times, ...this.#slowed.values())
   }
 
   /** When the connection counts as dead, because something was not answered. */

@@ -1,6 +1,7 @@
 import { Archive } from './archive.js'
-import { expired } from './conversation-changes.js'
+import { expired, opensPast, readsAll } from './conversation-changes.js'
 import { asChange, asMessage } from './message-changes.js'
+import { eventIn } from './timeline.js'
 
 /** @typedef {import('./wire').Frame} Frame */
 
@@ -13,6 +14,8 @@ export class Records {
   #heard = new Map()
   /** @type {Map<string, number>} up to where the stored messages of each conversation were cleared */
   #clearedTo = new Map()
+  /** @type {Map<string, boolean>} whether the stored messages of each may be from before the user joined */
+  #readsAll = new Map()
 
   /** @param {import('./core.js').Core} core whose state has it already */
   constructor({ buffer, state, expiry }) {
@@ -63,8 +66,30 @@ export class Records {
       await this.archive.remove(id, 0, cleared_to)
       this.#clearedTo.set(id, cleared_to)
     }
+    await this.#followHistory(id)
     const conversation = this.state.conversations.get(id)
     if (conversation) this.buffer.put('conversations', id, conversation)
+  }
+
+  /**
+   * Once the user may read more or less, the stored messages may have holes, or be some that nobody updates any more.
+   * @param {string} id
+   */
+  async #followHistory(id) {
+    const conversation = this.state.conversations.get(id)
+    if (!conversation) return
+    const before = this.#readsAll.get(id) ?? readsAll((await this.buffer.get('conversations', id)) ?? conversation)
+    this.#readsAll.set(id, readsAll(conversation))
+    if (before !== readsAll(conversation)) await this.archive.forget(id)
+  }
+
+  /** @param {Frame} frame */
+  async #change(frame) {
+    const { archive, state: { conversations, hasEvents, me } } = this
+    const event = eventIn(frame)
+    if (!event) return archive.change(/** @type {any} */ (frame), me)
+    if (opensPast(conversations.get(event.conversation_id), frame, me)) await archive.forget(event.conversation_id)
+    if (hasEvents) await this.#add(event)
   }
 
   /** @param {import('./wire').MessageRecord} told @param {boolean} [isSentHere] */
@@ -81,7 +106,7 @@ export class Records {
       case 'message':
         this.buffer.put('heard', frame.conversation_id, this.#heard.get(frame.conversation_id))
         return this.#add(messageIn(frame))
-      case 'changed': return archive.change(/** @type {any} */ (frame), me)
+      case 'changed': return this.#change(frame)
       case 'skipped': return archive.remove(frame.conversation_id, frame.from, frame.to)
       case 'loaded': return archive.correct(frame.conversation_id, this.state.upToDate(frame.messages))
       case 'clock': return this.buffer.put('account', 'clock', this.state.clockOffset)

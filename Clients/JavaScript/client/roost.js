@@ -1,24 +1,17 @@
 import { Chat } from './chat.js'
 import { Conversations } from './conversations.js'
 import { Core } from './core.js'
+import { forward } from './drafts.js'
 import { environment } from './environment.js'
 import { RoostError } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
+import { directory, invitePath, previewInvite } from './invites.js'
 import { Live } from './live.js'
 import { memoryStore } from './memory-store.js'
-import { addressOf } from './nodes.js'
+import { storeName } from './nodes.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
-
-/**
- * Clusters under different paths of one origin must not share a store.
- * @param {string[]} nodes
- */
-function storeName(nodes) {
-  const [path, other] = new Set(nodes.map(node => new URL(`${addressOf(node)}/roost`).pathname.slice(1)))
-  return other ? 'roost' : path
-}
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
@@ -67,10 +60,10 @@ export class Roost extends Live {
 
   // -------------------------------------------------------------------------------------------------- signing in
 
-  /** @param {string} username @param {string} password */
-  async register(username, password) {
+  /** @param {string} username @param {string} password @param {{ invite?: string }} options */
+  async register(username, password, { invite } = {}) {
     try {
-      await this.#core.http.post('/register', { username, password }, { isRepeatable: false, token: null })
+      await this.#core.http.post('/register', { username, password, invite }, { isRepeatable: false, token: null })
     } catch (error) {
       // Whether there is an account now may be unknown: signing in tells.
       if (!(error instanceof RoostError) || !error.retryable) throw error
@@ -166,6 +159,20 @@ export class Roost extends Live {
     return this.open(id, options)
   }
 
+  /** @param {string} code */
+  previewInvite(code) { return previewInvite(this.#core, code) }
+
+  /** @param {string} code @param {{ history?: number }} [options] */
+  async acceptInvite(code, options) { return this.open(await this.#core.catalog.join(invitePath(code)), options) }
+
+  directory(options = {}) { return directory(this.#core, options) }
+
+  /** @param {string} id @param {{ history?: number }} [options] */
+  async join(id, options) { return this.open(await this.#core.catalog.join(`/conversations/${id}`), options) }
+
+  /** @param {import('../client').Message} message @param {string} id */
+  forward(message, id) { return forward(this.#core, message, id) }
+
   /** @param {string} text @param {{ conversationId?: string, limit?: number }} options */
   search(text, options = {}) { return search(this.#core, text, options) }
 
@@ -173,9 +180,10 @@ export class Roost extends Live {
   searchPage(text, options = {}) { return searchPage(this.#core, text, options) }
 
   /** @param {import('../client').Attachment} attachment */
-  fileURL(attachment, { fresh = false } = {}) {
-    return this.#core.files.url(attachment, fresh)
-  }
+  fileURL(attachment, { fresh = false } = {}) { return this.#core.files.url(attachment, fresh) }
+
+  /** @param {string | null} avatar */
+  avatarURL(avatar, { fresh = false } = {}) { return this.#core.files.avatarURL(avatar, fresh) }
 
   // ------------------------------------------------------------------------------------------------------ people
 
@@ -214,9 +222,10 @@ export class Roost extends Live {
 
   // ------------------------------------------------------------------------------------------------- the account
 
-  /** @param {{ name?: string | null, avatar?: string | null, meta?: import('../client').Json }} profile */
+  /** @param {{ name?: string | null, avatar?: Blob | string | null, meta?: import('../client').Json }} profile */
   async updateProfile(profile) {
-    const user = await this.#core.account.keepUser(await this.#core.http.put('/me', profile))
+    const avatar = await this.#core.files.avatar(profile.avatar)
+    const user = await this.#core.account.keepUser(await this.#core.http.put('/me', { ...profile, avatar }))
     this.#core.learn([{ op: 'me', user }])
     return /** @type {import('../client').Me} */ (this.me)
   }

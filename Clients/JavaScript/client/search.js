@@ -23,6 +23,20 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
 }
 
 /**
+ * One page of a conversation's pinned messages, or of those with files, newest first.
+ * @param {import('./core.js').Core} core @param {string} id @param {'pinned' | 'files'} which
+ * @param {import('../client').PageOptions} options @returns {Promise<import('../client').MessagePage>}
+ */
+export async function selected({ catalog, state, views }, id, which, { cursor, limit = 50 } = {}) {
+  const size = Math.min(limit, 100)
+  const page = await catalog.messages(id, { [which]: 'true', before: cursor ?? null, size })
+  // A change may have overtaken the answer, and a node of version 1.0 answers with all messages.
+  const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => views.message(each))
+    .filter(({ pinned, attachments }) => (which === 'pinned' ? pinned : attachments.length > 0))
+  return { messages, cursor: page[size - 1]?.seq ?? null }
+}
+
+/**
  * As many pages as it takes to find `limit` messages.
  * @param {import('./core.js').Core} core @param {string} text @param {import('../client').SearchOptions} options
  */

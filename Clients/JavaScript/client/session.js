@@ -221,6 +221,7 @@ export class Session {
       case 'token_expiring': return this.#renewal.begin(now + (frame.expires_in_ms ?? 0), now)
       case 'message': case 'changed': {
         const isNew = this.inbox.receive(/** @type {any} */ (frame))
+        if (isNew) this.outbox.follow(frame)
         this.#actions.push(isNew ? { do: 'deliver', frame } : { do: 'update', frame })
         return
       }
@@ -260,6 +261,7 @@ export class Session {
       return true
     }
     const until = now + (retryAfter ?? this.backoff.between(50, 500))
+    if (this.outbox.slowDown(error, until)) return false
     if (retryable) return this.#standing.postpone(id, until) || this.outbox.postpone(id, until)
     this.outbox.remove(id)
     return false

@@ -1,6 +1,6 @@
 import * as conversations from './conversation-changes.js'
 import { asChange, asMessage, corrected, erased, retold, withChange } from './message-changes.js'
-import { Timeline } from './timeline.js'
+import { eventIn, Timeline } from './timeline.js'
 import { count } from './unread.js'
 
 /**
@@ -30,6 +30,8 @@ export class State {
   cursor = undefined
   /** What to add to the device's clock to get the cluster's, in milliseconds. */
   clockOffset = 0
+  /** The application wants the conversations' events among their messages. */
+  hasEvents = false
   /** @type {Map<string, ConversationRecord>} */
   conversations = new Map()
   /**
@@ -89,7 +91,7 @@ export class State {
    * @param {Frame} frame @returns {string | undefined}
    */
   receive(frame) {
-    const id = frame.conversation_id
+    const id = frame.conversation_id ?? frame.operation?.conversation_id
     switch (frame.op) {
       case 'message': return this.#message(/** @type {any} */ (frame))
       case 'changed': return this.#change(/** @type {any} */ (frame))
@@ -101,6 +103,7 @@ export class State {
       case 'receipts': return this.#update(id, known => conversations.withMarks(known, frame.marks ?? [], this.me))
       case 'read': return this.#update(id, known => conversations.read(known, frame.seq, frame.unread))
       case 'settings': return this.#update(id, known => ({ ...known, ...frame.settings }))
+      case 'slowed': return this.#update(id, known => ({ ...known, slowed_until: frame.until }))
       case 'skipped': return this.#skipped(frame)
       case 'loaded': return this.#loaded(frame)
       case 'expired': return this.#expire(id)
@@ -158,7 +161,10 @@ export class State {
     if (kind === 'edit') this.onEdited(change)
     this.#changes.push(change)
     if (this.#changes.length > 256) this.#changes.shift()
-    if (target) this.timelines.get(id)?.update(target, message => withChange(message, change, this.me))
+    const [timeline, event] = [this.timelines.get(id), this.hasEvents && eventIn(change)]
+    if (target) timeline?.update(target, message => withChange(message, change, this.me))
+    if (event) timeline?.add(event)
+    if (timeline && conversations.opensPast(this.conversations.get(id), change, this.me)) timeline.isStale = true
     return this.#update(id, known => conversations.changed(known, change, this.me))
   }
 
@@ -272,7 +278,7 @@ export class State {
     const [newest] = told.last_message ? this.upToDate([retold(known?.last_message, told.last_message)]) : []
     const last = told.last_message && { last_message: newest ?? null }
     const both = conversations.merged(known, { ...told, ...last, left })
-    this.conversations.set(told.id, conversations.expired(both, this.now))
+    this.#set(told.id, conversations.expired(both, this.now))
     if (known && both.cleared_to && both.cleared_to !== known.cleared_to) this.#remove(told.id, 0, both.cleared_to)
     return told.id
   }
@@ -280,7 +286,14 @@ export class State {
   /** @param {string} id @param {(known: ConversationRecord) => ConversationRecord} change */
   #update(id, change) {
     const known = this.conversations.get(id)
-    if (known) this.conversations.set(id, change(known))
+    if (known) this.#set(id, change(known))
     return id
+  }
+
+  /** @param {string} id @param {ConversationRecord} next */
+  #set(id, next) {
+    const [known = next, timeline] = [this.conversations.get(id), this.timelines.get(id)]
+    if (timeline && conversations.readsAll(known) !== conversations.readsAll(next)) timeline.isStale = true
+    this.conversations.set(id, next)
   }
 }

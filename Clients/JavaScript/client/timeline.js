@@ -7,14 +7,27 @@ const MAX_MESSAGES = 10_000
 /** As many as can come while a page is read. */
 const MAX_BEYOND = 100
 
+/** @param {MessageRecord} record of history or of the store */
+export const isMessage = ({ kind }) => !kind
+
+/**
+ * The record of a frame that changes the members or the conversation itself; otherwise null.
+ * @param {Record<string, any>} frame @returns {MessageRecord | null}
+ */
+export const eventIn = ({ op, n, ...event }) =>
+  (['members', 'conversation'].includes(event.kind) ? /** @type {MessageRecord} */ (event) : null)
+
 /**
  * The messages of a conversation that are loaded: without holes, oldest first, up to the newest or up to `hasNewer`.
+ * If the application has asked for the conversation's events, they stand among them.
  */
 export class Timeline {
   /** @type {MessageRecord[]} */
   messages = []
   hasOlder = true
   hasNewer = false
+  /** The user may read more or less than when this was loaded. */
+  isStale = false
   /**
    * Messages that are not loaded, but answered by one that is. Null: there is none, as far as this user may know.
    * @type {Map<number, MessageRecord | null>}
@@ -125,6 +138,16 @@ export class Timeline {
     this.hasNewer = hasNewer
     // Some may have been sent since the page was read.
     if (!hasNewer) for (const message of this.#beyond.splice(0)) this.add(message)
+  }
+
+  /**
+   * Puts what a node gives today in the place of all that came before `before`.
+   * @param {MessageRecord[]} page oldest first @param {number} before @param {boolean} hasOlder
+   */
+  replace(page, before, hasOlder) {
+    this.messages.splice(0, this.#place(before))
+    this.quoted.clear()
+    this.prepend(page, hasOlder)
   }
 
   /** Begins anew elsewhere. */

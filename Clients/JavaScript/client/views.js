@@ -1,5 +1,6 @@
 import { commonMark } from './conversation-changes.js'
 import { RoostError } from './errors.js'
+import { eventOf } from './events.js'
 import { timeOf } from './ids.js'
 import { Memo } from './memo.js'
 import { asChange, asMessage, reactionsOf, withChange } from './message-changes.js'
@@ -68,14 +69,14 @@ export class Views {
 
   /**
    * Those that are loaded, then those that are on their way.
-   * @param {string} conversation @returns {Message[]}
+   * @param {string} conversation @returns {(Message | import('../client').ConversationEvent)[]}
    */
-  messages(conversation) {
+  timeline(conversation) {
     const timeline = this.state.timelines.get(conversation)
     if (!timeline) return []
     const changes = this.#pendingChanges(conversation)
     const stored = timeline.messages.filter(record => this.isThere(record))
-      .map(record => this.message(record, changes.get(record.seq)))
+      .map(record => (record.kind ? eventOf(record, this.people) : this.message(record, changes.get(record.seq))))
     return timeline.hasNewer ? stored : [...stored, ...this.#pendingMessages(conversation)]
   }
 
@@ -111,17 +112,20 @@ export class Views {
 
   /** @param {string} conversation @returns {Message[]} */
   #pendingMessages(conversation) {
+    const slowedUntil = this.state.conversations.get(conversation)?.slowed_until ?? 0
     return [...this.state.pending.values()]
       .filter(({ operation }) => operation.op === 'send' && operation.conversation_id === conversation)
       .map(({ operation, error, progress = 0 }) => {
         const sender = this.people.get(this.state.me)
         const replyTo = this.#quote(this.#quoted(conversation, operation.reply_to))
-        return this.#messages.get(operation, [sender, error, replyTo, progress], () => {
+        const until = !error && slowedUntil > this.now() && slowedUntil
+        return this.#messages.get(operation, [sender, error, replyTo, progress, until], () => {
           const sent_at = (timeOf(operation.id) + this.state.clockOffset) / 1_000
           const record = asMessage(operation, this.state.me, { seq: 0, sent_at })
           return this.#make(record, sender, {
             state: error ? 'failed' : 'sending',
             error: error ? new RoostError(error.code, error.detail) : null,
+            waiting: until ? { reason: 'slow_mode', until } : null,
             replyTo,
             progress: !error && operation.attachments?.some(file => !file.file_id) ? progress : null,
           })
@@ -151,10 +155,10 @@ export class Views {
 
   /**
    * @param {MessageRecord} record @param {import('../client').User} sender
-   * @param {Pick<Message, 'state'> & Partial<Pick<Message, 'error' | 'progress'>> & { replyTo?: Message }} more
+   * @param {Pick<Message, 'state'> & Partial<Omit<Message, 'replyTo'>> & { replyTo?: Message }} more
    * @returns {Message}
    */
-  #make(record, sender, { state, error = null, progress = null, replyTo = undefined }) {
+  #make(record, sender, { state, error = null, progress = null, waiting = null, replyTo = undefined }) {
     return {
       id: record.id,
       conversationId: record.conversation_id,
@@ -164,6 +168,7 @@ export class Views {
       state,
       error,
       progress,
+      waiting,
       sentAt: milliseconds(record.sent_at) ?? 0,
       type: record.type,
       content: record.content ?? null,
@@ -176,6 +181,7 @@ export class Views {
       deleted: record.deleted ?? false,
       reactions: reactionsOf(record),
       pinned: record.pinned ?? false,
+      forwarded: record.forwarded ?? false,
       expiresAt: milliseconds(record.expires_at),
       meta: record.meta ?? null,
     }
@@ -198,7 +204,8 @@ export class Views {
       const member = record.members.find(({ user_id }) => user_id === this.state.me)
       const role = record.left ? null : member?.role ?? 'member'
       const { read_seq = 0, unread = 0, mentions = 0 } = reading(record)
-      const mutedUntil = milliseconds(record.muted_until)
+      const [mutedUntil, silencedUntil] = [endOf(record.muted_until), endOf(record.silenced_until)]
+      const mayPost = role !== null && (record.type !== 'channel' || role !== 'member')
       return {
         id,
         type: record.type,
@@ -213,14 +220,18 @@ export class Views {
         mentions,
         typing,
         muted: mutedUntil !== null && mutedUntil > this.now(),
-        mutedUntil: record.muted_until === FOREVER ? Infinity : mutedUntil,
+        mutedUntil,
         archived: record.archived ?? false,
         pinned: record.pinned ?? false,
         memberCount: record.member_count,
         ttl: record.ttl ?? null,
+        visibility: record.visibility ?? 'private',
+        history: record.history ?? 'joined',
+        slowSeconds: record.slow_seconds ?? 0,
         role,
         blocked,
-        canSend: role !== null && !blocked && !peer?.deleted && (record.type !== 'channel' || role !== 'member'),
+        silencedUntil,
+        canSend: mayPost && !blocked && !peer?.deleted && !silencedUntil,
       }
     })
   }
@@ -260,5 +271,7 @@ const attachment = ({ file_id: id, preview, ...rest }) =>
 const textOf = content => (typeof content === 'string' ? content : '')
 
 /** @param {number | null | undefined} seconds */
-const milliseconds = seconds => (seconds == null ? null : Math.round(seconds * 1_000))
+export const milliseconds = seconds => (seconds == null ? null : Math.round(seconds * 1_000))
 
+/** @param {number | null | undefined} seconds until when something lasts */
+export const endOf = seconds => (seconds === FOREVER ? Infinity : milliseconds(seconds))

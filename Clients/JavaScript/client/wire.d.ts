@@ -21,6 +21,7 @@ export interface MessageRecord {
   /** Ours: the user has deleted it for themselves, so not even a placeholder is shown. */
   hidden?: boolean
   pinned?: boolean
+  forwarded?: boolean
   reactions?: Record<string, number>
   my_reactions?: string[]
   /** Ours: which of one's own are in `reactions`. */
@@ -28,6 +29,8 @@ export interface MessageRecord {
   meta?: Record<string, Json>
   /** Ours: of each kind of change the `seq` of the newest that is in here. */
   changes?: Record<string, number>
+  /** Makes this one of the conversation's events, with the fields of its `changed` frame, and not a message. */
+  kind?: 'members' | 'conversation'
 }
 
 export interface AttachmentRecord {
@@ -39,6 +42,8 @@ export interface AttachmentRecord {
   width?: number
   height?: number
   preview?: string
+  duration?: number
+  waveform?: number[]
   /** Ours: the bytes, until they are uploaded. */
   blob?: Blob
 }
@@ -78,6 +83,12 @@ export interface ConversationRecord {
   name?: string | null
   avatar?: string | null
   ttl?: number | null
+  visibility?: 'private' | 'open'
+  history?: 'joined' | 'all'
+  slow_seconds?: number
+  silenced_until?: number | null
+  /** Ours: until when slow mode takes no message of the user, in milliseconds. */
+  slowed_until?: number
   created_at: string
   last_seq: number
   member_count: number

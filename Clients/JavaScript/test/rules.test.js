@@ -64,9 +64,9 @@ suite('vectors: conversations', () => {
           fetch,
           cleared_to: clearedTo,
           last: lastMessage?.content ? lastMessage.seq : null,
-          placeholders: views.messages('c').filter(({ deleted }) => deleted).map(({ seq }) => seq),
+          placeholders: views.timeline('c').filter(({ deleted }) => deleted).map(({ seq }) => seq),
           last_is_placeholder: Boolean(lastMessage?.deleted),
-          texts: views.messages('c').map(({ text }) => text),
+          texts: views.timeline('c').map(({ text }) => text),
           shown: state.timeline('c').messages.filter(({ content }) => content).map(({ seq }) => seq),
         }
         assert.deepEqual(Object.fromEntries(Object.keys(expect).map(key => [key, seen[key]])), expect, `step ${index + 1}`)

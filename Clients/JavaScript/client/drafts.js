@@ -1,0 +1,41 @@
+import { RoostError } from './errors.js'
+
+/**
+ * @typedef {import('./core.js').Core} Core
+ * @typedef {import('../client').Message} Message
+ */
+
+/**
+ * Resolves with the message once it is accepted.
+ * @param {Core} core @param {string} id of the conversation @param {import('../client').Draft} draft
+ */
+export function send(core, id, draft) {
+  const { text = '', content = text, type = 'text', replyTo, mentions, silent, meta, files = [] } = draft
+  const { ttl = ttlOf(core, id), traceparent } = draft
+  const fields = { type, content, reply_to: replyTo?.seq ?? undefined, mentions, silent, ttl, meta, traceparent }
+  if (files.length === 0) return core.operations.perform('send', id, fields)
+  return core.files.describe(Array.from(files))
+    .then(attachments => core.operations.perform('send', id, { ...fields, attachments }))
+}
+
+/**
+ * Its content and files, without what only makes sense where it came from. No file is uploaded again.
+ * @param {Core} core @param {Message} message @param {string} id of the conversation
+ */
+export async function forward(core, { type, content, attachments: files, deleted }, id) {
+  if (deleted) throw new RoostError('unknown_message', 'a deleted message can not be forwarded')
+  const attachments = files.length > 0 ? files.map(({ id: file_id, ...file }) => ({ ...file, file_id })) : undefined
+  const fields = { type, content, attachments, ttl: ttlOf(core, id), forwarded: true }
+  const sent = await core.operations.perform('send', id, fields)
+  return core.views.message(/** @type {import('./wire').MessageRecord} */ (sent))
+}
+
+/** @param {Core} core @param {string} id */
+const ttlOf = ({ state }, id) => state.conversations.get(id)?.ttl ?? undefined
+
+/**
+ * Any other object is the new content itself.
+ * @param {Message} message @param {any} change @returns {change is import('../client').Edit}
+ */
+export const isEdit = (message, change) => typeof message.content === 'string' && typeof change?.text === 'string' &&
+  Object.keys(change).sort().join() === 'mentions,text'

@@ -1,0 +1,58 @@
+import { milliseconds } from './views.js'
+
+/**
+ * @typedef {import('./core.js').Core} Core
+ * @typedef {import('../client').Listing} Listing
+ */
+
+/** The invite links of a group or channel. */
+export class Invites {
+  #core
+  #path
+
+  /** @param {Core} core @param {string} conversation */
+  constructor(core, conversation) {
+    this.#core = core
+    this.#path = `/conversations/${conversation}/invites`
+  }
+
+  /** @param {{ expiresIn?: number, maxUses?: number }} limits */
+  async create({ expiresIn, maxUses } = {}) {
+    const { code, ...invite } = await this.#core.http.post(this.#path, { expires_in: expiresIn, max_uses: maxUses })
+    return { ...inviteOf(invite), code, link: `${this.#core.nodes.home}/#invite=${code}` }
+  }
+
+  async list() {
+    return (await this.#core.http.get(this.#path)).invites.map(inviteOf)
+  }
+
+  /** @param {string} id */
+  async revoke(id) {
+    await this.#core.http.delete(`${this.#path}/${id}`)
+  }
+}
+
+/** @param {string} code as a user has pasted it */
+export const invitePath = code => `/invites/${encodeURIComponent(code)}`
+
+/** @param {Core} core @param {string} code @returns {Promise<Listing | null>} */
+export async function previewInvite({ http }, code) {
+  const { conversation } = await http.call('GET', invitePath(code), undefined, { token: null })
+  return conversation && listingOf(conversation)
+}
+
+/**
+ * @param {Core} core @param {import('../client').DirectoryOptions} options
+ * @returns {Promise<import('../client').DirectoryPage>}
+ */
+export async function directory({ http }, { query, cursor, limit }) {
+  const page = await http.get('/directory', { q: query?.trim() || null, cursor, limit })
+  return { items: page.conversations.map(listingOf), cursor: page.next_cursor, incomplete: page.incomplete }
+}
+
+/** @param {any} told @returns {import('../client').Invite} */
+const inviteOf = ({ id, created_at, expires_at, max_uses: maxUses, uses }) =>
+  ({ id, createdAt: milliseconds(created_at) ?? 0, expiresAt: milliseconds(expires_at), maxUses, uses })
+
+/** @param {any} told @returns {Listing} */
+const listingOf = ({ member_count: memberCount, ...rest }) => ({ ...rest, memberCount })
