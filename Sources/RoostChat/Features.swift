@@ -21,15 +21,14 @@ extension Feature {
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
-package protocol FeatureStores: ErasureStore, FootprintStore, PushStore, RetentionStore {}
+package protocol FeatureStores: DirectoryStore, ErasureStore, FootprintStore, PushStore, RetentionStore {}
 
 package enum Features {
     static let all: [any Feature.Type] = [
-        AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self, CursorsFeature.self,
-        DevicesFeature.self, FilesFeature.self, FootprintsFeature.self, KeysFeature.self, MessagesFeature.self,
-        PushFeature.self,
-        ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self, SearchFeature.self, SyncFeature.self,
-        WebhooksFeature.self,
+        AccessFeature.self, AccountsFeature.self, ArchiveFeature.self, ClusterFeature.self, ConversationsFeature.self,
+        CursorsFeature.self, DevicesFeature.self, FilesFeature.self, FootprintsFeature.self, KeysFeature.self,
+        MessagesFeature.self, PushFeature.self, ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self,
+        SearchFeature.self, SyncFeature.self, WebhooksFeature.self,
     ]
 
     static var commands: [any StoredCommand.Type] { all.flatMap { $0.commands } }

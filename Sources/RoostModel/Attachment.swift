@@ -10,6 +10,10 @@ public struct Attachment: Sendable, Equatable, Decodable {
     public static let maxName = 255
     public static let maxType = 255
     public static let maxPreview = 2_048
+    public static let maxWaveform = 256
+    public static let maxLevel: UInt32 = 1_024
+    /// In seconds.
+    public static let maxDuration = 1_000_000.0
 
     public var file: FileID
     public var name: String
@@ -22,12 +26,19 @@ public struct Attachment: Sendable, Equatable, Decodable {
     public var height: UInt32?
     /// What a client shows until the file is loaded, such as a ThumbHash or a tiny `data:` URL.
     public var preview: String?
+    /// Of a sound or a video, in seconds. It is kept to the millisecond.
+    public var duration: Double?
+    /// How loud a sound is from its start to its end. Clients scale the levels to the highest.
+    public var waveform: [UInt32]?
 
-    private enum CodingKeys: String, CodingKey { case name, type, size, width, height, preview, file = "file_id" }
+    private enum CodingKeys: String, CodingKey {
+        case name, type, size, width, height, preview, duration, waveform
+        case file = "file_id"
+    }
 
     public init(
         file: FileID, name: String = "", type: String = "", size: UInt64 = 0, width: UInt32? = nil,
-        height: UInt32? = nil, preview: String? = nil
+        height: UInt32? = nil, preview: String? = nil, duration: Double? = nil, waveform: [UInt32]? = nil
     ) {
         self.file = file
         self.name = name
@@ -36,6 +47,8 @@ public struct Attachment: Sendable, Equatable, Decodable {
         self.width = width
         self.height = height
         self.preview = preview
+        self.duration = duration
+        self.waveform = waveform
     }
 }
 

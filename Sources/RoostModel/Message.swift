@@ -60,9 +60,11 @@ public struct MessageDetails: Sendable, Equatable {
     /// Seconds from when it was sent until nobody can read it any more.
     public var ttl: UInt32?
     public var attachments: [Attachment]
+    /// The sender passes it on from another conversation.
+    public var isForwarded: Bool
     public init(
         replyTo: UInt64? = nil, mentions: [UserID] = [], isSilent: Bool = false, meta: ByteBuffer? = nil,
-        ttl: UInt32? = nil, attachments: [Attachment] = []
+        ttl: UInt32? = nil, attachments: [Attachment] = [], isForwarded: Bool = false
     ) {
         self.replyTo = replyTo
         self.mentions = mentions
@@ -70,10 +72,12 @@ public struct MessageDetails: Sendable, Equatable {
         self.meta = meta
         self.ttl = ttl
         self.attachments = attachments
+        self.isForwarded = isForwarded
     }
 
     public var isEmpty: Bool {
         replyTo == nil && mentions.isEmpty && !isSilent && meta == nil && ttl == nil && attachments.isEmpty
+            && !isForwarded
     }
 
     /// What `ttl` may be: a year at most.
@@ -89,6 +93,7 @@ extension Message {
         if case .members(let members)? = change?.kind { return 17 * members.users.count }
         return attachments.reduce(content.readableBytes) {
             $0 + $1.name.utf8.count + $1.type.utf8.count + ($1.preview?.utf8.count ?? 0)
+                + 2 * ($1.waveform?.count ?? 0)
         }
     }
 

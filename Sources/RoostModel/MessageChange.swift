@@ -18,10 +18,13 @@ public struct MessageChange: Sendable, Equatable {
     /// The target's sender. The leader looks it up, so that applying needs no database read.
     public var author: UserID
     public var kind: Kind
-    public init(target: UInt64, author: UserID, kind: Kind) {
+    /// The rest of a `.conversation` change. Nil if version 1.0 stored it.
+    public var update: ConversationUpdate?
+    public init(target: UInt64, author: UserID, kind: Kind, update: ConversationUpdate? = nil) {
         self.target = target
         self.author = author
         self.kind = kind
+        self.update = update
     }
 }
 

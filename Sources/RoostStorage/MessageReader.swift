@@ -11,10 +11,10 @@ typealias ChangeKind = MessageChange.Kind.Tag
 struct MessageReader {
     typealias Changes = [ChangeKind: (seq: UInt64, value: ByteBuffer)]
 
-    private let db: Database
+    let db: Database
     private let partition: PartitionID
     private let conversation: ConversationID
-    private let key: Int64
+    let key: Int64
     /// Saves the lookups in conversations without any, which most are.
     private let hasChanges: Bool
     private let hasExpiring: Bool
@@ -32,6 +32,7 @@ struct MessageReader {
     }
 
     func page(_ query: MessageQuery) throws -> MessagePage {
+        if let selection = query.selection { return try page(query, of: selection) }
         var page = MessagePage()
         let search = SeqSearch(db, partition, key)
         guard let stored = try search.bounds() else { return page }
@@ -79,7 +80,7 @@ struct MessageReader {
         return page
     }
 
-    private func read(
+    func read(
         _ query: MessageQuery, _ low: UInt64, _ high: UInt64, _ bytes: inout Int, into page: inout MessagePage
     ) throws {
         let rows = try db.rows(
@@ -149,7 +150,9 @@ struct MessageReader {
             return nil
         }
         guard stored.value.readableBytes > 0 else { return nil }
-        return try Message(decode(stored.value), of: conversation, number: row.bits(5), sentAt: row.integer(3))
+        let change = try decode(stored.value)
+        if change.update?.isReplaced == true, query.selection != .events { return nil }
+        return try Message(change, of: conversation, number: row.bits(5), sentAt: row.integer(3))
     }
 
     /// As they are now, since the log keeps no emoji below its base.
@@ -244,7 +247,7 @@ struct MessageReader {
 
     /// Passing over this many rows costs about as much as one bisection.
     private static let rowsPerSearch: UInt64 = 1_024
-    private static let logColumn = CheckedTable.messages.columns.count + 1
+    static let logColumn = CheckedTable.messages.columns.count + 1
 
     /// Messages alone, then with changes; each ascending, then descending. Made once: statements are found by their text.
     private static let selects = ["AND m.target = 0 ", ""].flatMap { condition in

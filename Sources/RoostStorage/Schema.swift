@@ -36,6 +36,7 @@ enum Schema {
         migrator.registerMigration("1.1") { db in
             try db.execute(sql: additions)
             try StateRowWriter.eraseFormerNames(db)
+            try MessageReader.indexAttachments(db)
         }
         return migrator
     }
@@ -169,11 +170,17 @@ enum Schema {
     /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.
     static let isToErase = "NOT needs_cleanup AND substr(record, -1) = x'01' AND substr(record, 17, 1) != x'00'"
     /// Of `message_changes`: it holds a conversation's name and avatar.
-    static let isNaming = "kind = 8 AND value IS NOT NULL"
+    static let isNaming = "kind IN (8, 9) AND value IS NOT NULL"
+    /// Likewise: it is a change of the conversation itself.
+    static let isAnnouncement = "kind BETWEEN 7 AND 10"
+    /// Likewise: its message is pinned. The value ends with that flag.
+    static let isPin = "kind = 3 AND substr(value, -1) = x'01'"
 
     private static let additions = """
         CREATE INDEX accounts_to_erase ON accounts (partition) WHERE \(isToErase);
         CREATE INDEX namings ON message_changes (conversation, target) WHERE \(isNaming);
+        CREATE INDEX announcements ON message_changes (conversation, target) WHERE \(isAnnouncement);
+        CREATE INDEX pins ON message_changes (conversation, target) WHERE \(isPin);
         -- Deleted messages are not unread.
         CREATE INDEX deleted_messages ON message_changes (conversation, target) WHERE kind = 2;
         -- The accounts above `user` are in `names` by the rules of 1.0. Needs no checksum: it only paces their renewal.
@@ -196,5 +203,23 @@ enum Schema {
             PRIMARY KEY (partition, user)) WITHOUT ROWID;
         CREATE TABLE footprint_stages (
             partition INTEGER PRIMARY KEY, stage INTEGER NOT NULL, cluster BLOB NOT NULL, crc INTEGER NOT NULL);
+        CREATE TABLE attachments (
+            conversation INTEGER NOT NULL, seq INTEGER NOT NULL, crc INTEGER NOT NULL,
+            PRIMARY KEY (conversation, seq)) WITHOUT ROWID;
+        CREATE TABLE conversation_rules (conversation INTEGER PRIMARY KEY, rules BLOB, crc INTEGER NOT NULL);
+        CREATE TABLE invites (
+            conversation INTEGER NOT NULL, id BLOB NOT NULL, invite BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (conversation, id)) WITHOUT ROWID;
+        CREATE TABLE restraints (
+            conversation INTEGER NOT NULL, user BLOB NOT NULL, restraint BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (conversation, user)) WITHOUT ROWID;
+        CREATE TABLE sign_up_invites (
+            partition INTEGER NOT NULL, id BLOB NOT NULL, invite BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (partition, id)) WITHOUT ROWID;
+        -- The directory of open conversations.
+        CREATE TABLE listings (
+            partition INTEGER NOT NULL, id BLOB NOT NULL, type INTEGER NOT NULL, name TEXT, avatar TEXT,
+            members INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (partition, id)) WITHOUT ROWID;
+        CREATE INDEX listings_by_size ON listings (partition, members, id);
         """
 }

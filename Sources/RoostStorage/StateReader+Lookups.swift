@@ -78,6 +78,14 @@ extension StateReader {
                 let device = DeviceID(validated: try row.text(2))
                 state.restore(CursorAdvance(user: user, device: device, conversation: id, seq: try row.bits(3)))
             }
+            for (kind, sql) in Self.groupRows where !state.isDirect && (user == nil || kind.isInViews) {
+                let rows = try db.rows(sql, key)
+                while count <= rowLimit, let row = try rows.next() {
+                    try row.check(kind.table, of: partition)
+                    try kind.init(columns: row, in: id).restore(into: &state)
+                    count += 1
+                }
+            }
             guard user == nil else { return state }
             for (kind, part) in Self.deviceRows {
                 try read(part) { row, _ in state.restore(try kind.init(columns: row, in: id)) }
@@ -160,6 +168,9 @@ extension StateReader {
     private static let cursors = Part(.cursors)
     static let deviceRows = Features.rows.compactMap { $0 as? any DeviceRow.Type }.map {
         (kind: $0, part: Part($0.table))
+    }
+    private static let groupRows = Features.rows.compactMap { $0 as? any GroupRow.Type }.map {
+        (kind: $0, sql: $0.table.select("conversation = ?"))
     }
     private static let devicesOfUser = DeviceRecord.table.select("partition = ? AND user = ? ORDER BY device")
     private static let membershipsOfUser = CheckedTable.memberships.select("partition = ? AND user = ? ORDER BY id")

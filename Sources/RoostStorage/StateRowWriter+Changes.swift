@@ -23,23 +23,30 @@ extension StateRowWriter {
             stored.kind = .reactions(ReactionChange(users: [], counts: change.counts))
         // Stored in the member's settings.
         case .hide: return
-        case .conversation: try Self.eraseNames(before: target, key, db)
+        case .conversation where stored.update?.changed.contains(where: { $0 == .name || $0 == .avatar }) ?? true:
+            try Self.eraseNames(before: target, key, db)
         default: break
         }
-        try db.insert(.messageChanges, key, target, Int64(stored.kind.traits.tag.rawValue), row.seq, stored.encoded)
+        try db.insert(.messageChanges, key, target, Int64(stored.tag.rawValue), row.seq, stored.encoded)
     }
 
-    /// Empties the earlier changes of a conversation's name and avatar. Readers skip them, as they do replaced edits.
+    /// Takes name and avatar out of the conversation's earlier changes. Only its history still shows those; other
+    /// readers skip them, as they do replaced edits.
     static func eraseNames(before seq: UInt64, _ key: Int64, _ db: Database) throws {
         let rows = try db.rows(
             """
-            SELECT target FROM message_changes INDEXED BY namings
+            SELECT \(CheckedTable.messageChanges.selected(as: "t")) FROM message_changes t INDEXED BY namings
             WHERE \(Schema.isNaming) AND conversation = ? AND target < ?
             """, key, seq)
-        var seqs: [UInt64] = []
-        while let row = try rows.next() { if let seq = try? row.bits(0) { seqs.append(seq) } }
-        for seq in seqs {
-            try db.insert(.messageChanges, key, seq, Int64(ChangeKind.conversation.rawValue), seq, ByteBuffer())
+        var found: [(seq: UInt64, change: MessageChange?)] = []
+        while let row = try rows.next() {
+            guard let seq = try? row.bits(1) else { continue }
+            found.append((seq, row.isWhole(.messageChanges) ? try? row.decoded(4) : nil))
+        }
+        for (seq, change) in found {
+            try db.run("DELETE FROM message_changes WHERE conversation = ? AND target = ?", key, seq)
+            let kind = Int64(ChangeKind.replacedUpdate.rawValue)
+            try db.insert(.messageChanges, key, seq, kind, seq, change?.replaced.encoded ?? ByteBuffer())
         }
     }
 
@@ -77,6 +84,7 @@ extension StateRowWriter {
         try forget(.messageChanges, "target", through: last, from: first, key)
         try forget(.reactions, "target", through: last, from: first, key)
         try forget(.mentions, "seq", through: last, from: first, key)
+        try forget(AttachmentRow.table, "seq", through: last, from: first, key)
         try forget(.expiring, "seq", through: last, from: first, key)
     }
 

@@ -42,6 +42,20 @@ import Testing
         world.expectAgreement()
     }
 
+    @Test func aPhotoStaysAsLongAsItsAccount() throws {
+        let world = try World(seed: 6)
+        let (ada, _) = try (world.user("ada"), world.user("bob"))
+        let file = try world.upload(by: "ada")
+        #expect(world.propose(Command(FileCommand(file, .use(AvatarOwner.user(ada).use)))) == .done)
+        #expect(try world.readers(of: file) == ["ada"])
+        let change = ChangeAccountCommand(ada, .profile(ProfileChange(avatar: "upload:\(file)")))
+        #expect(world.propose(Command(change)) == .done)
+        #expect(try world.readers(of: file) == ["ada", "bob"])
+        #expect(world.propose(Command(ChangeAccountCommand(ada, .deleted(.keepMessages)))) == .done)
+        world.run(2_000)
+        #expect(world.stage(of: file) == .removed)
+    }
+
     @Test func aRefusedSendDoesNotKeepAFile() throws {
         let world = try World(seed: 5)
         let group = try world.conversation(.group, "ada", "bob")

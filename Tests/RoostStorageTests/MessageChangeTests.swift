@@ -313,4 +313,54 @@ struct MessageChangeTests {
             counts: [ReactionCount(emoji: "❤️", count: 2)])
         #expect(events.messages.first?.message.change?.kind == .reactions(told))
     }
+
+    private func seqs(
+        of selection: MessageSelection, _ replica: Replica, before: UInt64 = 99, limit: Int = 99, end: UInt64 = .max
+    ) throws -> [UInt64] {
+        var query = MessageQuery(
+            partition: 1, conversation: conversation, wanted: .messages(for: reader), at: 0, after: 0, before: before,
+            descending: true, limit: limit, maxBytes: .max, changesEnd: end)
+        query.selection = selection
+        return try replica.store.page(query).messages.map(\.message.seq)
+    }
+
+    @Test func filesAreListedAfterEditsAReplayAndAnUpgrade() throws {
+        var replica = try Replica()
+        let details = MessageDetails(attachments: [.init(file: FileID(.zero), name: "a")])
+        for id in 1...4 as ClosedRange<UInt64> {
+            try replica.apply(event(id, "1", by: author, details: id == 2 ? nil : details))
+        }
+        try replica.apply(event(5, "2", by: author, 1, .edit, details: details))
+        try replica.apply(event(6, by: author, 3, .delete, details: details))
+        #expect(try seqs(of: .files, replica) == [4, 1] && seqs(of: .files, replica, limit: 1) == [4])
+        try replica.replay()
+        #expect(try seqs(of: .files, replica) == [4, 1])
+        try replica.store.writer.write { db in
+            try db.run("DELETE FROM attachments")
+            try MessageReader.indexAttachments(db)
+        }
+        #expect(try seqs(of: .files, replica) == [4, 1])
+    }
+
+    @Test func pinsAreListedAsTheReaderKnowsThem() throws {
+        var replica = try Replica()
+        for id in 1...3 as ClosedRange<UInt64> { try replica.apply(event(id, "1", by: author)) }
+        for id in 1...3 as ClosedRange<UInt64> { try replica.apply(event(3 + id, by: author, id, .pin(true))) }
+        try replica.apply(event(7, by: author, 2, .pin(false)))
+        #expect(try seqs(of: .pinned, replica) == [3, 1] && seqs(of: .pinned, replica, limit: 1, end: 5) == [1])
+    }
+
+    @Test func eventsStandBetweenMessagesAlsoWithoutTheirNames() throws {
+        var replica = try Replica()
+        try replica.apply(event(1, "1", by: author))
+        try replica.apply(Command(ChangeConversationCommand(conversation, by: author, name: "first")))
+        try replica.apply(Command(ChangeConversationCommand(conversation, by: author, ttl: 60)))
+        try replica.apply(event(2, by: author, 1, .pin(true)))
+        try replica.apply(event(3, "1", by: author))
+        try replica.apply(Command(ChangeConversationCommand(conversation, by: author, name: "second")))
+        #expect(try seqs(of: .events, replica) == [6, 5, 3, 2, 1])
+        #expect(try seqs(of: .events, replica, limit: 2) == [6, 5])
+        #expect(try seqs(of: .events, replica, before: 5, limit: 2) == [3, 2])
+        #expect(try page(replica, .everything).map(\.seq) == [1, 4, 5, 6])
+    }
 }

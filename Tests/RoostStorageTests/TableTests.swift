@@ -17,7 +17,8 @@ import Testing
             18: "message_ids", 19: "calls", 20: "commits", 21: "feeds", 22: "ring", 23: "names", 24: "reports",
             25: "receipts_hidden", 26: "files", 27: "push_setup", 28: "send_orders", 29: "memberships",
             30: "quotas", 31: "totals", 32: "bases", 33: "installations", 34: "removals",
-            40: "footprints", 41: "footprint_stages",
+            40: "footprints", 41: "footprint_stages", 42: "conversation_rules", 43: "invites", 44: "restraints",
+            45: "sign_up_invites", 46: "listings", 47: "attachments",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -38,6 +39,11 @@ import Testing
     }
 
     private static let samples: [any TableRow] = [
+        RulesRow(conversation: conversation(1), rules: ConversationRules(history: .all, slowSeconds: 3)),
+        GroupInvite(conversation: conversation(1), invite: Invite(id: InviteID(.zero), createdAt: 1, maxUses: 2)),
+        RestraintRow(conversation: conversation(1), restraint: Restraint(of: user(1), isBanned: true, wroteAt: 4)),
+        Invite(id: InviteID(.zero), createdAt: 1, expiresAt: 2),
+        Listing(id: conversation(1), type: .channel, name: "n", avatar: nil, memberCount: 3),
         Ring(version: 3, members: [RingMember(node: "a", host: "h", peerPort: 1, clientPort: 2, adminPort: 3)]),
         CallRow(caller: RaftPeer(node: "a", store: StoreID(.max)), id: 2, oldest: 1, answer: .done, index: 4),
         ReceiptsHidden(user: user(1)),
@@ -46,6 +52,7 @@ import Testing
         Footprint(of: user(1), PartitionSet([3, 700])), FootprintProgress(.swept, in: .zero),
         SigningKey(id: "k", secret: ByteBuffer(string: "s"), createdAt: 1, activeAt: 2),
         APIKeyList(keys: [APIKey(id: .zero, name: "n", scope: .read, hash: ByteBuffer(string: "h"), createdAt: 1)]),
+        AttachmentRow(conversation: conversation(1), seq: 3),
         PushSetup(in: 4, key: ByteBuffer(string: "k"), isOn: true),
         PushMark(.init(conversation: conversation(1), user: user(1), device: device("d")), settled: 3, shown: 2),
         MessageReport(conversation: conversation(1), seq: 1, reporter: user(2), reason: "r", reportedAt: 2),
@@ -63,8 +70,11 @@ import Testing
             try store.readState(of: 4) { try $0.row(Kind.self, key: row.keyCells) }.map { [$0] } ?? []
         }
         func stored(like row: any TableRow) throws -> [any TableRow] {
-            guard let row = row as? any PartitionRow else { return try store.wholeState(4).deviceRows }
-            return try found(row)
+            if let row = row as? any PartitionRow { return try found(row) }
+            let state = try store.wholeState(4)
+            let seq = try store.read { try $0.firstInteger("SELECT seq FROM attachments") }
+            let marks = seq.map { [AttachmentRow(conversation: conversation(1), seq: UInt64($0))] } ?? []
+            return state.deviceRows as [any TableRow] + state.groupRows + marks
         }
         try commit(.conversation(group))
         for row in Self.samples {

@@ -41,6 +41,9 @@ struct MessagePrinter {
         case .hide: return "you deleted \(target) for yourself"
         case .members(let members):
             return describe(members, by: message.sender) + (isNumbered(message) ? "" : " (in another group)")
+        case .conversation where change.update?.changed.contains(.name) == false:
+            let fields = change.update?.changed.map(\.rawValue).joined(separator: ", ") ?? ""
+            return "\(name(of: message.sender)) changed \(fields)" + (isNumbered(message) ? "" : " (elsewhere)")
         case .conversation(let title, _):
             let group = isNumbered(message) ? "the group" : "another group"
             return

@@ -123,7 +123,7 @@ package struct ArchivedMessagesRead: Sendable, Equatable, DeclaredRead, WireReco
         let state = replica.state
         let all = SeqRange(
             after: max(after, state.retention(of: conversation).floor), through: state.lastSeq(of: conversation))
-        let ranges = reader.map { state.readable($0, conversation, after: after) } ?? [all]
+        let ranges = reader.map { state.history(for: $0, of: conversation, after: after) } ?? [all]
         let queries = ranges.map { range in
             MessageQuery(
                 partition: replica.partition, conversation: conversation, wanted: .messages(for: reader),

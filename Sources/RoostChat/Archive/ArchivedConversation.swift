@@ -50,6 +50,7 @@ package struct ArchivedConversation: Sendable, Equatable, StoredCommand, WireRec
         for member in members where !state.conversations[position].members.isCurrentOrFormer(member.user) {
             state.admit(member, at: position, into: &output)
         }
+        state.relist(at: position, into: &output)
         return .done
     }
 }

@@ -36,20 +36,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         if let answer = earlyAnswer(in: state, at: stamp) { return answer }
         guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
         let change = effect(on: state.conversations[position])
-        guard change != MembersChange() else { return .done }
-        // Users join before the event and leave after it, so that both get it.
-        for user in change.added { state.join(user, role: .member, at: position, into: &output) }
-        state.announce(.members(change), by: actor, at: position, stamp: stamp, into: &output)
-        let isLarge = state.conversations[position].members.isLarge
-        output.news.append((conversation, isLarge ? change.users : state.conversations[position].members.receivers))
-        for user in change.removed {
-            state.conversations[position].members.leave(user, at: state.conversations[position].lastSeq)
-            state.memberChanged(user, at: position, into: &output)
-        }
-        for new in change.roles {
-            state.conversations[position].members.setRole(new.role, of: new.user)
-            state.memberChanged(new.user, at: position, into: &output)
-        }
+        if change != MembersChange() { state.carryOut(change, by: actor, at: position, stamp: stamp, into: &output) }
         return .done
     }
 
@@ -67,7 +54,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         if users.isEmpty { return .rejected(.invalid) }
         let refusal: Rejection? =
             switch action {
-            case .add: refusalOfAdding(users, by: role, to: conversation, in: state)
+            case .add: state.refusal(ofAdding: users, by: role, to: conversation)
             case .remove: leaving ? nil : refusalOfRemoving(users, by: role, from: conversation)
             case .promote, .demote: refusalOfRole(users, by: role, in: conversation)
             }
@@ -108,24 +95,6 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
             guard isByOperator, !members.hasOwner else { return nil }
             return needsAdmin && action == .add ? nil : users.first
         }
-    }
-
-    private func refusalOfAdding(
-        _ users: [UserID], by role: MemberRole, to conversation: ConversationState, in state: PartitionState
-    ) -> Rejection? {
-        guard role != .member else { return .notAllowed }
-        let members = conversation.members
-        let added = users.filter { !members.isCurrent($0) }
-        let unseen = added.count { !members.isCurrentOrFormer($0) }
-        if members.count + added.count > state.limits.members { return .limitExceeded }
-        if unseen > 0, !state.mayGather(unseen, in: conversation.creator) { return .limitExceeded }
-        // Reserve some memberships for the owner, so that an admin cannot lock a member out by removing and adding
-        // them.
-        let memberships = role == .owner ? state.limits.memberships : state.limits.memberships / 2
-        let interrupted = added.contains {
-            members.rangeCount(of: $0, joiningAfter: conversation.lastSeq) > memberships
-        }
-        return interrupted ? .limitExceeded : nil
     }
 
     /// An admin may remove members and themselves. The owner may remove anybody.

@@ -71,7 +71,8 @@ package struct ConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord 
             let seen = ranges.last { $0.after >= joined } ?? SeqRange(after: joined, through: joined)
             let read = max(seen.after, state.marks(of: conversation.id, [user], for: user).first?.read ?? 0)
             let fresh = SeqRange(after: read, through: seen.through)
-            return (conversation, ranges: ranges, fresh: fresh, end: state.changesEnd(for: user, in: conversation.id))
+            let history = state.history(for: user, of: conversation.id, after: 0)
+            return (conversation, ranges: history, fresh: fresh, end: state.changesEnd(for: user, in: conversation.id))
         }
         return .lookUp(for: user, .messages(in: conversations.map(\.id)), otherwise: .answer(conversations)) { store in
             try sources.map { conversation, ranges, fresh, end in

@@ -49,16 +49,32 @@ package struct ConversationSnapshot: Sendable, Equatable, WireRecord {
     /// The viewer's own settings.
     package var settings = MemberSettings()
     package var reading: ReadingState?
+    /// Nil while it has its default.
+    package var access: ViewersAccess?
 
     package static var fields: some WireFields<Self> {
         FieldList(
             {
                 (
                     $0.id, $0.type, $0.name, $0.avatar, $0.ttl, $0.createdAt, $0.lastSeq, $0.memberCount, $0.members,
-                    $0.settings, $0.reading
+                    $0.settings, Widened($0.reading, $0.access)
                 )
-            }, Self.init)
+            },
+            {
+                Self(
+                    id: $0, type: $1, name: $2, avatar: $3, ttl: $4, createdAt: $5, lastSeq: $6, memberCount: $7,
+                    members: $8, settings: $9, reading: $10.first, access: $10.second)
+            })
     }
+}
+
+/// The rules of a conversation, and how they bind the viewer.
+package struct ViewersAccess: Sendable, Equatable, WireRecord {
+    package var rules = ConversationRules()
+    /// Microseconds since 1970.
+    package var silencedUntil: Int64?
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.rules, $0.silencedUntil) }, Self.init) }
 }
 
 /// How far a member has read a conversation, and what is left.

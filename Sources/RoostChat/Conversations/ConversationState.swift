@@ -20,6 +20,7 @@ package struct ConversationState: Sendable, Cacheable {
     var members = MemberTable()
     var cursors = CursorTable()
     var deviceRows = DeviceRows()
+    var access = ConversationAccess()
 
     package init(_ row: ConversationRow) {
         id = row.id
@@ -65,17 +66,18 @@ package struct ConversationState: Sendable, Cacheable {
     /// Without `DeviceRow`s, and without the other members and their cursors.
     func view(for user: UserID) -> ConversationState {
         var view = ConversationState(row)
+        view.access.rules = access.rules
         if let member = members.row(of: user) { view.restore(member) }
         for slot in cursors.slots(of: user) { _ = view.cursors.advance(user: user, device: slot.device, to: slot.seq) }
         return view
     }
 
     /// In the tables, at least.
-    var rowCount: Int { members.everCount + cursors.slots.count + deviceRows.userCount }
+    var rowCount: Int { members.everCount + cursors.slots.count + deviceRows.userCount + access.rowCount }
 
     var heapBytes: Int {
         let texts = (name?.heapBytes ?? 0) + (avatar?.heapBytes ?? 0)
-        return texts + members.heapBytes + cursors.slots.count * 80 + deviceRows.heapBytes
+        return texts + members.heapBytes + cursors.slots.count * 80 + deviceRows.heapBytes + access.heapBytes
     }
 
     var row: ConversationRow {
@@ -86,7 +88,7 @@ package struct ConversationState: Sendable, Cacheable {
     }
 
     /// A direct or self conversation: its id is derived from its members, who never change.
-    var isDirect: Bool { type == .direct || type == .self }
+    package var isDirect: Bool { type == .direct || type == .self }
 
     /// When the last message was sent, or it was made.
     var activeAt: Int64 { max(createdAt, lastMessageAt) }
@@ -102,6 +104,8 @@ package struct ConversationState: Sendable, Cacheable {
         }
         var snapshot = snapshot(shown)
         if let viewer { snapshot.settings = members.settings(of: viewer) }
+        let own = ViewersAccess(rules: access.rules, silencedUntil: viewer.flatMap { access[$0].silencedUntil })
+        snapshot.access = own == ViewersAccess() ? nil : own
         return snapshot
     }
 
@@ -132,6 +136,21 @@ package struct ConversationState: Sendable, Cacheable {
             let through = min(range.through ?? lastSeq, lastSeq)
             return after < through ? SeqRange(after: after, through: through) : nil
         }
+    }
+
+    /// Whether the user can read what was sent while they were not a member. It is never delivered to them.
+    func showsHistory(to user: UserID) -> Bool { access.rules.history == .all && members.isCurrent(user) }
+
+    /// Like `readable`, with that history.
+    func history(for user: UserID, after seq: UInt64) -> [SeqRange] {
+        guard showsHistory(to: user) else { return readable(by: user, after: seq) }
+        let after = max(seq, retention.floor, members.settings(of: user).clearedTo)
+        return after < lastSeq ? [SeqRange(after: after, through: lastSeq)] : []
+    }
+
+    func canRead(_ user: UserID, _ seq: UInt64) -> Bool {
+        guard showsHistory(to: user) else { return members.canRead(user, seq) }
+        return seq > members.settings(of: user).clearedTo && !members.hasHidden(user, seq)
     }
 
     /// True if the conversation holds nothing but messages from somebody whom the user has blocked.

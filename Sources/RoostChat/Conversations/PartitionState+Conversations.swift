@@ -56,6 +56,44 @@ extension PartitionState {
         output.changes.append(.quota(creator, self[quotaOf: creator]))
     }
 
+    func refusal(ofAdding users: [UserID], by role: MemberRole, to conversation: ConversationState) -> Rejection? {
+        guard role != .member else { return .notAllowed }
+        let members = conversation.members
+        let added = users.filter { !members.isCurrent($0) }
+        if added.contains(where: { conversation.access[$0].isBanned }), !limits.planted.contains(.banIgnored) {
+            return .banned
+        }
+        let unseen = added.count { !members.isCurrentOrFormer($0) }
+        if members.count + added.count > limits.members { return .limitExceeded }
+        if unseen > 0, !mayGather(unseen, in: conversation.creator) { return .limitExceeded }
+        // Reserve some memberships for the owner, so that an admin cannot lock a member out by removing and adding
+        // them.
+        let memberships = role == .owner ? limits.memberships : limits.memberships / 2
+        let interrupted = added.contains {
+            members.rangeCount(of: $0, joiningAfter: conversation.lastSeq) > memberships
+        }
+        return interrupted ? .limitExceeded : nil
+    }
+
+    mutating func carryOut(
+        _ change: MembersChange, by actor: UserID, at position: Int, stamp: Int64, into output: inout ApplyOutput
+    ) {
+        // Users join before the event and leave after it, so that both get it.
+        for user in change.added { join(user, role: .member, at: position, into: &output) }
+        announce(.members(change), by: actor, at: position, stamp: stamp, into: &output)
+        let (id, isLarge) = (conversations[position].id, conversations[position].members.isLarge)
+        output.news.append((id, isLarge ? change.users : conversations[position].members.receivers))
+        for user in change.removed {
+            conversations[position].members.leave(user, at: conversations[position].lastSeq)
+            memberChanged(user, at: position, into: &output)
+        }
+        for new in change.roles {
+            conversations[position].members.setRole(new.role, of: new.user)
+            memberChanged(new.user, at: position, into: &output)
+        }
+        relist(at: position, into: &output)
+    }
+
     func memberChanged(_ user: UserID, at position: Int, into output: inout ApplyOutput) {
         guard let row = conversations[position].members.row(of: user) else { return }
         output.changes.append(.member(conversation: conversations[position].id, row))

@@ -50,6 +50,7 @@ extension PartitionState {
 
     /// Those of `users`, in their order, whose presence `user` may see: both are members of some conversation now, and
     /// they have written in it. So nobody sees a stranger's by writing to them or putting them into a group.
+    /// Anybody can join an open conversation, so that does not count.
     ///
     /// Covers only cached conversations. The tables have the answer for `uncachedConversations`.
     package func contacts(of user: UserID, among users: [UserID]) -> [UserID] {
@@ -58,15 +59,16 @@ extension PartitionState {
         var left = Set(users)
         for position in positions where !left.isEmpty {
             let members = conversations[position].members
-            guard members.isCurrent(user) else { continue }
+            guard members.isCurrent(user), !conversations[position].isOpen else { continue }
             let fewer = members.count < left.count ? Array(members.users) : Array(left)
             left.subtract(fewer.filter(members.hasWritten))
         }
         return users.filter { !left.contains($0) }
     }
 
-    /// Of those that the user is in now.
+    /// Of those that the user is in now, and that make contacts.
     package func uncachedConversations(of user: UserID) -> [ConversationID] {
-        views(of: user).compactMap { conversations.peek($0.id) == nil && $0.members.isCurrent(user) ? $0.id : nil }
+        views(of: user).filter { conversations.peek($0.id) == nil && $0.members.isCurrent(user) && !$0.isOpen }
+            .map(\.id)
     }
 }

@@ -134,8 +134,14 @@ extension PartitionState {
         } ?? false
     }
 
-    /// Whether there is such a message and the user was a member when it was sent.
+    /// Whether there is such a message and the user may read it.
     package func canRead(_ user: UserID, _ conversation: ConversationID, _ seq: UInt64) -> Bool {
+        guard let position = position(of: conversation), seq <= conversations[position].lastSeq else { return false }
+        return conversations[position].canRead(user, seq)
+    }
+
+    /// Whether the event is for the user's devices: they were a member when it was sent.
+    package func isDelivered(_ seq: UInt64, of conversation: ConversationID, to user: UserID) -> Bool {
         guard let position = position(of: conversation), seq <= conversations[position].lastSeq else { return false }
         return conversations[position].members.canRead(user, seq)
     }
@@ -150,7 +156,7 @@ extension PartitionState {
         viewing(event.conversation, as: user) { conversation in
             guard let change = event.change else { return !conversation.members.hasHidden(user, event.seq) }
             // A change reveals something about its message.
-            return change.kind == .hide ? event.sender == user : conversation.members.canRead(user, change.target)
+            return change.kind == .hide ? event.sender == user : conversation.canRead(user, change.target)
         } ?? false
     }
 
@@ -199,7 +205,16 @@ extension PartitionState {
             {
                 return [SeqRange(after: seq, through: conversation.lastSeq)]
             }
+            if limits.planted.contains(.historyReplayed) { return conversation.history(for: user, after: seq) }
             return conversation.readable(by: user, after: seq)
         } ?? []
+    }
+
+    /// Like `readable`, for a user who looks things up: with what was sent before they joined, if they may read that.
+    package func history(for user: UserID, of conversation: ConversationID, after seq: UInt64) -> [SeqRange] {
+        let all = viewing(conversation, as: user) {
+            $0.showsHistory(to: user) ? $0.history(for: user, after: seq) : nil
+        }
+        return all ?? readable(user, conversation, after: seq)
     }
 }

@@ -2,69 +2,6 @@ package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// A nil field is kept. An inner nil removes the value.
-package struct ChangeConversationCommand: Sendable, Equatable, StoredCommand, WireRecord {
-    package var conversation: ConversationID
-    package var actor: UserID
-    package var name: String??
-    package var avatar: String??
-    /// The lifetime of new messages, in seconds. 0 keeps them.
-    package var ttl: UInt32?
-    package init(
-        _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
-        ttl: UInt32? = nil
-    ) {
-        (self.conversation, self.actor, self.name, self.avatar, self.ttl) = (conversation, actor, name, avatar, ttl)
-    }
-
-    package static let tag = CommandTag(21, "changeConversation")
-    package static var needsIdentity: Bool { true }
-    package var home: HomePartition { .of(conversation) }
-    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
-    package var extendedConversation: ConversationID? { conversation }
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.conversation, $0.actor, $0.name, $0.avatar, $0.ttl) }) {
-            Self($0, by: $1, name: $2, avatar: $3, ttl: $4)
-        }
-    }
-
-    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
-        let former = state.conversations[position].row
-        guard let role = state.conversations[position].members.role(of: actor) else { return .rejected(.notMember) }
-        // A direct conversation has no name of its own, and either member may set its message lifetime.
-        let isNamed = name != nil || avatar != nil
-        guard state.conversations[position].isDirect ? !isNamed : role != .member else { return .rejected(.notAllowed) }
-        if state.conversations[position].isDirect, state.conversations[position].members.isShown(0, toWhoBlocked: actor)
-        {
-            return .rejected(.notAllowed)
-        }
-        guard ttl.map({ $0 == 0 || MessageDetails.allowedTTL.contains($0) }) ?? true,
-            (name.flatMap(\.self)?.utf8.count ?? 0) <= state.limits.nameBytes,
-            (avatar.flatMap(\.self)?.utf8.count ?? 0) <= StateLimits.avatarBytes
-        else { return .rejected(.invalid) }
-        if let name { state.conversations[position].name = name }
-        if let avatar { state.conversations[position].avatar = avatar }
-        if let ttl { state.conversations[position].ttl = ttl }
-        let row = state.conversations[position].row
-        if row.name != former.name || row.avatar != former.avatar {
-            state.announce(
-                .conversation(name: row.name, avatar: row.avatar), by: actor, at: position, stamp: stamp, into: &output)
-        }
-        if state.conversations[position].row != former {
-            output.changes.append(.conversation(state.conversations[position].row))
-            let members = state.conversations[position].members
-            output.news.append((conversation, members.isLarge ? [actor] : members.receivers))
-        }
-        return .done
-    }
-
-    /// The event is in the tables.
-    package func remains(of entry: AppliedEntry, in tables: some RowLookup) -> Remains {
-        entry.hasSeq ? .remnant(Command(Self(conversation, by: actor))) : .nothing
-    }
-}
-
 /// What a member sets for themselves; what is nil stays.
 package struct SetMemberSettingsCommand: Sendable, Equatable, RevisedCommand, WireRecord {
     package var conversation: ConversationID

@@ -36,6 +36,13 @@ package struct FileCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(45, "file")
+    package var neededVersion: UInt16 {
+        switch step {
+        case .announce(let attachment, _, _): attachment.neededVersion
+        case .use(let use): AvatarOwner(use) == nil ? 1 : 2
+        default: 1
+        }
+    }
     package var home: HomePartition { .of(file) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.file, $0.step) }, Self.init) }
 
@@ -83,6 +90,31 @@ extension FileCommand.Step: WireValue {
 
 extension Attachment: WireRecord {
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.file, $0.name, $0.type, $0.size, $0.width, $0.height, $0.preview) }, Self.init)
+        FieldList({ ($0.file, $0.name, $0.type, $0.size, $0.width, $0.height, Widened($0.preview, Playback($0))) }) {
+            Self(
+                file: $0, name: $1, type: $2, size: $3, width: $4, height: $5, preview: $6.first,
+                duration: $6.second?.milliseconds.map { Double($0) / 1_000 }, waveform: $6.second?.waveform)
+        }
+    }
+
+    var neededVersion: UInt16 { Playback(self) == nil ? 1 : 2 }
+}
+
+/// The fields of an attachment since version 2. At least one is set.
+private struct Playback: WireValue {
+    let milliseconds: UInt32?
+    let waveform: [UInt32]?
+
+    init?(_ attachment: Attachment) {
+        milliseconds = attachment.duration.flatMap { UInt32(exactly: ($0 * 1_000).rounded()) }
+        waveform = attachment.waveform
+        if milliseconds == nil, waveform == nil { return nil }
+    }
+
+    func encode(into buffer: inout ByteBuffer) { buffer.write(milliseconds, waveform) }
+
+    init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        (milliseconds, waveform) = try (buffer.read(), buffer.read())
+        if milliseconds == nil, waveform == nil { throw .invalid("playback") }
     }
 }

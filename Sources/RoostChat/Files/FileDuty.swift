@@ -1,4 +1,5 @@
 internal import RoostModel
+internal import RoostProtocol
 
 /// Walks through the partition's files, in search of those that nobody needs any more. A review of a file releases the
 /// uses whose message is gone or never came, and with the last of them the file.
@@ -32,6 +33,7 @@ package struct FileDuty: Duty {
 
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool {
         output.committed.indices.contains { output.committed[$0].message.change?.kind == .delete }
+            || output.profiles.contains(where: \.isDeleted)
     }
 
     package mutating func takeOver(from former: Self) { (last, restsUntil) = (former.last, former.restsUntil) }
@@ -46,6 +48,10 @@ package struct FileDuty: Duty {
                 effects += event.message.attachments.map {
                     .ask(FilesRead(among: [$0.file])) { .records((try? $0.get()) ?? []) }
                 }
+            }
+            for person in output.profiles where person.isDeleted {
+                let photos = state.files.rows.filter { $0.uses.contains { AvatarOwner($0) == .user(person.user) } }
+                review(photos, isOfSweep: false, state, now: now, into: &effects)
             }
         case .tick:
             guard pending == 0, restsUntil <= now.monotonic else { return }

@@ -38,7 +38,7 @@ extension CallRow.Answer {
         case .done: self = .done
         case .conversation: self = .conversation
         case .rejected(let rejection): self = .rejected(rejection)
-        case .sent, .created: return nil
+        case .sent, .created, .tooSoon: return nil
         }
     }
 

@@ -21,7 +21,7 @@ package indirect enum Command: Sendable {
 
     package var since: UInt16 {
         switch self {
-        case .send(let send): send.change?.kind.traits.since ?? 1
+        case .send(let send): max(send.change?.kind.traits.since ?? 1, send.details?.neededVersion ?? 1)
         case .other(let command): command.form.since
         }
     }
@@ -71,7 +71,7 @@ extension StoredCommand {
 
     /// How this value is written, and the protocol version that can read that.
     fileprivate var form: (tag: CommandTag, since: UInt16) {
-        guard let command = self as? any RevisedCommand, command.isRevised else { return (Self.tag, Self.since) }
+        guard let command = self as? any RevisedCommand, command.isRevised else { return (Self.tag, neededVersion) }
         return (type(of: command).revisedTag, 2)
     }
 }

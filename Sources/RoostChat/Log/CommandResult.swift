@@ -34,6 +34,11 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     /// The application has looked at the message and said no.
     case screenedOut = 96
     case unknownFile = 112
+    case unknownInvite = 140
+    /// It has expired or is used up.
+    case inviteEnded = 141
+    case banned = 142
+    case silenced = 143
 
     /// The refusal for a conversation that does not exist. Anybody can compute the id of a direct conversation, so
     /// those always get `notMember`, which does not reveal whether two people talk.
@@ -57,6 +62,9 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
         case .unknownMessage: (.unknownMessage, "seq: there is no such message, or it was deleted")
         case .unknownFile: (.unknownFile, "attachments: a file is not uploaded yet, is gone, or is not yours to read")
         case .unknownDevice: (.invalidField, "there is no such device")
+        case .unknownInvite, .inviteEnded: (.invalidField, "there is no such invite")
+        case .banned: (.notAllowed, "you are banned from this conversation")
+        case .silenced: (.notAllowed, "you are silenced in this conversation")
         case .unknownKey: (.invalidField, "there is no such key")
         case .tokenRevoked: (.notMember, "the token is revoked")
         case .rateLimited: (.rateLimited, "too many messages to too many members")
@@ -74,6 +82,13 @@ package enum CommandResult: Sendable, Equatable {
     /// Applied; nothing more to say.
     case done
     case rejected(Rejection)
+    /// Slow mode refuses the send for this long.
+    case tooSoon(milliseconds: UInt32)
+
+    /// What the sender is told of `tooSoon`.
+    package static func slowMode(_ milliseconds: UInt32) -> String {
+        "slow mode: you can write here again in \((UInt64(milliseconds) + 999) / 1_000) s"
+    }
 }
 
 private enum CommandResultTag: UInt8, WireTag {
@@ -82,6 +97,7 @@ private enum CommandResultTag: UInt8, WireTag {
     case conversation = 3
     case done = 4
     case rejected = 5
+    case tooSoon = 6
 }
 
 extension CommandResult: WireValue, BinaryCodable {
@@ -96,6 +112,7 @@ extension CommandResult: WireValue, BinaryCodable {
         case .conversation(let snapshot): buffer.write(CommandResultTag.conversation, snapshot)
         case .done: buffer.write(CommandResultTag.done)
         case .rejected(let rejection): buffer.write(CommandResultTag.rejected, rejection)
+        case .tooSoon(let milliseconds): buffer.write(CommandResultTag.tooSoon, milliseconds)
         }
     }
 
@@ -108,6 +125,7 @@ extension CommandResult: WireValue, BinaryCodable {
         case .conversation: self = .conversation(try ConversationSnapshot(reading: &buffer))
         case .done: self = .done
         case .rejected: self = .rejected(try buffer.readTag("rejection"))
+        case .tooSoon: self = .tooSoon(milliseconds: try buffer.read())
         }
     }
 }

@@ -7,6 +7,8 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     static var tag: CommandTag { get }
     /// The protocol version that introduced it. It is proposed only once every node speaks that version.
     static var since: UInt16 { get }
+    /// Higher than `since` if it has a field that came later.
+    var neededVersion: UInt16 { get }
     /// Whether applying a late duplicate could undo later commands. Idempotent commands need no identity: a send has an
     /// id, an account has its salt, and cursors and floors only rise.
     static var needsIdentity: Bool { get }
@@ -40,6 +42,7 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
 
 extension StoredCommand {
     package static var since: UInt16 { 1 }
+    package var neededVersion: UInt16 { Self.since }
     package static var needsIdentity: Bool { false }
     package var isLimited: Bool { false }
     package var loads: (conversation: ConversationID, user: UserID)? { nil }

@@ -9,9 +9,10 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var after: UInt64?
     package var skip: UInt32
     package var limit: UInt32
+    package var selection: MessageSelection?
     package init(
         of conversation: ConversationID, for user: UserID, before: UInt64?, after: UInt64?, skip: UInt32 = 0,
-        limit: UInt32
+        limit: UInt32, selection: MessageSelection? = nil
     ) {
         self.conversation = conversation
         self.user = user
@@ -19,20 +20,24 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         self.after = after
         self.skip = skip
         self.limit = limit
+        self.selection = selection
     }
 
     static var tag: UInt8 { 7 }
+    var neededVersion: UInt16 { selection == nil ? 1 : 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: user) }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.conversation, $0.user, $0.before, $0.after, $0.skip, $0.limit) }, Self.init)
+        FieldList({ ($0.conversation, $0.user, $0.before, Widened($0.after, $0.selection), $0.skip, $0.limit) }) {
+            Self(of: $0, for: $1, before: $2, after: $3.first, skip: $4, limit: $5, selection: $3.second)
+        }
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {
         let state = replica.state
         guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
         guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
-        let ranges = state.readable(user, conversation, after: after ?? 0)
+        let ranges = state.history(for: user, of: conversation, after: after ?? 0)
         let floor = state.retention(of: conversation).floor
         let (partition, time) = (replica.partition, replica.time)
         let changesEnd = state.changesEnd(for: user, in: conversation)
@@ -46,11 +51,12 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
             for range in descending ? ranges.reversed() : ranges {
                 let high = min((range.through ?? range.after) + 1, before ?? .max)
                 guard high > range.after + 1, found.count < Int(limit), room > 0 else { continue }
-                let page = try store.page(
-                    MessageQuery(
-                        partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
-                        after: range.after, before: high, descending: descending, skip: toSkip,
-                        limit: Int(limit) - found.count, maxBytes: room, changesEnd: changesEnd, hidden: hidden))
+                var query = MessageQuery(
+                    partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
+                    after: range.after, before: high, descending: descending, skip: toSkip,
+                    limit: Int(limit) - found.count, maxBytes: room, changesEnd: changesEnd, hidden: hidden)
+                query.selection = selection
+                let page = try store.page(query)
                 room -= page.bytes
                 toSkip -= page.skipped
                 found.append(contentsOf: page.messages.map(\.message))

@@ -61,9 +61,27 @@ struct MessageParts: WireValue {
     }
 }
 
-extension MessageDetails: WireRecord {
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.replyTo, $0.mentions, $0.isSilent, $0.meta, $0.ttl, $0.attachments) }, Self.init)
+extension MessageDetails: WireValue {
+    /// The fields since version 2. Only those that are set are written, in the order of their tags, so that a new one
+    /// changes neither the bytes nor the hash of other messages. Stored on disk: never reuse a number.
+    private enum Tagged: UInt8, WireTag {
+        case forwarded = 1
+    }
+
+    private var tagged: [Tagged]? { isForwarded ? [.forwarded] : nil }
+
+    var neededVersion: UInt16 { tagged != nil || attachments.contains { $0.neededVersion > 1 } ? 2 : 1 }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.write(replyTo, mentions, isSilent, meta, Widened(ttl, tagged), attachments)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        try self.init(replyTo: buffer.read(), mentions: buffer.read(), isSilent: buffer.read(), meta: buffer.read())
+        let more: Widened<UInt32, [Tagged]> = try buffer.read()
+        (ttl, isForwarded) = (more.first, more.second?.contains(.forwarded) ?? false)
+        guard tagged == more.second else { throw .invalid("tagged fields") }
+        attachments = try buffer.read()
     }
 
     /// A stable hash of all fields.
@@ -74,11 +92,42 @@ extension MessageDetails: WireRecord {
     }
 }
 
-extension MessageChange: WireRecord, BinaryCodable {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.target, $0.author, $0.kind) }, Self.init) }
+extension MessageChange: WireValue, BinaryCodable {
+    /// That of its kind, unless it has an `update`.
+    package var tag: Kind.Tag { update.map { $0.isReplaced ? .replacedUpdate : .update } ?? kind.traits.tag }
+
+    /// A change of the conversation, without the name and avatar that a later one has replaced.
+    package var replaced: MessageChange {
+        var update = update ?? ConversationUpdate(changed: [])
+        update.isReplaced = true
+        return MessageChange(
+            target: target, author: author, kind: .conversation(name: nil, avatar: nil), update: update)
+    }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        buffer.write(target, author)
+        buffer.writeByte(tag.rawValue)
+        if tag != .replacedUpdate { kind.encodeFields(into: &buffer) }
+        guard let update else { return }
+        let fields = ConversationUpdate.Field.allCases.enumerated()
+        buffer.writeByte(fields.reduce(0) { update.changed.contains($1.element) ? $0 | 1 << $1.offset : $0 })
+        buffer.write(update.ttl, update.rules)
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let (target, author): (UInt64, UserID) = try (buffer.read(), buffer.read())
+        let tag = try buffer.readTag("change", as: Kind.Tag.self)
+        self.init(target: target, author: author, kind: try Kind(reading: &buffer, after: tag))
+        guard tag == .update || tag == .replacedUpdate else { return }
+        let fields = ConversationUpdate.Field.allCases
+        let bits = try buffer.readBits("changed fields", below: 1 << fields.count)
+        update = try ConversationUpdate(
+            changed: fields.indices.filter { bits & 1 << $0 != 0 }.map { fields[$0] }, ttl: buffer.read(),
+            rules: buffer.read(), isReplaced: tag == .replacedUpdate)
+    }
 }
 
-extension MessageChange.Kind: WireValue {
+extension MessageChange.Kind {
     /// Stored on disk: never reuse a number.
     package enum Tag: UInt8, Sendable {
         case edit = 1
@@ -88,6 +137,9 @@ extension MessageChange.Kind: WireValue {
         case hide = 6
         case members = 7
         case conversation = 8
+        /// These two are `.conversation` with a `ConversationUpdate`, since version 2.
+        case update = 9
+        case replacedUpdate = 10
     }
 
     /// Its number, and the version of the peer protocol that introduced it.
@@ -103,8 +155,7 @@ extension MessageChange.Kind: WireValue {
         }
     }
 
-    package func encode(into buffer: inout ByteBuffer) {
-        buffer.writeByte(traits.tag.rawValue)
+    fileprivate func encodeFields(into buffer: inout ByteBuffer) {
         switch self {
         case .edit, .delete, .hide: break
         case .pin(let isPinned): buffer.write(isPinned)
@@ -114,15 +165,16 @@ extension MessageChange.Kind: WireValue {
         }
     }
 
-    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        switch try buffer.readTag("change", as: Tag.self) {
+    fileprivate init(reading buffer: inout some WireSource, after tag: Tag) throws(PeerCodecError) {
+        switch tag {
         case .edit: self = .edit
         case .delete: self = .delete
         case .pin: self = .pin(try buffer.read())
         case .reactions: self = .reactions(try buffer.read())
         case .hide: self = .hide
         case .members: self = .members(try buffer.read())
-        case .conversation:
+        case .replacedUpdate: self = .conversation(name: nil, avatar: nil)
+        case .conversation, .update:
             self = .conversation(name: try buffer.readOptional("name"), avatar: try buffer.readOptional("avatar"))
         }
     }

@@ -30,6 +30,8 @@ package struct MessageQuery: Sendable {
     package var changesEnd: UInt64
     /// Seqs of messages to leave out; sorted.
     package var hidden: [UInt64]
+    /// Goes with `Wanted.messages`, and not with `skip`.
+    package var selection: MessageSelection?
     /// - Parameter time: 0 ignores expiry.
     package init(
         partition: PartitionID, conversation: ConversationID, wanted: Wanted, at time: Int64, after: UInt64,
@@ -49,6 +51,15 @@ package struct MessageQuery: Sendable {
         self.changesEnd = changesEnd
         self.hidden = hidden
     }
+}
+
+/// What a page of history holds instead of all messages.
+package enum MessageSelection: UInt8, Sendable, NamedCase, WireTag {
+    case pinned = 1
+    /// Messages with attachments.
+    case files = 2
+    /// All messages, and the changes of the conversation itself.
+    case events = 3
 }
 
 package struct MessagePage: Sendable {

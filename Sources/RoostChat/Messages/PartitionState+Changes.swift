@@ -25,15 +25,16 @@ extension PartitionState {
         return result
     }
 
-    /// Gives a change of members, name or avatar the next seq. The log entry says only what was asked for, so the
+    /// Gives a change of the conversation itself the next seq. The log entry says only what was asked for, so the
     /// effect is stored in a row of its own.
     mutating func announce(
-        _ kind: MessageChange.Kind, by actor: UserID, at position: Int, stamp: Int64, into output: inout ApplyOutput
+        _ kind: MessageChange.Kind, _ update: ConversationUpdate? = nil, by actor: UserID, at position: Int,
+        stamp: Int64, into output: inout ApplyOutput
     ) {
         let previousSentAt = conversations[position].lastSentAt
         let (seq, sentAt) = takeSeq(at: position, stamp: stamp)
         let row = conversations[position].row
-        let change = MessageChange(target: seq, author: actor, kind: kind)
+        let change = MessageChange(target: seq, author: actor, kind: kind, update: update)
         let event = Message(change, of: row.id, number: row.lastNumber, sentAt: sentAt)
         // Filed under a sender who does not exist, so no send is ever mistaken for a repetition of the event.
         pending.insert(
@@ -52,7 +53,9 @@ extension PartitionState {
 
     /// Why the sender may not make the change; nil: they may.
     /// - Parameter message: as it is now; nil if there is none of that seq.
-    package func refusal(of command: SendCommand, _ change: MessageChange, of message: Message?) -> Rejection? {
+    package func refusal(
+        of command: SendCommand, _ change: MessageChange, of message: Message?, at now: Int64 = 0
+    ) -> Rejection? {
         guard let position = position(of: command.conversation) else {
             return .noConversation(command.conversation)
         }
@@ -65,7 +68,7 @@ extension PartitionState {
             return .notMember
         }
         guard let message, message.change == nil, message.state?.isDeleted != true || change.kind == .hide,
-            conversation.members.canRead(command.sender, change.target)
+            conversation.canRead(command.sender, change.target)
         else { return .unknownMessage }
         // A blocked user must not reach the other through edits or reactions either.
         if conversation.isDirect, change.kind != .hide,
@@ -73,6 +76,8 @@ extension PartitionState {
         {
             return .notAllowed
         }
+        let isRemoval = change.kind == .delete || change.kind == .hide
+        if !isRemoval, conversation.access[command.sender].isSilenced(at: max(now, lastStamp)) { return .silenced }
         let isAuthor = message.sender == command.sender
         return change.kind.isAllowed(for: role, in: conversation.type, isAuthor: isAuthor) ? nil : .notAllowed
     }

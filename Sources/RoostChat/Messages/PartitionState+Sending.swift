@@ -2,8 +2,8 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension PartitionState {
-    /// Checks in order: is the id known, is it the session's next send, is it allowed? Any answer but `outOfOrder` uses
-    /// up the send's turn.
+    /// Checks in order: is the id known, is it the session's next send, is it allowed? Any answer but `outOfOrder` and
+    /// `tooSoon` uses up the send's turn.
     mutating func send(
         _ command: SendCommand, index: UInt64, stamp: Int64, known: some KnownMessages, into output: inout ApplyOutput
     ) -> CommandResult {
@@ -38,11 +38,13 @@ extension PartitionState {
             takeTurn(command, index: index, into: &output)
             return result
         }
-        guard takeTurn(command, index: index, into: &output) else { return .rejected(.outOfOrder) }
-        return refusal(of: command).map(CommandResult.rejected)
+        let refusal = refusal(of: command, at: lastStamp)
+        // It will be sent again, and later sends must not overtake it.
+        if case .tooSoon = refusal { return refusal }
+        return takeTurn(command, index: index, into: &output) ? refusal : .rejected(.outOfOrder)
     }
 
-    func answer(to command: SendCommand, known: some KnownMessages) -> CommandResult? {
+    func answer(to command: SendCommand, known: some KnownMessages, at now: Int64) -> CommandResult? {
         let hash = hash(of: command)
         if let result = answer(toKnown: command, hash: hash, before: .max, known: known) { return result }
         // A past send is always out of order. An early one may be next by the time it is applied, so check its other
@@ -52,7 +54,7 @@ extension PartitionState {
         {
             return .rejected(.outOfOrder)
         }
-        return refusal(of: command).map(CommandResult.rejected)
+        return refusal(of: command, at: now)
     }
 
     private func hash(of command: SendCommand) -> UInt64 {
@@ -92,9 +94,12 @@ extension PartitionState {
         return true
     }
 
-    func refusal(of command: SendCommand) -> Rejection? {
-        guard let position = position(of: command.conversation) else { return refusalOfFirst(command) }
-        return refusal(of: command, in: conversations[position])
+    func refusal(of command: SendCommand, at now: Int64) -> CommandResult? {
+        guard let position = position(of: command.conversation) else {
+            return refusalOfFirst(command).map(CommandResult.rejected)
+        }
+        return refusal(of: command, in: conversations[position]).map(CommandResult.rejected)
+            ?? holdUp(of: command.sender, in: conversations[position], at: now)
     }
 
     private func refusal(of command: SendCommand, in conversation: ConversationState) -> Rejection? {
@@ -149,6 +154,9 @@ extension PartitionState {
                     lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
                     mentions: isMessage ? command.details?.mentions ?? [] : [],
                     expiresAt: isMessage ? details?.ttl.map { sentAt + Int64($0) * 1_000_000 } ?? 0 : 0)))
+        if let target = AttachmentRow.target(of: command, seq: seq) {
+            output.changes.append(.write(AttachmentRow(conversation: command.conversation, seq: target)))
+        }
         // A stripped entry is being replayed, so there is nothing to deliver.
         guard command.removedHash == nil else {
             return .sent(conversation: command.conversation, seq: seq, sentAt: sentAt)
@@ -182,6 +190,7 @@ extension PartitionState {
         if conversations[position].members.noteWriting(of: sender) {
             memberChanged(sender, at: position, into: &output)
         }
+        notePause(of: sender, at: position, into: &output)
         if limits.planted.contains(.ownUnread) { return }
         let conversation = conversations[position].id
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {

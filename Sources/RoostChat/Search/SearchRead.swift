@@ -36,7 +36,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard !conversations.isEmpty else { return .answer(SearchPage()) }
         let query = SearchQuery(
             partition: replica.partition, text: text, user: user, at: replica.time,
-            places: conversations.map { ($0, state.readable(user, $0, after: 0)) }, before: before,
+            places: conversations.map { ($0, state.history(for: user, of: $0, after: 0)) }, before: before,
             limit: min(Int(limit), Self.maxFound))
         return .lookUp(for: user, .messages(in: conversations)) { store in
             // On a full disk, search what is indexed already.

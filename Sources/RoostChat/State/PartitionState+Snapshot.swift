@@ -14,6 +14,7 @@ package struct StateSnapshot: Sendable {
     package var members: [(conversation: ConversationID, member: MemberRow)] = []
     package var cursors: [CursorAdvance] = []
     package var deviceRows: [any DeviceRow] = []
+    package var groupRows: [any GroupRow] = []
     /// These two stand in for accounts and conversations that are left in the tables.
     package var totals = StateTotals()
     package var cleanups: [UserID: AccountCleanup] = [:]
@@ -76,6 +77,9 @@ extension PartitionState {
             self[quotaOf: row.creator].conversations += 1
             lastSentAt = max(lastSentAt, row.lastSentAt)
         }
+        for row in snapshot.groupRows {
+            if let position = position(of: row.conversation) { row.restore(into: &conversations[position]) }
+        }
         for (id, row) in snapshot.members {
             guard let position = position(of: id), !conversations[position].members.isCurrentOrFormer(row.user) else {
                 continue
@@ -108,6 +112,7 @@ extension StateSnapshot: Equatable {
                 CursorAdvance(user: $0.user, device: $0.device, conversation: conversation.id, seq: $0.seq)
             }
             deviceRows += conversation.deviceRows.sorted
+            groupRows += conversation.access.rows(of: conversation.id)
         }
     }
 
@@ -117,5 +122,6 @@ extension StateSnapshot: Equatable {
             && a.conversations == b.conversations && a.members.elementsEqual(b.members, by: ==)
             && a.cursors == b.cursors && a.deviceRows.elementsEqual(b.deviceRows) { $0.equals($1) }
             && a.totals == b.totals && a.cleanups == b.cleanups && a.footprints == b.footprints
+            && a.groupRows.elementsEqual(b.groupRows) { $0.equals($1) }
     }
 }

@@ -116,7 +116,7 @@ package struct PartitionState {
             guard command.as(RegisterDeviceCommand.self) != nil else { return nil }
         }
         return switch command {
-        case .send(let command): answer(to: command, known: known)
+        case .send(let command): answer(to: command, known: known, at: max(now ?? 0, lastStamp))
         case .other(let command): command.earlyAnswer(in: self, at: now ?? lastStamp)
         }
     }

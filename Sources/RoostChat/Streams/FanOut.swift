@@ -71,7 +71,7 @@ struct FanOut: Sendable {
             // A change reveals something about its message, so it goes only to those who may read that. A deletion for
             // one user goes to all, and the others step over it: a gap would cost each of them a read.
             let revealed = event.message.change.flatMap { $0.kind == .hide ? nil : $0.target }
-            for (user, sessions) in connected where state.canRead(user, conversation, event.message.seq) {
+            for (user, sessions) in connected where state.isDelivered(event.message.seq, of: conversation, to: user) {
                 if let revealed, !state.canRead(user, conversation, revealed) { continue }
                 for session in sessions {
                     let cursor = cursors.cursor(of: user, session, event, state)

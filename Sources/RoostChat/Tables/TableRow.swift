@@ -32,6 +32,20 @@ extension DeviceRow {
     package var keyCells: [Cell] { [.id(conversation), .id(user), .text(device.text)] }
 }
 
+/// What a feature keeps about a group or channel, under a key that begins with `conversation`. It is loaded with it.
+package protocol GroupRow: TableRow {
+    /// Whether it is also part of each member's view: see `Memberships`.
+    static var isInViews: Bool { get }
+    var conversation: ConversationID { get }
+    init(columns row: some StoredColumns, in conversation: ConversationID) throws
+    /// Replaces a row with the same key.
+    func restore(into conversation: inout ConversationState)
+}
+
+extension GroupRow {
+    package static var isInViews: Bool { false }
+}
+
 /// What is written into a column.
 package enum Cell: Sendable, Hashable {
     case integer(Int64)

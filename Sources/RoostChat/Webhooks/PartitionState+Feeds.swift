@@ -23,10 +23,12 @@ extension FeedCursor: SortedRow {
 extension PartitionState {
     package func feed(_ name: String) -> FeedCursor? { resident[FeedCursor.self].rows.first { $0.name == name } }
 
-    package func preview(_ send: SendCommand, known: some KnownMessages) -> SendPreview {
+    package func preview(_ send: SendCommand, known: some KnownMessages, at now: Int64 = 0) -> SendPreview {
         // Who may edit a message is decided later, with a look at it.
         let isEditByMember = send.change != nil && isMember(send.sender, of: send.conversation)
-        let refusal = isEditByMember ? nil : refusal(of: send).map(CommandResult.rejected)
+        var refusal = isEditByMember ? nil : refusal(of: send, at: max(now, lastStamp))
+        // Slow mode is left to the proposal, whose answer tells the sender how long to wait.
+        if case .tooSoon = refusal { refusal = nil }
         let result = answer(toRepeated: send, known: known) ?? refusal
         guard let position = position(of: send.conversation) else {
             let isDirect = send.peer != send.sender

@@ -174,6 +174,7 @@ extension Device {
             if code == .unavailable { context.counters.unavailable.increment() }
             let retryAfter: UInt32? = code == .unavailable ? 500 : code == .rateLimited ? 1_000 : nil
             refuse(code, detail, id: given, retryAfter: retryAfter)
+        case .tooSoon(let wait): refuse(.rateLimited, CommandResult.slowMode(wait), id: given, retryAfter: wait)
         case .created, .conversation, .done: refuse(for: .unavailable, id: given)
         }
     }

@@ -22,7 +22,7 @@ struct SendHalt: Sendable {
         init?(_ result: CommandResult) {
             switch result {
             case .rejected(.unavailable): self = .unavailable
-            case .rejected(.rateLimited): self = .rateLimited
+            case .rejected(.rateLimited), .tooSoon: self = .rateLimited
             default: return nil
             }
         }

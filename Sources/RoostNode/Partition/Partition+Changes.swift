@@ -70,7 +70,8 @@ extension Partition {
             if let known = state.answer(toRepeated: job.command, known: filter) {
                 reply(known, to: job.origin)
             } else if let refusal = state.refusal(
-                of: job.command, job.change, of: job.command.isExpiry || job.change.kind == .hide ? message : readable)
+                of: job.command, job.change, of: job.command.isExpiry || job.change.kind == .hide ? message : readable,
+                at: now)
             {
                 reply(.rejected(refusal), to: job.origin)
             } else if accepted.isEmpty, !mayDeliver(job.command) {

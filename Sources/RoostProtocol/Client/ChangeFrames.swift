@@ -98,6 +98,7 @@ extension MessageChange.Kind {
             members.writeFields(to: &json)
         case .conversation(let name, let avatar):
             json.field("kind", "conversation")
+            if event.change?.update?.isReplaced == true { break }
             json.field("name", name)
             json.field("avatar", avatar)
         }

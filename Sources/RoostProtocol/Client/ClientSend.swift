@@ -98,7 +98,8 @@ extension ClientInput {
             attachments: json.optional("attachments", "an array of up to \(maxFiles) objects with a file_id") {
                 guard let given = [Attachment](json: $0), given.count <= maxFiles else { return nil }
                 return given.map { Attachment(file: $0.file) }
-            } ?? [])
+            } ?? [],
+            isForwarded: json.optional("forwarded") ?? false)
         return details.isEmpty ? nil : details
     }
 

@@ -11,7 +11,9 @@ extension Message: JSONRecord {
             if change.target != seq { json.field("target", change.target) }
             json.field("sender_id", sender)
             json.field("sent_at", microseconds: sentAt)
-            return change.kind.writeFields(of: self, to: &json)
+            change.kind.writeFields(of: self, to: &json)
+            change.update?.writeFields(to: &json)
+            return
         }
         if number > 0 { json.field("number", number) }
         json.field("sender_id", sender)
@@ -43,6 +45,7 @@ extension Message: JSONRecord {
             content: kind == .edit ? json.required("content") : ByteBuffer(), sentAt: json.time("sent_at"))
         if kind == .edit, json["mentions"] != nil { details = try MessageDetails(json) }
         change = MessageChange(target: try json.optional("target") ?? seq, author: sender, kind: kind)
+        if case .conversation = kind, json["changed"] != nil { change?.update = try ConversationUpdate(json) }
     }
 }
 
@@ -52,6 +55,7 @@ extension MessageDetails {
         if !mentions.isEmpty { json.field(mentions: mentions) }
         if !attachments.isEmpty { json.field("attachments", attachments) }
         if isSilent { json.field("silent", true) }
+        if isForwarded { json.field("forwarded", true) }
         json.field("meta", ifPresent: meta)
     }
 
@@ -61,7 +65,8 @@ extension MessageDetails {
         }
         try self.init(
             replyTo: json.optional("reply_to"), mentions: mentions ?? [], isSilent: json.optional("silent") ?? false,
-            meta: json.optional("meta"), attachments: json.optional("attachments") ?? [])
+            meta: json.optional("meta"), attachments: json.optional("attachments") ?? [],
+            isForwarded: json.optional("forwarded") ?? false)
         if let end = try json.optional("expires_at", "a time", \.microseconds) {
             let lifetime = Double(end) - Double(try json.time("sent_at"))
             ttl = UInt32(exactly: (lifetime / 1_000_000).rounded())
@@ -85,6 +90,8 @@ extension Attachment: JSONRecord, NestedRecord {
         json.field("width", ifPresent: width)
         json.field("height", ifPresent: height)
         json.field("preview", ifPresent: preview)
+        if let duration { json.field("duration", microseconds: Timestamps.microseconds(duration)) }
+        json.field("waveform", ifPresent: waveform)
     }
 
     /// Only `file_id` has to be valid: the server ignores what else a sender says about a file.
@@ -92,7 +99,8 @@ extension Attachment: JSONRecord, NestedRecord {
         self.init(
             file: try json.required("file_id"), name: json["name"]?.string ?? "", type: json["type"]?.string ?? "",
             size: json["size"]?.unsigned ?? 0, width: try? json.optional("width"), height: try? json.optional("height"),
-            preview: json["preview"]?.string)
+            preview: json["preview"]?.string, duration: try? json.optional("duration"),
+            waveform: try? json.optional("waveform"))
     }
 }
 

@@ -42,6 +42,14 @@ package struct JSONBody: Sendable, JSONReadable {
         try changed(name) ?? nil
     }
 
+    package func optional(_ name: StaticString, in range: ClosedRange<UInt32>) throws(FrameError) -> UInt32? {
+        guard let span = fields[name.description], span.kind != .null else { return nil }
+        guard let number: UInt32 = self[name.description], range.contains(number) else {
+            throw .invalid(name, "a whole number from \(range.lowerBound) to \(range.upperBound)")
+        }
+        return number
+    }
+
     /// For updates: nil if the field is absent, and an inner nil if it is null.
     package func changed<Value: JSONReadable>(_ name: StaticString) throws(FrameError) -> Value?? {
         guard let span = fields[name.description] else { return nil }

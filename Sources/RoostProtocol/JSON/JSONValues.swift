@@ -114,4 +114,3 @@ extension JSONReadable where Self: NamedCase {
 
 extension AccountRole: JSONReadable {}
 extension ConversationType: JSONReadable {}
-extension MembershipAction: JSONReadable {}

@@ -48,11 +48,17 @@ struct AccountRoutes: FeaturePart {
     }
 
     private func register(_ request: Request) async throws -> Response {
-        guard node.configuration.auth.isRegistrationOpen else {
-            throw Problem(.forbidden, "registration_closed", "registration is closed: ask for an account")
-        }
+        let code = try requiredCode(in: request)
         try services.limits.admitRegistration(from: request.address)
         let credentials = try Credentials(request.json())
+        var invite: InviteID?
+        if let code {
+            // Checked first, so that only the invited learn which names are taken.
+            invite = try await services.trying(code: code, by: nil, from: request.address) {
+                _ = try await node.ask(InviteRead($0.id, to: nil, for: UsernameRules.userID(of: credentials.username)))
+                return $0.id
+            }
+        }
         let role = credentials.role ?? .user
         if role != .user {
             guard let token = request.bearerToken else { throw Problem.forbidden("only an admin can create admins") }
@@ -67,12 +73,23 @@ struct AccountRoutes: FeaturePart {
                 ])
         }
         let account = try await services.accounts.create(
-            username: credentials.username, password: credentials.password, role: role, from: request.address)
+            username: credentials.username, password: credentials.password, role: role, from: request.address,
+            invite: invite)
         return .object {
             $0.field("message", "user \(account.username) is registered")
             $0.field("user_id", account.user.description)
             $0.field("created_at", Timestamps.rfc3339(account.createdAt))
         }
+    }
+
+    /// Nil while anybody may register. Any user can invite to a group, so such a code does not open the cluster.
+    private func requiredCode(in request: Request) throws -> String? {
+        guard !node.configuration.auth.isRegistrationOpen else { return nil }
+        let code: String? = try? request.json().optional("invite")
+        guard let code, node.configuration.auth.allowsPasswords, InviteCode(code)?.conversation == nil else {
+            throw Problem(.forbidden, "registration_closed", "registration is closed: ask for an account")
+        }
+        return code
     }
 
     private func login(_ request: Request) async throws -> Response {

@@ -18,9 +18,11 @@ struct Accounts: Sendable {
     /// - Parameters:
     ///   - address: who asks for it.
     ///   - byOperator: made at the admin port.
+    ///   - invite: is used up once nothing else stands in the way.
     /// - Throws: 400, 409 where the name is taken, 503.
     func create(
-        username: String, password: String, role: AccountRole, from address: ClientAddress, byOperator: Bool = false
+        username: String, password: String, role: AccountRole, from address: ClientAddress, byOperator: Bool = false,
+        invite: InviteID? = nil
     ) async throws -> AccountRecord {
         guard let folded = UsernameRules.fold(username) else {
             throw Problem.invalid(
@@ -37,6 +39,7 @@ struct Accounts: Sendable {
             user: user, username: UsernameRules.shown(username),
             passwordHash: try await passwords.hash(password, for: .init(address, user)), role: role,
             createdAt: node.wall())
+        if let invite { try await node.apply(UseSignUpInviteCommand(invite, for: user)) }
         switch await node.propose(Command(account)) {
         case .created(let at):
             account.createdAt = at

@@ -38,7 +38,9 @@ struct ProfileRoutes: FeaturePart {
         let caller = try request.caller(calls: hides == nil ? 1 : node.callsOfAll)
         let change = try body.profileChange()
         if let hides { try await hideReceipts(hides, of: caller.user) }
-        try await node.apply(ChangeAccountCommand(caller.user, .profile(change)))
+        try await node.changing(avatar: change.avatar, of: .user(caller.user), by: caller.user) {
+            try await node.apply(ChangeAccountCommand(caller.user, .profile(change)))
+        }
         return try await get(caller)
     }
 

@@ -62,7 +62,9 @@ struct ServerUserRoutes: FeaturePart {
             // Somebody else created it meanwhile, perhaps as an admin's. Accounts never go, so this happens once.
             return try await upsert(request)
         }
-        for change in changes { try await node.apply(ChangeAccountCommand(user, change)) }
+        try await node.changing(avatar: profile.avatar, of: .user(user), by: user) {
+            for change in changes { try await node.apply(ChangeAccountCommand(user, change)) }
+        }
         if disabled == true { await node.revokeSessions(of: user) }
         guard let account = try await node.ask(AccountRead(user)) else { throw Problem(.unknownUser) }
         return .object {

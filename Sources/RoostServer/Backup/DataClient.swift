@@ -54,16 +54,20 @@ package final class DataClient: Sendable {
     }
 
     func requireUpgraded() async throws {
+        // Nodes that have just started may not have announced their version yet.
+        guard try await isUpgraded(attempts: 20) else { throw Self.notUpgraded }
+    }
+
+    func isUpgraded(attempts: Int = 1) async throws -> Bool {
         do {
-            // Nodes that have just started may not have announced their version yet.
-            for _ in 0..<20 {
-                if try await ask(RingRead())?.speaks ?? 1 >= Self.leastVersion { return }
-                try await pause(.milliseconds(250))
+            for attempt in 0..<attempts {
+                if attempt > 0 { try await pause(.milliseconds(250)) }
+                if try await ask(RingRead())?.speaks ?? 1 >= Self.leastVersion { return true }
             }
         } catch let refusal as Refusal where refusal.status == 400 {
             // A node of 1.0 refuses the read.
         }
-        throw Self.notUpgraded
+        return false
     }
 
     /// For a caller that is told to ask again. It does not wait if the client has no patience.

@@ -102,7 +102,9 @@ struct DataRoutes: FeaturePart {
 extension Command {
     fileprivate var isImport: Bool {
         switch self {
-        case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation): true
+        case .other(is AccountRecord), .other(is HideReceiptsCommand), .other(is ArchivedConversation),
+            .other(is ArchivedAccess):
+            true
         default: sending?.importedTime != nil || ServerFeature.archives.contains { $0.imports(self) }
         }
     }

@@ -18,18 +18,11 @@ struct AdminConversationRoutes: FeaturePart {
     /// An operator may do what the owner may, and also demote the owner. Users' settings for who may add them do not
     /// apply.
     private func changeMembers(_ request: Request, _ id: ConversationID) async throws -> Response {
-        let (written, users, action) = try request.json().membersChange(atMost: node.configuration.limits.maxMembers)
-        request.audit.set("action=\(action.name) users=\(users.map(\.description).joined(separator: ","))")
-        let people = try await node.people(users)
-        let unknown = written.filter { name in
-            let person = UsernameRules.userID(named: name).flatMap { people[$0] }
-            return person == nil || action == .add && person?.isDeleted == true
-        }
-        guard unknown.isEmpty else {
-            throw Problem(.notFound, "unknown_user", "there is no such user: \(unknown.joined(separator: ", "))")
-        }
-        let command = ChangeMembersCommand(
-            conversation: id, actor: ChangeMembersCommand.theOperator, users: users, action: action)
+        let change = try MembersRequest(request.json(), atMost: node.configuration.limits.maxMembers)
+        let users = change.users.map(\.description).joined(separator: ",")
+        request.audit.set("action=\(change.action.name) users=\(users)")
+        try change.requireUsers(among: await node.people(change.users))
+        let command = change.command(in: id, by: ChangeMembersCommand.theOperator)
         let notMember = Problem(.forbidden, "not_member", "only members can be promoted or demoted: add them first")
         let notAllowed = Problem(
             .forbidden, "not_allowed",

@@ -111,24 +111,15 @@ struct ConversationRoutes: FeaturePart {
     }
 
     private func change(_ request: Request, _ id: ConversationID) async throws -> Response {
-        let (written, users, action) = try request.json().membersChange(atMost: node.configuration.limits.maxMembers)
-        let caller = try request.caller(calls: Self.calls(changing: written.count))
-        if action == .add {
-            try await node.requireWelcome(caller.user, by: users.filter { $0 != caller.user }, as: written)
+        let change = try MembersRequest(request.json(), atMost: node.configuration.limits.maxMembers)
+        let caller = try request.caller(calls: Self.calls(changing: change.written.count)).user
+        switch change.action {
+        case .change(.add):
+            try await node.requireWelcome(caller, by: change.users.filter { $0 != caller }, as: change.written)
+        case .change: break
+        case .restrict: try change.requireUsers(among: await node.people(change.users))
         }
-        let command = ChangeMembersCommand(conversation: id, actor: caller.user, users: users, action: action)
-        try await node.apply(command)
+        try await node.apply(change.command(in: id, by: caller))
         return .object { $0.field("status", "updated") }
-    }
-}
-
-extension JSONBody {
-    /// `user_ids`, as written and as ids, and `action`.
-    func membersChange(atMost limit: Int) throws -> (written: [String], users: [UserID], action: MembershipAction) {
-        let written: [String] = try required("user_ids")
-        let action: MembershipAction = try required("action")
-        let users = try users(written, "user_ids", atMost: limit)
-        guard !users.isEmpty else { throw Problem.invalid("user_ids must name at least one user") }
-        return (written, users, action)
     }
 }

@@ -3,7 +3,7 @@ internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
-/// A conversation's name, avatar and message lifetime, and each member's own settings.
+/// A conversation's name, avatar, message lifetime and rules, and each member's own settings.
 struct ConversationSettingsRoutes: FeaturePart {
     let services: Services
 
@@ -27,9 +27,16 @@ struct ConversationSettingsRoutes: FeaturePart {
             }
             return seconds
         }
-        try await node.apply(
-            ChangeConversationCommand(
-                id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"), ttl: ttl))
+        let slow = try body.optional("slow_seconds", in: 0...ConversationRules.maxSlowSeconds)
+        let rules = try RulesChange(
+            visibility: body.optional("visibility"), history: body.optional("history"),
+            slowSeconds: body.has("slow_seconds") ? slow ?? 0 : nil)
+        let command = try ChangeConversationCommand(
+            id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"), ttl: ttl,
+            rules: rules == RulesChange() ? nil : rules)
+        try await node.changing(avatar: command.avatar, of: .conversation(id), by: caller.user) {
+            try await node.apply(command)
+        }
         return try await node.answer(id, for: caller.user)
     }
 

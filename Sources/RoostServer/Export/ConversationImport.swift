@@ -26,7 +26,7 @@ struct ConversationImport {
     /// Returns how many of its messages the cluster has.
     mutating func run(in cluster: Import.Cluster) async throws -> Int {
         let present = try await job.client.ask(ArchivedConversationRead(plan.head.id, after: nil))
-        try await job.apply([Command(plan.head)], subject)
+        try await job.apply([Command(plan.head)] + plan.access.commands, subject)
         for event in plan.events { try await add(event) }
         // Their times are not known.
         for place in plan.messages where place.hasMarkings { try await addMarkings(at: place) }

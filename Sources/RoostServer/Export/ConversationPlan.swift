@@ -44,14 +44,15 @@ struct ConversationPlan: Sendable {
     let line: Int
     let given: ConversationLine
     var head: ArchivedConversation
+    let access: ArchivedAccess
     var members: [Member] = []
     var messages: [Place] = []
     private(set) var events: [Event] = []
     /// For each message, the seq by which it is sorted.
     private var keys: [Int128] = []
 
-    init(line: Int, given: ConversationLine, head: ArchivedConversation) {
-        (self.line, self.given, self.head) = (line, given, head)
+    init(line: Int, given: ConversationLine, head: ArchivedConversation, access: ArchivedAccess) {
+        (self.line, self.given, self.head, self.access) = (line, given, head, access)
     }
 
     var subject: String { "conversation \(given.name.map(ImportReport.quoted) ?? given.id)" }

@@ -20,6 +20,8 @@ package struct Export {
     private let filesDirectory: String?
     private let output: ([UInt8]) throws -> Void
     private let encoder = JSONEncoder()
+    /// False until a cluster is upgraded from 1.0, whose conversations have no rules.
+    private var hasAccess = true
     private var writtenUsers: Set<UserID> = []
     /// The number of lines of each kind.
     package private(set) var counts: [String: Int] = [:]
@@ -39,9 +41,13 @@ package struct Export {
 
     package mutating func write(_ scope: Scope) async throws {
         let partitions = try await client.begin("export of \(scope)").partitionIDs
+        if case .cluster = scope {
+            try await client.requireUpgraded()
+        } else {
+            hasAccess = try await client.isUpgraded()
+        }
         switch scope {
         case .cluster:
-            try await client.requireUpgraded()
             for partition in partitions { try await writeAccounts(of: partition) }
             for partition in partitions {
                 for id in try await conversations(in: partition) { try await write(id, for: nil) }
@@ -113,7 +119,12 @@ package struct Export {
         // A former member does not learn what has become of the conversation.
         let isCurrent = reader == nil || conversation.members.contains { $0.user == reader && $0.isCurrent }
         if !isCurrent { (conversation.name, conversation.avatar, conversation.ttl) = (nil, nil, 0) }
-        try write(line: ConversationLine(conversation))
+        var line = ConversationLine(conversation)
+        if isCurrent, !conversation.isDirect, hasAccess {
+            let access = try await client.ask(ArchivedAccessRead(of: id))
+            line.add(reader == nil ? access : ArchivedAccess(of: id, rules: access.rules))
+        }
+        try write(line: line)
         for member in conversation.members {
             let isOwn = reader == nil || member.user == reader
             guard isOwn || isCurrent && member.isCurrent else { continue }

@@ -36,7 +36,7 @@ struct UserLine: ExportLine, Equatable {
 
     init(_ account: AccountRecord, withPassword: Bool) {
         self.init(naming: account)
-        (meta, role, createdAt) = (account.profile.meta, account.role.name, seconds(account.createdAt))
+        (meta, role, createdAt) = (account.profile.meta, account.role.name, Self.seconds(account.createdAt))
         (disabled, hidesLastSeen, hidesReceipts) = (account.disabled, account.hidesLastSeen, account.hidesReceipts)
         (reachableBy, blocked) = ("\(account.reachability)", account.blocked.map(\.description))
         if withPassword { passwordHash = account.passwordHash }
@@ -83,9 +83,16 @@ struct ConversationLine: ExportLine {
     var avatar: String?
     var ttl: UInt32?
     var createdAt: Double?
+    var visibility: String?
+    var history: String?
+    var slowSeconds: UInt32?
+    var invites: [InviteItem]?
+    var restrictions: [RestrictionItem]?
 
     init(_ conversation: ArchivedConversation) {
-        (id, type, createdAt) = (conversation.id.description, conversation.type.name, seconds(conversation.createdAt))
+        (id, type, createdAt) = (
+            conversation.id.description, conversation.type.name, Self.seconds(conversation.createdAt)
+        )
         (name, avatar, ttl) = (conversation.name, conversation.avatar, conversation.ttl > 0 ? conversation.ttl : nil)
     }
 
@@ -144,7 +151,7 @@ struct MemberLine: ExportLine {
         guard settings != MemberSettings() else { return }
         (clearedTo, blockedAfter) = (Int128(settings.clearedTo), settings.hiddenAbove.map { Int128($0) })
         hidden = settings.hidden.map { Int128($0) }
-        (mutedUntil, archived, pinned) = (seconds(settings.mutedUntil), settings.isArchived, settings.isPinned)
+        (mutedUntil, archived, pinned) = (Self.seconds(settings.mutedUntil), settings.isArchived, settings.isPinned)
         accountDeleted = settings.isGone
     }
 
@@ -172,6 +179,8 @@ struct MessageLine: ExportLine {
         var width: UInt32?
         var height: UInt32?
         var preview: String?
+        var duration: Double?
+        var waveform: [UInt32]?
     }
 
     struct Reaction: Codable {
@@ -193,6 +202,7 @@ struct MessageLine: ExportLine {
     var mentions: [String]?
     var attachments: [File]?
     var silent: Bool?
+    var forwarded: Bool?
     var deleted: Bool?
     var pinned: Bool?
     var reactionsByUser: [Reaction]?
@@ -206,15 +216,16 @@ struct MessageLine: ExportLine {
             return Attachment(
                 file: try uuid($0.fileId, "file_id"), name: DisplayName.cleaned(fileName: $0.name) ?? "file",
                 type: $0.type, size: $0.size,
-                width: $0.width, height: $0.height, preview: $0.preview)
+                width: $0.width, height: $0.height, preview: $0.preview, duration: $0.duration, waveform: $0.waveform)
         }
+        for file in files { try file.checkPlayback() }
         let sent = try pastTime(sentAt, "sent_at")
         let ttl = expiresAt.flatMap { UInt32(exactly: ($0 - sentAt).rounded()) }
         try require(expiresAt == nil || ttl != nil, "expires_at must be after sent_at, in UNIX seconds")
         let details = MessageDetails(
             mentions: try (mentions ?? []).map { try $0 == "all" ? .everybody : userID($0, "mentions") },
             isSilent: silent == true, meta: JSONBody.raw("meta", in: text),
-            ttl: ttl, attachments: files)
+            ttl: ttl, attachments: files, isForwarded: forwarded == true)
         let state = MessageState(
             editedAt: try editedAt.map { try pastTime($0, "edited_at") }, isDeleted: deleted == true,
             isPinned: pinned == true)
@@ -234,40 +245,4 @@ struct MessageLine: ExportLine {
         let distinct = reactions.map { UserReactions(user: $0.user, emoji: Emoji.distinct($0.emoji)) }
         return ArchivedMessage(message, reactions: distinct)
     }
-}
-
-private func seconds(_ microseconds: Int64) -> Double { Double(microseconds) / 1e6 }
-
-private func require(_ condition: Bool, _ complaint: String) throws {
-    if !condition { throw Problem.invalid(complaint) }
-}
-
-private func valid<Value>(_ value: Value?, _ complaint: @autoclosure () -> String) throws -> Value {
-    guard let value else { throw Problem.invalid(complaint()) }
-    return value
-}
-
-private func uuid<Kind>(_ text: String, _ field: String) throws -> Identifier<Kind> {
-    try valid(Identifier<Kind>(text), "\(field) must be a UUID, not \(ImportReport.quoted(text))")
-}
-
-private func userID(_ text: String, _ field: String) throws -> UserID {
-    try valid(
-        UsernameRules.userID(named: text), "\(field) must be a username or an id, not \(ImportReport.quoted(text))")
-}
-
-private func choice<Choice: CaseIterable>(_ text: String, _ field: String) throws -> Choice {
-    let names = Choice.allCases.map { "\($0)" }.joined(separator: " or ")
-    return try valid(
-        Choice.allCases.first { "\($0)" == text }, "\(field) must be \(names), not \(ImportReport.quoted(text))")
-}
-
-private func pastTime(_ seconds: Double, _ field: String) throws -> Int64 {
-    let now = Date().timeIntervalSince1970
-    if seconds >= 0, seconds <= now, let time = Timestamps.microseconds(seconds) { return time }
-    let cause =
-        seconds < 0
-        ? "is before 1970" : seconds > 50 * now ? "looks like milliseconds or a finer unit" : "is in the future"
-    let shown = Int64(exactly: seconds)?.description ?? seconds.description
-    throw Problem.invalid("\(field) must be in the past, in UNIX seconds: \(shown) \(cause)")
 }

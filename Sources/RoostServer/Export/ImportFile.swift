@@ -162,11 +162,14 @@ package struct ImportFile: Sendable {
     private mutating func take(_ given: ConversationLine, line: Int) throws {
         let head = try given.conversation()
         try Self.check(Command(head))
+        let access = try given.access(of: head)
         if let first = drafts[head.id] {
-            guard first.head == head else { throw Problem.invalid("duplicate conversation: see line \(first.line)") }
+            guard first.head == head, first.access == access else {
+                throw Problem.invalid("duplicate conversation: see line \(first.line)")
+            }
             return report.note(.repeated, line: line, "\(first.subject) is merged with that in line \(first.line)")
         }
-        drafts[head.id] = ConversationPlan(line: line, given: given, head: head)
+        drafts[head.id] = ConversationPlan(line: line, given: given, head: head, access: access)
         noteChange(.names, "name", from: given.name, to: head.name, line: line)
     }
 

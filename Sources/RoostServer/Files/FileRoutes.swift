@@ -23,7 +23,8 @@ struct FileRoutes: FeaturePart {
         let name = try DisplayName.required(DisplayName.cleaned(fileName: body.required("name")))
         let attachment = try Attachment(
             file: file, name: name, type: body.required("type"), size: body.required("size"),
-            width: body.optional("width"), height: body.optional("height"), preview: body.optional("preview"))
+            width: body.optional("width"), height: body.optional("height"), preview: body.optional("preview"),
+            duration: body.optional("duration"), waveform: body.optional("waveform"))
         let settings = node.configuration.features.files
         guard settings.maxFileBytes > 0 else { throw Problem.forbidden("uploads are turned off on this server") }
         let allowance = settings.bytesPerDayUser
@@ -89,6 +90,17 @@ extension Attachment {
         }
         guard preview?.utf8.count ?? 0 <= Attachment.maxPreview else {
             throw .invalid("preview must have at most \(Attachment.maxPreview) bytes")
+        }
+        try checkPlayback()
+    }
+
+    func checkPlayback() throws(Problem) {
+        guard (0...Attachment.maxDuration).contains(duration ?? 0) else {
+            throw .invalid("duration must be seconds from 0 to \(Int(Attachment.maxDuration))")
+        }
+        guard let waveform else { return }
+        guard (1...Attachment.maxWaveform).contains(waveform.count), waveform.max() ?? 0 <= Attachment.maxLevel else {
+            throw .invalid("waveform must have 1 to \(Attachment.maxWaveform) numbers from 0 to \(Attachment.maxLevel)")
         }
     }
 }

@@ -17,8 +17,9 @@ struct HistoryRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.get("/api/conversations/:id/messages", .user) {
+            let selection = try $0.selection()
             if let seqs = $0.query("seqs") { return try await some(seqs, $0.id("id"), $0) }
-            return try await page($0, $0.id("id"), $0.caller())
+            return try await page($0, $0.id("id"), $0.caller(), selection)
         }
         table.delete("/api/conversations/:id/messages/:seq", .user) {
             try await hide($0, $0.seq("seq"), $0.id("id"), $0.caller())
@@ -50,7 +51,8 @@ struct HistoryRoutes: FeaturePart {
         var messages: [Message] = []
         for seq in Set(seqs).sorted(by: >) {
             try Task.checkCancellation()
-            messages += try await read(id, caller, before: seq + 1, after: seq - 1, skip: 0, limit: 1)
+            messages += try await node.ask(
+                HistoryRead(of: id, for: caller.user, before: seq + 1, after: seq - 1, limit: 1))
         }
         return .json { $0.value(messages) }
     }
@@ -60,9 +62,8 @@ struct HistoryRoutes: FeaturePart {
         _ request: Request, _ seq: UInt64, _ id: ConversationID, _ caller: Caller
     ) async throws -> Response {
         let after = try request.query("after", as: UserID.self)
-        guard try await self.read(id, caller, before: seq + 1, after: nil, skip: 0, limit: 1).first?.seq == seq else {
-            throw Problem(.unknownMessage)
-        }
+        let newest = HistoryRead(of: id, for: caller.user, before: seq + 1, after: nil, limit: 1)
+        guard try await node.ask(newest).first?.seq == seq else { throw Problem(.unknownMessage) }
         let read = MembersRead(of: id, for: caller.user, after: after, limit: Self.maxMembers)
         guard let members = try await node.ask(read) else { throw Problem(.noConversation(id)) }
         let received = members.filter { max($0.delivered, $0.read) >= seq }
@@ -77,11 +78,19 @@ struct HistoryRoutes: FeaturePart {
         }
     }
 
-    private func page(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {
+    private func page(
+        _ request: Request, _ id: ConversationID, _ caller: Caller, _ selection: MessageSelection?
+    ) async throws -> Response {
+        func read(before: UInt64?, after: UInt64?, skip: UInt32 = 0, limit: UInt32) async throws -> [Message] {
+            try await node.ask(
+                HistoryRead(
+                    of: id, for: caller.user, before: before, after: after, skip: skip, limit: limit,
+                    selection: selection))
+        }
         let size: UInt32 = try request.query("size", in: 1...100) ?? 50
         if let seq: UInt64 = try request.query("around", in: 1...UInt64(Int64.max) - 1) {
-            let older = try await read(id, caller, before: seq + 1, after: nil, skip: 0, limit: (size + 1) / 2)
-            let newer = size < 2 ? [] : try await read(id, caller, before: nil, after: seq, skip: 0, limit: size / 2)
+            let older = try await read(before: seq + 1, after: nil, limit: (size + 1) / 2)
+            let newer = size < 2 ? [] : try await read(before: nil, after: seq, limit: size / 2)
             return .json { $0.value(newer.reversed() + older) }
         }
         let page: UInt32 = try request.query("page", in: 1...1_000_000) ?? 1
@@ -90,14 +99,14 @@ struct HistoryRoutes: FeaturePart {
         guard before == nil || after == nil else { throw Problem.invalid("before and after cannot be combined") }
         let isAscending = after != nil
         var messages = try await read(
-            id, caller, before: isAscending ? nil : before ?? UInt64(Int64.max), after: after, skip: (page - 1) * size,
+            before: isAscending ? nil : before ?? UInt64(Int64.max), after: after, skip: (page - 1) * size,
             limit: size)
         // Each read is limited in bytes, so a page of large messages takes several.
         var part = messages
         while messages.count < size, let last = part.last?.seq, isFull(part) {
             try Task.checkCancellation()
             part = try await read(
-                id, caller, before: isAscending ? nil : last, after: isAscending ? last : nil, skip: 0,
+                before: isAscending ? nil : last, after: isAscending ? last : nil,
                 limit: size - UInt32(messages.count))
             messages += part
         }
@@ -108,11 +117,19 @@ struct HistoryRoutes: FeaturePart {
         let bytes = part.reduce(0) { $0 + $1.payloadBytes }
         return bytes + node.configuration.limits.maxContent > ReadLimits.bytes
     }
+}
 
-    private func read(
-        _ id: ConversationID, _ caller: Caller, before: UInt64?, after: UInt64?, skip: UInt32, limit: UInt32
-    ) async throws(Problem) -> [Message] {
-        try await node.ask(
-            HistoryRead(of: id, for: caller.user, before: before, after: after, skip: skip, limit: limit))
+extension Request {
+    fileprivate func selection() throws -> MessageSelection? {
+        let chosen = try MessageSelection.allCases.filter {
+            guard let isOn = Bool(query($0.name) ?? "false") else {
+                throw Problem.invalid("\($0.name) must be true or false")
+            }
+            return isOn
+        }
+        guard chosen.isEmpty || chosen.count == 1 && query("page") ?? "1" == "1" && query("seqs") == nil else {
+            throw Problem.invalid("pinned, files and events cannot be combined with each other, page or seqs")
+        }
+        return chosen.first
     }
 }

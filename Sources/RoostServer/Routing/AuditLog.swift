@@ -44,7 +44,7 @@ struct AuditLog: Sendable {
     static func record(_ request: Request, by name: String, _ status: HTTPResponseStatus, level: Logger.Level) {
         var metadata: Logger.Metadata = [
             "by": "\(name)", "from": "\(request.address.text)", "method": "\(request.method.rawValue)",
-            "path": "\(request.path)", "status": "\(status.code)",
+            "path": "\(request.loggedPath)", "status": "\(status.code)",
         ]
         if let user = request.head.actingAs { metadata["as"] = "\(user.prefix(UsernameRules.maxBytes))" }
         if let note = request.audit.value { metadata["what"] = "\(note)" }

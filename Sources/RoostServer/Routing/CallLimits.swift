@@ -58,13 +58,20 @@ final class CallLimits: Sendable {
     /// - Throws: 429, before any hashing.
     func admitLogin(of guesser: Guesser) throws(Problem) -> UInt64? {
         let now = node.now()
+        if isLimited(guesser.address), let wait = tables.withLockedValue({ $0.logins.take(guesser.address, now: now) })
+        {
+            throw .rateLimited("too many logins", wait)
+        }
+        return try admitGuess(of: guesser, at: "passwords")
+    }
+
+    /// The part of `admitLogin` that holds for any secret.
+    func admitGuess(of guesser: Guesser, at secrets: String) throws(Problem) -> UInt64? {
+        let now = node.now()
         let refusal = tables.withLockedValue { tables -> Result<UInt64?, Problem> in
-            if isLimited(guesser.address), let wait = tables.logins.take(guesser.address, now: now) {
-                return .failure(.rateLimited("too many logins", wait))
-            }
             guard tables.failures.wait(guesser, now: now) != nil else { return .success(nil) }
             let (isTaken, wait) = tables.failures.reserve(guesser, within: patience, now: now)
-            return isTaken ? .success(wait) : .failure(.rateLimited("too many wrong passwords", wait))
+            return isTaken ? .success(wait) : .failure(.rateLimited("too many wrong \(secrets)", wait))
         }
         return try refusal.get()
     }

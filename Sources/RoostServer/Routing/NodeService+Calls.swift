@@ -45,6 +45,9 @@ extension NodeService {
     func apply(_ command: Command, explaining: [Rejection: Problem] = [:]) async throws(Problem) -> CommandResult {
         let result = await propose(command)
         if case .rejected(let rejection) = result { throw explaining[rejection] ?? Problem(rejection) }
+        if case .tooSoon(let wait) = result {
+            throw .rateLimited(CommandResult.slowMode(wait), UInt64(wait) * 1_000_000)
+        }
         return result
     }
 

@@ -22,7 +22,7 @@ struct TraceMiddleware: Middleware {
         } tell: { status in
             let details: Logger.Metadata = [
                 "method": "\(request.method.rawValue)", "status": "\(status.code)",
-                "path": "\(String(decoding: request.path.utf8.prefix(200), as: UTF8.self))",
+                "path": "\(String(decoding: request.loggedPath.utf8.prefix(200), as: UTF8.self))",
                 "ms": "\((node.now() - began) / 1_000_000)",
             ]
             parent.log("answered", details, to: request.logger)

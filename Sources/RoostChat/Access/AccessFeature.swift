@@ -1,0 +1,13 @@
+/// Who gets into a group or channel, and who may write there: invites, the directory, bans, silence and slow mode.
+enum AccessFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [
+        ChangeInvitesCommand.self, JoinCommand.self, UseSignUpInviteCommand.self, RestrictCommand.self,
+        ArchivedAccess.self,
+    ]
+    static let reads: [any DeclaredRead.Type] = [
+        InvitesRead.self, InviteRead.self, DirectoryRead.self, RestrictionsRead.self, ArchivedAccessRead.self,
+    ]
+    static let rows: [any TableRow.Type] = [
+        RulesRow.self, GroupInvite.self, RestraintRow.self, Invite.self, Listing.self,
+    ]
+}

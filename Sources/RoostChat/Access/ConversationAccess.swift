@@ -1,0 +1,97 @@
+public import RoostCore
+package import RoostModel
+
+/// The part of a conversation that decides who gets in and who may write.
+struct ConversationAccess: Sendable {
+    var rules = ConversationRules()
+    /// In no order.
+    var invites: [Invite] = []
+    var restraints: [UserID: Restraint] = [:]
+
+    var rowCount: Int { invites.count + restraints.count }
+    var heapBytes: Int { rowCount * 96 }
+
+    /// Of users who are banned, or were silenced at some time; sorted.
+    var restrictions: [Restraint] { restraints.values.filter(\.isRestriction).sorted { $0.user < $1.user } }
+
+    subscript(user: UserID) -> Restraint { restraints[user] ?? Restraint(of: user) }
+
+    /// In a fixed order.
+    func rows(of id: ConversationID) -> [any GroupRow] {
+        let own: [any GroupRow] = rules == ConversationRules() ? [] : [RulesRow(conversation: id, rules: rules)]
+        return own + invites.sorted { $0.precedes($1) }.map { GroupInvite(conversation: id, invite: $0) }
+            + restraints.values.sorted { $0.user < $1.user }.map { RestraintRow(conversation: id, restraint: $0) }
+    }
+}
+
+struct RulesRow: GroupRow {
+    var conversation: ConversationID
+    var rules: ConversationRules
+
+    static let table = CheckedTable(42, "conversation_rules", key: ["conversation"], values: ["rules"])
+    static var isInViews: Bool { true }
+    var keyCells: [Cell] { [.id(conversation)] }
+    var valueCells: [Cell] { [.blob(rules.encoded)] }
+    func restore(into conversation: inout ConversationState) { conversation.access.rules = rules }
+}
+
+extension RulesRow {
+    init(columns row: some StoredColumns, in conversation: ConversationID) throws {
+        self.init(conversation: conversation, rules: try row.decoded(1))
+    }
+}
+
+extension PartitionState {
+    /// Changes a cached conversation and its table alike.
+    mutating func write(_ row: some GroupRow, at position: Int, into output: inout ApplyOutput) {
+        row.restore(into: &conversations[position])
+        output.changes.append(.write(row))
+    }
+
+    /// Why somebody may not manage a group or channel; nil for its owner, an admin and an operator.
+    func refusal(ofManaging id: ConversationID, by user: UserID) -> Rejection? {
+        guard let position = position(of: id) else { return .noConversation(id) }
+        guard let role = conversations[position].role(ofActor: user) else { return .notMember }
+        return conversations[position].isDirect || role == .member ? .notAllowed : nil
+    }
+}
+
+extension ConversationState {
+    /// An operator may do what the owner may.
+    func role(ofActor user: UserID) -> MemberRole? {
+        user == ChangeMembersCommand.theOperator ? .owner : members.role(of: user)
+    }
+}
+
+extension ConversationRules: WireRecord, BinaryCodable {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.visibility, $0.history, $0.slowSeconds) }, Self.init)
+    }
+}
+
+extension ConversationRules.Visibility: WireTag {}
+extension ConversationRules.History: WireTag {}
+
+/// A nil field is kept.
+package struct RulesChange: Sendable, Equatable, WireRecord {
+    package var visibility: ConversationRules.Visibility?
+    package var history: ConversationRules.History?
+    package var slowSeconds: UInt32?
+
+    package init(
+        visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
+        slowSeconds: UInt32? = nil
+    ) {
+        (self.visibility, self.history, self.slowSeconds) = (visibility, history, slowSeconds)
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.visibility, $0.history, $0.slowSeconds) }, Self.init)
+    }
+
+    func applied(to rules: ConversationRules) -> ConversationRules {
+        ConversationRules(
+            visibility: visibility ?? rules.visibility, history: history ?? rules.history,
+            slowSeconds: slowSeconds ?? rules.slowSeconds)
+    }
+}

@@ -1,0 +1,98 @@
+package import RoostCore
+package import RoostModel
+
+/// What strangers are shown of a conversation. Each open one has such a row, so that the directory loads none of them.
+package struct Listing: Sendable, Equatable, WireRecord {
+    package var id: ConversationID
+    package var type: ConversationType
+    package var name: String?
+    package var avatar: String?
+    package var memberCount: UInt32
+
+    package var place: DirectoryPlace { DirectoryPlace(memberCount: memberCount, id: id) }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.id, $0.type, $0.name, $0.avatar, $0.memberCount) }, Self.init)
+    }
+}
+
+extension Listing: PartitionRow {
+    package static let table = CheckedTable(
+        46, "listings", key: ["partition", "id"], values: ["type", "name", "avatar", "members"])
+
+    package var keyCells: [Cell] { [.id(id)] }
+    package var valueCells: [Cell] {
+        [.integer(Int64(type.rawValue)), .text(name), .text(avatar), .integer(Int64(memberCount))]
+    }
+
+    package init(columns row: some StoredColumns) throws {
+        guard let type = ConversationType(rawValue: UInt8(clamping: try row.integer(2))) else {
+            throw PeerCodecError.invalid("a conversation's type")
+        }
+        try self.init(
+            id: ConversationID(row.uuid(1)), type: type, name: row.optionalText(3), avatar: row.optionalText(4),
+            memberCount: UInt32(clamping: row.integer(5)))
+    }
+
+    init(_ conversation: ConversationState) {
+        self.init(
+            id: conversation.id, type: conversation.type, name: conversation.name, avatar: conversation.avatar,
+            memberCount: UInt32(clamping: conversation.members.count))
+    }
+}
+
+/// The directory is sorted by size, largest first.
+package struct DirectoryPlace: Sendable, Equatable, Comparable, WireRecord, BinaryCodable {
+    package var memberCount: UInt32
+    package var id: ConversationID
+
+    package static func < (a: Self, b: Self) -> Bool { (b.memberCount, b.id) < (a.memberCount, a.id) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.memberCount, $0.id) }, Self.init) }
+}
+
+extension ConversationState {
+    var isOpen: Bool { access.rules.visibility == .open }
+    /// One that everybody has left has nobody to look after it.
+    var canBeJoined: Bool { !isDirect && members.count > 0 }
+}
+
+extension PartitionState {
+    /// Call after a change of name, avatar, rules or members.
+    func relist(at position: Int, wasOpen: Bool = false, into output: inout ApplyOutput) {
+        let conversation = conversations[position]
+        guard conversation.isOpen || wasOpen else { return }
+        let listing = Listing(conversation)
+        output.changes.append(conversation.isOpen && conversation.canBeJoined ? .write(listing) : .delete(listing))
+    }
+}
+
+package protocol DirectoryStore {
+    /// In the order of their places. Every word of `text` must begin a word of the name.
+    func listings(partition: PartitionID, named text: String, after: DirectoryPlace?, limit: Int) throws(StoreError)
+        -> [Listing]
+}
+
+/// The partition's open conversations.
+package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var text: String
+    package var viewer: UserID
+    package var after: DirectoryPlace?
+    package var limit: UInt32
+
+    package init(named text: String, for viewer: UserID, after: DirectoryPlace?, limit: UInt32) {
+        (self.text, self.viewer, self.after, self.limit) = (text, viewer, after, limit)
+    }
+
+    static var tag: UInt8 { 142 }
+    static var since: UInt16 { 2 }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.text, $0.viewer, $0.after, $0.limit) }, Self.init)
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Listing]> {
+        let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.conversations))
+        return .lookUp(for: viewer, .messages(in: [])) {
+            try $0.listings(partition: partition, named: text, after: after, limit: limit)
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package import RoostCore
+package import RoostModel
+
+package enum InviteKind {}
+/// The hash of an invite's code. The code itself is stored nowhere.
+package typealias InviteID = Identifier<InviteKind>
+
+/// A link into a conversation, or one that lets people sign up. Times are microseconds since 1970.
+package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
+    package static let maxOfConversation = 100
+    package static let maxSignUps = 1_000
+    private static let maxLatest = 16
+
+    package var id: InviteID
+    package var createdAt: Int64
+    package var expiresAt: Int64?
+    package var maxUses: UInt32?
+    package var uses: UInt32
+    /// Who signed up with it last. Their accounts are in other partitions, so they may have to try again.
+    var latest: [UserID] = []
+
+    package init(id: InviteID, createdAt: Int64, expiresAt: Int64? = nil, maxUses: UInt32? = nil, uses: UInt32 = 0) {
+        (self.id, self.createdAt, self.expiresAt, self.maxUses, self.uses) = (id, createdAt, expiresAt, maxUses, uses)
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.id, $0.createdAt, $0.expiresAt, $0.maxUses, $0.uses, $0.latest) }) {
+            var invite = Self(id: $0, createdAt: $1, expiresAt: $2, maxUses: $3, uses: $4)
+            invite.latest = $5
+            return invite
+        }
+    }
+
+    var isUsedUp: Bool { uses >= maxUses ?? .max }
+    func isExpired(at now: Int64) -> Bool { now >= expiresAt ?? .max }
+
+    func admits(_ user: UserID?, at now: Int64) -> Bool {
+        !isExpired(at: now) && (!isUsedUp || latest.contains { $0 == user })
+    }
+
+    mutating func use(toSignUp user: UserID) {
+        guard !latest.contains(user) else { return }
+        uses += 1
+        latest = latest.suffix(Self.maxLatest - 1) + [user]
+    }
+}
+
+/// Those for signing up are in partition 0.
+extension Invite: SortedRow {
+    package static let table = CheckedTable(45, "sign_up_invites", key: ["partition", "id"], values: ["invite"])
+
+    package var keyCells: [Cell] { [.id(id)] }
+    package var valueCells: [Cell] { [.blob(encoded)] }
+    package init(columns row: some StoredColumns) throws { self = try row.decoded(2) }
+    package func precedes(_ other: Self) -> Bool { id < other.id }
+}
+
+struct GroupInvite: GroupRow {
+    var conversation: ConversationID
+    var invite: Invite
+
+    static let table = CheckedTable(43, "invites", key: ["conversation", "id"], values: ["invite"])
+    var keyCells: [Cell] { [.id(conversation), .id(invite.id)] }
+    var valueCells: [Cell] { [.blob(invite.encoded)] }
+
+    func restore(into conversation: inout ConversationState) {
+        conversation.access.invites.removeAll { $0.id == invite.id }
+        conversation.access.invites.append(invite)
+    }
+}
+
+extension GroupInvite {
+    init(columns row: some StoredColumns, in conversation: ConversationID) throws {
+        self.init(conversation: conversation, invite: try row.decoded(2))
+    }
+}
+
+/// A nil conversation stands for signing up.
+extension PartitionState {
+    /// The oldest first.
+    package func invites(to conversation: ConversationID?) -> [Invite] {
+        let all = conversation.map { position(of: $0).map { conversations[$0].access.invites } ?? [] }
+        return (all ?? resident[Invite.self].rows).sorted { ($0.createdAt, $0.id) < ($1.createdAt, $1.id) }
+    }
+
+    func invite(_ id: InviteID, to conversation: ConversationID?) -> Invite? {
+        invites(to: conversation).first { $0.id == id }
+    }
+
+    mutating func write(_ invite: Invite, to conversation: ConversationID?, into output: inout ApplyOutput) {
+        guard let conversation else { return resident[Invite.self].write(invite, into: &output) }
+        guard let position = position(of: conversation) else { return }
+        write(GroupInvite(conversation: conversation, invite: invite), at: position, into: &output)
+    }
+
+    mutating func delete(_ invite: Invite, to conversation: ConversationID?, into output: inout ApplyOutput) {
+        guard let conversation else { return resident[Invite.self].delete(invite, into: &output) }
+        guard let position = position(of: conversation) else { return }
+        conversations[position].access.invites.removeAll { $0.id == invite.id }
+        output.changes.append(.delete(GroupInvite(conversation: conversation, invite: invite)))
+    }
+}

@@ -1,0 +1,138 @@
+package import NIOCore
+package import RoostCore
+package import RoostModel
+
+package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package enum Step: Sendable, Equatable {
+        case create(Invite)
+        case revoke(InviteID)
+    }
+
+    /// Nil for the invites to sign up, which only an operator's routes change.
+    package var conversation: ConversationID?
+    package var actor: UserID
+    package var step: Step
+
+    package init(of conversation: ConversationID?, by actor: UserID, _ step: Step) {
+        (self.conversation, self.actor, self.step) = (conversation, actor, step)
+    }
+
+    package static let tag = CommandTag(140, "changeInvites")
+    package static var since: UInt16 { 2 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { conversation.map { .of($0) } ?? .first }
+    package var loads: (conversation: ConversationID, user: UserID)? { conversation.map { ($0, actor) } }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.actor, $0.step) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let conversation, let refusal = state.refusal(ofManaging: conversation, by: actor) {
+            return .rejected(refusal)
+        }
+        switch step {
+        case .create(let invite):
+            let all = state.invites(to: conversation)
+            if all.contains(where: { $0.id == invite.id }) { return .rejected(.conflict) }
+            // Those that have ended stay until their room is needed, so that they can be told from wrong codes.
+            if all.count >= (conversation == nil ? Invite.maxSignUps : Invite.maxOfConversation) {
+                guard let ended = all.first(where: { !$0.admits(nil, at: stamp) }) else {
+                    return .rejected(.limitExceeded)
+                }
+                state.delete(ended, to: conversation, into: &output)
+            }
+            state.write(invite, to: conversation, into: &output)
+        case .revoke(let id):
+            guard let invite = state.invite(id, to: conversation) else { return .rejected(.unknownInvite) }
+            if !state.limits.planted.contains(.revokedInviteKept) {
+                state.delete(invite, to: conversation, into: &output)
+            }
+        }
+        return .done
+    }
+}
+
+extension ChangeInvitesCommand.Step: WireValue {
+    private enum Tag: UInt8, WireTag {
+        case create = 1
+        case revoke = 2
+    }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        switch self {
+        case .create(let invite): buffer.write(Tag.create, invite)
+        case .revoke(let id): buffer.write(Tag.revoke, id)
+        }
+    }
+
+    package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        switch try buffer.readTag("step of an invite", as: Tag.self) {
+        case .create: self = .create(try buffer.read())
+        case .revoke: self = .revoke(try buffer.read())
+        }
+    }
+}
+
+/// A user comes in by themselves. Uses are counted when it is applied, so `maxUses` is exact. A member uses up nothing.
+package struct JoinCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var conversation: ConversationID
+    package var user: UserID
+    /// Without one, the conversation must be open.
+    package var invite: InviteID?
+
+    package init(_ conversation: ConversationID, as user: UserID, by invite: InviteID? = nil) {
+        (self.conversation, self.user, self.invite) = (conversation, user, invite)
+    }
+
+    package static let tag = CommandTag(141, "join")
+    package static var since: UInt16 { 2 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var isLimited: Bool { true }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }
+    package var extendedConversation: ConversationID? { conversation }
+    package var entrants: (conversation: ConversationID, users: [UserID])? { (conversation, [user]) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.user, $0.invite) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        // A stranger learns nothing of a conversation that they cannot get into.
+        let unknown: Rejection = invite == nil ? .unknownConversation : .unknownInvite
+        let used = invite.flatMap { state.invite($0, to: conversation) }
+        guard let position = state.position(of: conversation), state.conversations[position].canBeJoined,
+            invite == nil || used != nil
+        else { return .rejected(unknown) }
+        if used?.isExpired(at: stamp) == true { return .rejected(.inviteEnded) }
+        if state.conversations[position].members.isCurrent(user) { return .done }
+        guard invite != nil || state.conversations[position].isOpen else { return .rejected(unknown) }
+        if used?.isUsedUp == true, !state.limits.planted.contains(.usesUncounted) { return .rejected(.inviteEnded) }
+        if let refusal = state.refusal(ofAdding: [user], by: .admin, to: state.conversations[position]) {
+            return .rejected(refusal)
+        }
+        if var used {
+            used.uses += 1
+            state.write(used, to: conversation, into: &output)
+        }
+        state.carryOut(MembersChange(added: [user]), by: user, at: position, stamp: stamp, into: &output)
+        return .done
+    }
+}
+
+/// Comes before the account is made. Repeating it for the same user uses up nothing more.
+package struct UseSignUpInviteCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var invite: InviteID
+    package var user: UserID
+
+    package init(_ invite: InviteID, for user: UserID) { (self.invite, self.user) = (invite, user) }
+
+    package static let tag = CommandTag(142, "useSignUpInvite")
+    package static var since: UInt16 { 2 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .first }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.invite, $0.user) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard var invite = state.invite(invite, to: nil) else { return .rejected(.unknownInvite) }
+        guard invite.admits(user, at: stamp) else { return .rejected(.inviteEnded) }
+        invite.use(toSignUp: user)
+        state.write(invite, to: nil, into: &output)
+        return .done
+    }
+}

@@ -1,0 +1,52 @@
+package import RoostCore
+package import RoostModel
+
+/// The invites that have not expired, oldest first. A nil conversation asks for those to sign up.
+package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID?
+    package var viewer: UserID
+
+    package init(of conversation: ConversationID?, for viewer: UserID) {
+        (self.conversation, self.viewer) = (conversation, viewer)
+    }
+
+    static var tag: UInt8 { 140 }
+    static var since: UInt16 { 2 }
+    var home: HomePartition { conversation.map { .of($0) } ?? .first }
+    var needs: StateNeeds { .conversations(conversation.map { [$0] } ?? [], for: viewer) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Invite]> {
+        if let conversation, let refusal = replica.state.refusal(ofManaging: conversation, by: viewer) {
+            return .refuse(refusal)
+        }
+        return .answer(replica.state.invites(to: conversation).filter { !$0.isExpired(at: replica.time) })
+    }
+}
+
+/// Where a valid invite leads; nil if it is one to sign up. It uses nothing up.
+package struct InviteRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var invite: InviteID
+    package var conversation: ConversationID?
+    /// Who wants to sign up, and may have taken the last use already.
+    package var user: UserID?
+
+    package init(_ invite: InviteID, to conversation: ConversationID?, for user: UserID? = nil) {
+        (self.invite, self.conversation, self.user) = (invite, conversation, user)
+    }
+
+    static var tag: UInt8 { 141 }
+    static var since: UInt16 { 2 }
+    var home: HomePartition { conversation.map { .of($0) } ?? .first }
+    var needs: StateNeeds { .conversations(conversation.map { [$0] } ?? [], for: .everybody) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.invite, $0.conversation, $0.user) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<Listing?> {
+        let state = replica.state
+        guard let found = state.invite(invite, to: conversation) else { return .refuse(.unknownInvite) }
+        guard found.admits(user, at: replica.time) else { return .refuse(.inviteEnded) }
+        guard let position = conversation.flatMap(state.position) else { return .answer(nil) }
+        let target = state.conversations[position]
+        return target.canBeJoined ? .answer(Listing(target)) : .refuse(.unknownInvite)
+    }
+}

@@ -1,0 +1,116 @@
+public import RoostCore
+package import RoostModel
+
+/// All or nothing. An admin may restrict plain members and strangers, and the owner anybody else.
+package struct RestrictCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var conversation: ConversationID
+    package var actor: UserID
+    package var users: [UserID]
+    package var restriction: Restriction
+    /// When a silence ends, in microseconds since 1970. A past time lifts it.
+    package var until: Int64
+
+    package init(
+        conversation: ConversationID, actor: UserID, users: [UserID], _ restriction: Restriction,
+        until: Int64 = Restraint.indefinitely
+    ) {
+        (self.conversation, self.actor, self.users) = (conversation, actor, users)
+        (self.restriction, self.until) = (restriction, until)
+    }
+
+    package static let tag = CommandTag(143, "restrict")
+    package static var since: UInt16 { 2 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
+    package var extendedConversation: ConversationID? { restriction == .ban ? conversation : nil }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.actor, $0.users, $0.restriction, $0.until) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        if let refusal = state.refusal(ofManaging: conversation, by: actor) { return .rejected(refusal) }
+        guard let position = state.position(of: conversation), !users.isEmpty else { return .rejected(.invalid) }
+        let users = users.sortedOnce
+        guard mayRestrict(in: state.conversations[position]) else { return .rejected(.notAllowed) }
+        let changed = users.map { applied(to: state.conversations[position].access[$0], at: stamp) }
+        guard makeRoom(for: changed, in: &state, at: position, stamp: stamp, into: &output) else {
+            return .rejected(.limitExceeded)
+        }
+        for restraint in changed { state.write(restraint, at: position, into: &output) }
+        if restriction == .ban {
+            let removal = ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: .remove)
+            return removal.apply(to: &state, stamp: stamp, into: &output)
+        }
+        output.news.append((conversation, users.filter(state.conversations[position].members.isCurrent)))
+        return .done
+    }
+
+    private func mayRestrict(in conversation: ConversationState) -> Bool {
+        let isOwner = conversation.role(ofActor: actor) == .owner
+        return users.allSatisfy { $0 != actor && (isOwner || conversation.members.role(of: $0) ?? .member == .member) }
+    }
+
+    private func applied(to restraint: Restraint, at now: Int64) -> Restraint {
+        var restraint = restraint
+        switch restriction {
+        case .ban: restraint.isBanned = true
+        case .unban: (restraint.isBanned, restraint.silencedUntil) = (false, nil)
+        case .silence: restraint.silencedUntil = until > now ? until : nil
+        }
+        return restraint
+    }
+
+    /// Near the limit, drops the silences that have ended.
+    private func makeRoom(
+        for changed: [Restraint], in state: inout PartitionState, at position: Int, stamp: Int64,
+        into output: inout ApplyOutput
+    ) -> Bool {
+        let access = state.conversations[position].access
+        let added = changed.count { $0.isRestriction && !access[$0.user].isRestriction }
+        guard added > 0, access.restraints.count + added > Restraint.maxRestrictions else { return true }
+        var count = added
+        for restraint in access.restrictions {
+            if restraint.isBanned || restraint.isSilenced(at: stamp) || users.contains(restraint.user) {
+                count += 1
+            } else {
+                state.write(Restraint(of: restraint.user, wroteAt: restraint.wroteAt), at: position, into: &output)
+            }
+        }
+        return count <= Restraint.maxRestrictions
+    }
+}
+
+extension Restriction: WireTag {}
+
+/// A page of those who are banned or silenced now, by user. For the owner and admins.
+package struct RestrictionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID
+    package var viewer: UserID
+    package var after: UserID?
+    package var limit: UInt32
+
+    package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32) {
+        (self.conversation, self.viewer, self.after, self.limit) = (conversation, viewer, after, limit)
+    }
+
+    static var tag: UInt8 { 143 }
+    static var since: UInt16 { 2 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: viewer) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.viewer, $0.after, $0.limit) }, Self.init)
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Restraint]> {
+        let state = replica.state
+        if let refusal = state.refusal(ofManaging: conversation, by: viewer) { return .refuse(refusal) }
+        let all = state.position(of: conversation).map { state.conversations[$0].access.restrictions } ?? []
+        let page = all[all.lowerBound { $0.user <= after ?? .everybody }...].compactMap { stored -> Restraint? in
+            let until = stored.isSilenced(at: replica.time) ? stored.silencedUntil : nil
+            let shown = Restraint(of: stored.user, isBanned: stored.isBanned, silencedUntil: until)
+            return shown.isRestriction ? shown : nil
+        }
+        return .answer(Array(page.prefix(min(Int(limit), ReadLimits.members))))
+    }
+}

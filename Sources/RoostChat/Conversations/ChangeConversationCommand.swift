@@ -1,0 +1,90 @@
+package import RoostCore
+package import RoostModel
+
+/// A nil field is kept. An inner nil removes the value.
+package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, WireRecord {
+    package var conversation: ConversationID
+    package var actor: UserID
+    package var name: String??
+    package var avatar: String??
+    /// The lifetime of new messages, in seconds. 0 keeps them.
+    package var ttl: UInt32?
+    package var rules: RulesChange?
+    /// Every change is an event, not only one of name or avatar.
+    package var isRevised = true
+
+    package init(
+        _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
+        ttl: UInt32? = nil, rules: RulesChange? = nil
+    ) {
+        (self.conversation, self.actor, self.name, self.avatar) = (conversation, actor, name, avatar)
+        (self.ttl, self.rules) = (ttl, rules)
+    }
+
+    package static let tag = CommandTag(21, "changeConversation")
+    static let revisedTag = CommandTag(145, "changeConversation2")
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
+    package var extendedConversation: ConversationID? { conversation }
+    var needsRevision: Bool { rules != nil }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.actor, $0.name, $0.avatar, Widened($0.ttl, $0.rules)) }) {
+            Self($0, by: $1, name: $2, avatar: $3, ttl: $4.first, rules: $4.second)
+        }
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let position = state.position(of: conversation) else { return .rejected(.noConversation(conversation)) }
+        if let refusal = refusal(in: state.conversations[position], state.limits) { return .rejected(refusal) }
+        let (former, formerRules) = (state.conversations[position].row, state.conversations[position].access.rules)
+        if let name { state.conversations[position].name = name }
+        if let avatar { state.conversations[position].avatar = avatar }
+        if let ttl { state.conversations[position].ttl = ttl }
+        let (row, rules) = (state.conversations[position].row, rules?.applied(to: formerRules) ?? formerRules)
+        let changed = ConversationUpdate.Field.allCases.filter { field in
+            switch field {
+            case .name: row.name != former.name
+            case .avatar: row.avatar != former.avatar
+            case .ttl: row.ttl != former.ttl
+            case .visibility: rules.visibility != formerRules.visibility
+            case .history: rules.history != formerRules.history
+            case .slowSeconds: rules.slowSeconds != formerRules.slowSeconds
+            }
+        }
+        guard !changed.isEmpty else { return .done }
+        if rules != formerRules {
+            state.write(RulesRow(conversation: conversation, rules: rules), at: position, into: &output)
+        }
+        if isRevised || changed != [.ttl] {
+            let update = isRevised ? ConversationUpdate(changed: changed, ttl: row.ttl, rules: rules) : nil
+            state.announce(
+                .conversation(name: row.name, avatar: row.avatar), update, by: actor, at: position, stamp: stamp,
+                into: &output)
+        }
+        output.changes.append(.conversation(state.conversations[position].row))
+        state.relist(at: position, wasOpen: formerRules.visibility == .open, into: &output)
+        let members = state.conversations[position].members
+        output.news.append((conversation, members.isLarge ? [actor] : members.receivers))
+        return .done
+    }
+
+    private func refusal(in conversation: ConversationState, _ limits: StateLimits) -> Rejection? {
+        guard let role = conversation.members.role(of: actor) else { return .notMember }
+        // A direct conversation has no name or rules of its own, and either member may set its message lifetime.
+        let isOfGroup = name != nil || avatar != nil || rules != nil
+        guard conversation.isDirect ? !isOfGroup : role != .member else { return .notAllowed }
+        if conversation.isDirect, conversation.members.isShown(0, toWhoBlocked: actor) { return .notAllowed }
+        guard ttl.map({ $0 == 0 || MessageDetails.allowedTTL.contains($0) }) ?? true,
+            (name.flatMap(\.self)?.utf8.count ?? 0) <= limits.nameBytes,
+            (avatar.flatMap(\.self)?.utf8.count ?? 0) <= StateLimits.avatarBytes,
+            rules?.slowSeconds ?? 0 <= ConversationRules.maxSlowSeconds
+        else { return .invalid }
+        return nil
+    }
+
+    /// The event is in the tables.
+    package func remains(of entry: AppliedEntry, in tables: some RowLookup) -> Remains {
+        entry.hasSeq ? .remnant(Command(Self(conversation, by: actor).unrevised)) : .nothing
+    }
+}

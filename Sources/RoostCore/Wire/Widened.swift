@@ -1,0 +1,22 @@
+public import NIOCore
+
+/// An optional field of a released record, and a newer field behind it. A second bit in the flag of the first announces
+/// the second, so a record without that has the bytes that it has always had.
+public struct Widened<First: WireValue, Second: WireValue>: WireValue {
+    public var first: First?
+    public var second: Second?
+
+    public init(_ first: First?, _ second: Second?) { (self.first, self.second) = (first, second) }
+
+    public func encode(into buffer: inout ByteBuffer) {
+        buffer.writeByte((first == nil ? 0 : 1) | (second == nil ? 0 : 2))
+        first?.encode(into: &buffer)
+        second?.encode(into: &buffer)
+    }
+
+    public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
+        let bits = try buffer.readBits("flag", below: 4)
+        if bits & 1 != 0 { first = try First(reading: &buffer) }
+        if bits & 2 != 0 { second = try Second(reading: &buffer) }
+    }
+}

@@ -1,0 +1,31 @@
+package import RoostModel
+
+extension ConversationRules.Visibility: JSONReadable {}
+extension ConversationRules.History: JSONReadable {}
+
+extension ConversationUpdate {
+    func writeFields(to json: inout JSONText) {
+        json.field("changed", changed.map(\.rawValue))
+        if isReplaced { json.field("replaced", true) }
+        for field in isReplaced ? changed : Field.allCases {
+            switch field {
+            case .name, .avatar: break
+            case .ttl: json.field(field.rawValue, ttl > 0 ? ttl : nil)
+            case .visibility: json.field(field.rawValue, rules.visibility.name)
+            case .history: json.field(field.rawValue, rules.history.name)
+            case .slowSeconds: json.field(field.rawValue, rules.slowSeconds)
+            }
+        }
+    }
+
+    /// Skips changed fields that only a newer server knows.
+    init(_ json: JSONObject) throws(FrameError) {
+        let changed: [String] = try json.required("changed")
+        let rules = try ConversationRules(
+            visibility: json.optional("visibility") ?? .private, history: json.optional("history") ?? .joined,
+            slowSeconds: json.optional("slow_seconds") ?? 0)
+        self.init(
+            changed: changed.compactMap(Field.init), ttl: (try? json.optional("ttl")) ?? 0, rules: rules,
+            isReplaced: try json.optional("replaced") ?? false)
+    }
+}

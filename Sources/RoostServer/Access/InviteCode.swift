@@ -1,0 +1,57 @@
+internal import Crypto
+internal import NIOCore
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+
+/// The secret in an invite link: the conversation's id, which says whom to ask, and 128 random bits. A code to sign up
+/// has only the random bits.
+struct InviteCode: Sendable, Equatable {
+    private static let secretBytes = 16
+
+    let text: String
+    let conversation: ConversationID?
+    let id: InviteID
+
+    init(to conversation: ConversationID?) {
+        self.init(bytes: (conversation?.uuid.bytes ?? []) + randomBytes(Self.secretBytes))
+    }
+
+    init?(_ text: some StringProtocol) {
+        guard let bytes = Base64URL.decode(text.utf8.prefix(64)),
+            bytes.count == Self.secretBytes || bytes.count == 16 + Self.secretBytes
+        else { return nil }
+        self.init(bytes: Array(bytes))
+    }
+
+    private init(bytes: [UInt8]) {
+        func uuid(_ bytes: some Sequence<UInt8>) -> UUID128 {
+            var buffer = ByteBuffer(bytes: bytes)
+            return (try? buffer.readUUID()) ?? .zero
+        }
+        text = Base64URL.encode(bytes)
+        conversation = bytes.count > Self.secretBytes ? ConversationID(uuid(bytes)) : nil
+        id = InviteID(uuid(SHA256.hash(data: bytes)))
+    }
+}
+
+extension Services {
+    /// Runs `use` on a code under the limits on guessing passwords. A code that was once right is no guess.
+    /// - Parameter user: who is signed in, so that others at their address cannot lock them out.
+    /// - Throws: 404, 429, and what `use` throws.
+    func trying<Answer>(
+        code text: some StringProtocol, by user: UserID?, from address: ClientAddress,
+        _ use: (InviteCode) async throws -> Answer
+    ) async throws -> Answer {
+        let guesser = Guesser(user: .everybody, address: address, token: user?.uuid)
+        let wait = try limits.admitGuess(of: guesser, at: "invite codes")
+        if let wait { try await Task.sleep(for: .nanoseconds(wait)) }
+        do {
+            guard let code = InviteCode(text) else { throw Problem(.unknownInvite) }
+            return try await use(code)
+        } catch let problem as Problem where problem == Problem(.unknownInvite) && wait == nil {
+            limits.loginFailed(of: guesser)
+            throw problem
+        }
+    }
+}

@@ -1,0 +1,69 @@
+internal import NIOHTTP1
+internal import RoostChat
+internal import RoostModel
+internal import RoostProtocol
+
+/// The body of `POST …/members`, on either port.
+struct MembersRequest {
+    enum Action: Equatable {
+        case change(MembershipAction)
+        case restrict(Restriction)
+
+        var name: String {
+            switch self {
+            case .change(let action): action.name
+            case .restrict(let restriction): restriction.name
+            }
+        }
+    }
+
+    /// `user_ids` as they were written.
+    let written: [String]
+    let users: [UserID]
+    let action: Action
+    private let until: Int64
+
+    init(_ body: JSONBody, atMost limit: Int) throws {
+        written = try body.required("user_ids")
+        let actions = MembershipAction.allCases.map(Action.change) + Restriction.allCases.map(Action.restrict)
+        guard body.has("action") else { throw Problem.missing("action") }
+        guard let action = actions.first(where: { $0.name == body["action"] }) else {
+            throw Problem.invalid("action must be one of \(actions.map(\.name).joined(separator: ", "))")
+        }
+        self.action = action
+        users = try RoostServer.users(written, "user_ids", atMost: limit)
+        guard !users.isEmpty else { throw Problem.invalid("user_ids must name at least one user") }
+        until = try Self.end(of: action, in: body)
+    }
+
+    private static func end(of action: Action, in body: JSONBody) throws -> Int64 {
+        guard case .restrict(let restriction) = action, let seconds: Double = try body.optional("until") else {
+            return Restraint.indefinitely
+        }
+        guard restriction == .silence else { throw Problem.invalid("until goes only with the action silence") }
+        guard let time = Timestamps.microseconds(seconds), (0...Restraint.indefinitely).contains(time) else {
+            throw Problem.invalid("until must be UNIX seconds")
+        }
+        return time
+    }
+
+    func command(in conversation: ConversationID, by actor: UserID) -> Command {
+        switch action {
+        case .change(let action):
+            Command(ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: action))
+        case .restrict(let restriction):
+            Command(RestrictCommand(conversation: conversation, actor: actor, users: users, restriction, until: until))
+        }
+    }
+
+    /// - Throws: 404 naming those who have no account, or only a deleted one and are to be added.
+    func requireUsers(among people: [UserID: Person]) throws(Problem) {
+        let unknown = written.filter { name in
+            let person = UsernameRules.userID(named: name).flatMap { people[$0] }
+            return person == nil || action == .change(.add) && person?.isDeleted == true
+        }
+        guard unknown.isEmpty else {
+            throw Problem(.notFound, "unknown_user", "there is no such user: \(unknown.joined(separator: ", "))")
+        }
+    }
+}

@@ -1,0 +1,37 @@
+internal import RoostChat
+internal import RoostModel
+internal import RoostNode
+
+extension NodeService {
+    /// Runs `change`, which sets this avatar. An uploaded picture is kept from before, and the former one goes after it.
+    /// - Parameter avatar: nil if it stays as it is.
+    func changing(
+        avatar: String??, of owner: AvatarOwner, by user: UserID, _ change: () async throws -> Void
+    ) async throws {
+        guard let avatar else { return try await change() }
+        let file = AvatarOwner.file(named: avatar)
+        let former = AvatarOwner.file(named: try await self.avatar(of: owner))
+        guard file != former else { return try await change() }
+        var ended: [FileUse] = []
+        if let former {
+            let uses = try await ask(FilesRead(among: [former])).flatMap(\.uses)
+            ended = uses.filter { AvatarOwner($0) == owner }
+        }
+        if let file {
+            guard try await ask(FileRead(file, for: user)).type.lowercased().hasPrefix("image/") else {
+                throw Problem.invalid("avatar must name an uploaded image")
+            }
+            try await apply(FileCommand(file, .use(owner.use)))
+        }
+        try await change()
+        // If this is lost, a sweep makes up for it.
+        if let former, !ended.isEmpty { _ = await propose(Command(FileCommand(former, .release(ended)))) }
+    }
+
+    private func avatar(of owner: AvatarOwner) async throws -> String? {
+        switch owner {
+        case .user(let user): try await ask(AccountRead(user))?.profile.avatar
+        case .conversation(let id): try await ask(ConversationRead(id, for: nil))?.avatar
+        }
+    }
+}

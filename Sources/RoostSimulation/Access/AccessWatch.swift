@@ -1,0 +1,198 @@
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+
+/// A club in slow mode, with history for newcomers. More guests race for its invite than that admits, one comes with a
+/// revoked invite, one is banned, and one is silenced. Nothing is ever lifted, so a call that is applied late does no harm.
+///
+/// Unchecked: touched by the simulation's one thread only.
+final class AccessWatch: FeatureWatch, @unchecked Sendable {
+    static let rules = [
+        PlantedRule("uses-uncounted", .usesUncounted, .mixed, "an invite admits no more than max_uses"),
+        PlantedRule("revoked-invite-kept", .revokedInviteKept, .mixed, "a revoked invite admits nobody"),
+        PlantedRule("ban-ignored", .banIgnored, .mixed, "a banned user stays out"),
+        PlantedRule("silence-ignored", .silenceIgnored, .mixed, "a silenced member cannot write"),
+        PlantedRule("slow-mode-ignored", .slowModeIgnored, .mixed, "slow mode spaces a member's messages"),
+        PlantedRule("history-replayed", .historyReplayed, .mixed, "history from before joining is not delivered"),
+    ]
+
+    static func isPart(of seed: UInt64) -> Bool { seed % 4 == 2 }
+    static func switchOn(in configuration: inout ClusterConfig) {}
+
+    private static let maxUses = 3
+    private static let slowSeconds: UInt32 = 1
+
+    private let cluster: SimulationCluster
+    private let history: HistoryWatch
+    private var generator: SeededGenerator
+    private let club: ConversationID
+    private let host = UserID(foldedUsername: "host")
+    private let banned = UserID(foldedUsername: "banned")
+    private let guests = (1...5).map { UserID(foldedUsername: "guest-\($0)") }
+    private var hasBegun = false
+    /// Calls that have no definite answer yet.
+    private var pending = 0
+    /// The seq of the host's message, from before anybody joined.
+    private var greeting: UInt64 = 0
+    private var admitted = 0
+    private var devices: [SimulationDevice] = []
+
+    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
+        (self.cluster, self.history, generator) = (cluster, history, SeededGenerator(seed: seed))
+        club = ConversationID(.version4(using: &generator))
+    }
+
+    func act() {
+        guard !hasBegun else { return }
+        hasBegun = true
+        let accounts = (["host", "banned"] + (1...5).map { "guest-\($0)" }).map {
+            AccountRecord(
+                user: UserID(foldedUsername: $0), username: $0, passwordHash: "-", role: .user,
+                createdAt: SimulationClock.begin)
+        }
+        let rules = RulesChange(history: .all, slowSeconds: Self.slowSeconds)
+        let commands = [
+            Command(CreateConversationCommand(id: club, type: .group, name: nil, creator: host, members: [])),
+            Command(ChangeConversationCommand(club, by: host, rules: rules)),
+            Command(RestrictCommand(conversation: club, actor: host, users: [banned], .ban)),
+        ]
+        apply((accounts.map { Command($0) } + commands)[...]) { $0.greet() }
+    }
+
+    func heal() { for device in devices { device.hurry() } }
+
+    func missing(of _: [SimulationDevice]) -> [Breach] {
+        let waiting = devices.filter { !$0.outbox.isEmpty }.map { Breach(.available, "in the club: \($0.summary)") }
+        let found = waiting + devices.flatMap(\.breaches)
+        guard pending == 0, waiting.isEmpty else { return found + [Breach(.available, "the club's calls do not end")] }
+        return found + (admitted == Self.maxUses ? [] : [Breach(.access, "an invite has admitted \(admitted) guests")])
+    }
+
+    // MARK: The story
+
+    private func greet() {
+        let device = connect(host)
+        device.onAccepted = { [weak self] _, _, answer in
+            self?.greeting = answer.seq
+            self?.letIn()
+        }
+        device.send(to: club, "welcome")
+    }
+
+    private func letIn() {
+        invite(maxUses: UInt32(Self.maxUses)) { watch, invite in
+            watch.expect(.banned, of: JoinCommand(watch.club, as: watch.banned, by: invite)) { watch in
+                for guest in watch.guests { watch.race(guest, for: invite) }
+            }
+        }
+        invite(maxUses: nil) { watch, invite in
+            let revocation = ChangeInvitesCommand(of: watch.club, by: watch.host, .revoke(invite))
+            watch.apply([Command(revocation)]) {
+                $0.expect(.unknownInvite, of: JoinCommand($0.club, as: $0.host, by: invite)) { _ in }
+            }
+        }
+    }
+
+    private func race(_ guest: UserID, for invite: InviteID) {
+        let join = JoinCommand(club, as: guest, by: invite)
+        insist(Command(join)) { watch, _, result in
+            guard result == .done else { return }
+            watch.admitted += 1
+            let device = watch.connect(guest)
+            device.onMessage = { [history = watch.history, greeting = watch.greeting] _, message in
+                if message.seq <= greeting { history.broke(.access, "a newcomer is sent what came before them") }
+            }
+            if watch.admitted == 1 { watch.silence(device) } else { watch.chatter(device) }
+        }
+    }
+
+    private func silence(_ device: SimulationDevice) {
+        device.onAccepted = { [history] _, _, _ in history.broke(.access, "a silenced member writes") }
+        apply([Command(RestrictCommand(conversation: club, actor: host, users: [device.user], .silence))]) {
+            device.send(to: $0.club, "psst")
+        }
+    }
+
+    private func chatter(_ device: SimulationDevice) {
+        device.onAccepted = { [history] device, _, _ in
+            let times = device.sent.compactMap { device.accepted[$0.id]?.sentAt }
+            if zip(times, times.dropFirst()).contains(where: { $1 - $0 < Int64(Self.slowSeconds) * 1_000_000 }) {
+                history.broke(.access, "messages in slow mode are too close, or out of order: \(times)")
+            }
+        }
+        for number in 1...3 { device.send(to: club, "chatter \(number)") }
+    }
+
+    // MARK: Calls
+
+    private func connect(_ user: UserID) -> SimulationDevice {
+        let device = SimulationDevice(user: user, device: DeviceID(validated: "phone"), cluster: cluster)
+        devices.append(device)
+        device.connect()
+        return device
+    }
+
+    /// Each attempt has a new id, so that a late one cannot undo a revocation.
+    private func invite(maxUses: UInt32?, then next: @escaping (AccessWatch, InviteID) -> Void) {
+        func attempt() -> Command {
+            let invite = Invite(id: InviteID(.version4(using: &generator)), createdAt: 0, maxUses: maxUses)
+            return Command(ChangeInvitesCommand(of: club, by: host, .create(invite)))
+        }
+        insist(attempt()) { watch, command, _ in
+            if case .create(let invite) = command.as(ChangeInvitesCommand.self)?.step { next(watch, invite.id) }
+        }
+    }
+
+    private func expect(_ refusal: Rejection, of join: JoinCommand, then next: @escaping (AccessWatch) -> Void) {
+        insist(Command(join)) { watch, _, result in
+            if result != .rejected(refusal) { watch.history.broke(.access, "a join gets \(result), not \(refusal)") }
+            next(watch)
+        }
+    }
+
+    private func apply(_ commands: ArraySlice<Command>, then next: @escaping (AccessWatch) -> Void) {
+        guard let command = commands.first else { return next(self) }
+        insist(command) { watch, _, _ in watch.apply(commands.dropFirst(), then: next) }
+    }
+
+    private final class Call: @unchecked Sendable {
+        let command: () -> Command
+        /// Nil once it has been called.
+        var next: ((AccessWatch, Command, CommandResult) -> Void)?
+
+        init(_ command: @escaping () -> Command, _ next: @escaping (AccessWatch, Command, CommandResult) -> Void) {
+            (self.command, self.next) = (command, next)
+        }
+    }
+
+    /// Proposes at one node after the other until the outcome is known.
+    private func insist(
+        _ command: @autoclosure @escaping () -> Command,
+        then next: @escaping (AccessWatch, Command, CommandResult) -> Void
+    ) {
+        pending += 1
+        attempt(Call(command, next))
+    }
+
+    private func attempt(_ call: Call) {
+        guard call.next != nil else { return }
+        cluster.executor.schedule(after: 2_000_000_000) { [weak self] in self?.attempt(call) }
+        let running = cluster.nodeIDs.filter { cluster.running[$0] != nil }
+        guard let node = running.randomElement(using: &generator) else { return }
+        let command = call.command()
+        cluster.ask(node) {
+            await $0.propose(command)
+        } then: { [weak self] result in
+            guard let self, result != .rejected(.unavailable), let next = call.next.take() else { return }
+            pending -= 1
+            next(self, command, result)
+        }
+    }
+}
+
+extension Promise {
+    /// Only those get in and write whom a conversation's invites and rules admit.
+    static let access = Self(rawValue: "access")
+}
