@@ -52,7 +52,7 @@ extension BenchCommand {
         if let programs {
             let comparison = PhoneComparison(
                 programs: programs, book: book, steps: steps ?? PhoneStep.allCases, rate: rate ?? 40,
-                seconds: duration ?? 3)
+                seconds: duration ?? 5)
             guard try await comparison.run() else { throw ExitCode.failure }
             return
         }

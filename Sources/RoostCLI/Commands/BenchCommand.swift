@@ -19,7 +19,7 @@ struct BenchCommand: AsyncParsableCommand {
 
             --phones creates users with conversations, who come for short visits: --rate of them a second (default: \
             100, for 30 s). It needs the admin port for a temporary API key. Without the step connect, sessions stay \
-            open. With --compare it measures each step alone, on 3 nodes and on 9 (default: 40 a second, for 3 s).
+            open. With --compare it measures each step alone, on 3 nodes and on 9 (default: 40 a second, for 5 s).
 
             --reacting shows what a message costs when everybody in its group reads it and reacts to it.
 
