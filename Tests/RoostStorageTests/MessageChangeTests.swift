@@ -1,3 +1,4 @@
+import GRDB
 import NIOCore
 import RoostChat
 import RoostCore
