@@ -70,6 +70,34 @@ import Testing
         }
     }
 
+    @Test func theLastHourOfEachNodeIsKept() async throws {
+        try await TestServer.run { server in
+            let history = MetricsHistory(services: server.services)
+            func sample(after microseconds: Int64) async {
+                server.node.state.withLockedValue { $0.wall += microseconds }
+                await history.sample()
+            }
+            func nodes() async throws -> [[[String: Any]]] {
+                let body = Data(try await history.gather().body.readableBytesView)
+                let answer = try JSONSerialization.jsonObject(with: body) as? [String: [[String: Any]]]
+                return answer?["nodes"]?.compactMap { $0["samples"] as? [[String: Any]] } ?? []
+            }
+            for _ in 0..<300 { await sample(after: MetricsHistory.interval) }
+            server.node.state.withLockedValue { $0.view.ring = [Self.member("node-1"), Self.member("node-2")] }
+            let alone = try await nodes()
+            let times = alone.joined().compactMap { $0["at"] as? Double }
+            #expect(alone.count == 1 && times == Array(stride(from: 1_700_000_895, through: 1_700_004_495, by: 15)))
+            #expect(alone.first?.first?["metrics"] as? [String: Int] == ["roost_sessions": 4])
+
+            // A clock that is set back leaves no samples of the future.
+            await sample(after: -10 * MetricsHistory.interval)
+            server.node.state.withLockedValue {
+                $0.onReadAt = { _ in NodeHistoryRead().answer(ByteBuffer(string: #"[{"at":15,"metrics":{}}]"#)) }
+            }
+            #expect(try await nodes().map(\.count) == [MetricsHistory.maxSamples - 10, 1])
+        }
+    }
+
     @Test func theLatestLinesOfTheLogAreKept() async throws {
         try await TestServer.run { server in
             let connection = try await server.connectAdmin()

@@ -44,6 +44,23 @@ import Testing
         #expect(devices.allSatisfy { $0.closes == [4401] }, "seed \(seed)")
     }
 
+    @Test(arguments: [false, true]) func aDemotionEndsTheAdminsSessions(isPlanted: Bool) throws {
+        let world = try World(seed: 1) { if isPlanted { $0.planted = .demotedKeepsTokens } }
+        let ada = try world.user("ada")
+        let devices = try (1...3).map { number in
+            try world.device("ada", "d\(number)", at: world.node(number)) {
+                $0.reconnects = false
+                $0.token = token(1)
+            }
+        }
+        #expect(world.propose(Command(SetRoleCommand(ada, .admin))) == .done)
+        world.run(1_000)
+        #expect(devices.allSatisfy { $0.isConnected })
+        #expect(world.propose(Command(SetRoleCommand(ada, .user))) == .done)
+        world.run(1_000)
+        #expect(devices.allSatisfy { $0.closes == [4401] } == !isPlanted)
+    }
+
     /// News that got lost comes with the link.
     @Test(arguments: World.seeds(3)) func aLogoutReachesASessionBehindACut(seed: UInt64) throws {
         let world = try World(seed: seed, nodes: 5, replication: 1)

@@ -41,6 +41,21 @@ import Testing
         #expect(try store.users(partition: 1, named: "ann", limit: 2) == [user(0), user(1)])
     }
 
+    @Test(arguments: [("smith john", "John F. Smith"), ("花子", "田中花子"), ("علي", "محمد علي"), ("--", "---")])
+    func disabledAccountsAreFoundApart(query: String, name: String) throws {
+        let store = try store([(name, nil), ("u1", name)])
+        func found() throws -> [[UserID]] {
+            try [false, true].map { try store.users(partition: 1, named: query, disabled: $0, limit: 10) }
+        }
+        var account = AccountRecord(
+            user: user(0), username: name, passwordHash: "", role: .user, disabled: true, createdAt: 1)
+        try store.commit([PartitionWrite(partition: 1, changes: [.account(account)])])
+        #expect(try found() == [[user(1)], [user(0)]])
+        account.isDeleted = true
+        try store.commit([PartitionWrite(partition: 1, changes: [.account(account)])])
+        #expect(try found() == [[user(1)], []])
+    }
+
     @Test func namesFiledByOtherRulesAreRenewedInSteps() throws {
         let store = try store((0..<450).map { ("user\($0).smith", nil) })
         try store.writer.write {

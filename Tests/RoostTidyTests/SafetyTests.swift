@@ -64,6 +64,9 @@ import Testing
                     "Sources/RoostServer/Cluster/HealthRoutes.swift", "Task {",
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(
+                    "Sources/RoostServer/Cluster/MetricsHistory.swift", "Task {",
+                    because: "one loop that is cancelled at the end"),
+                Allowed(
                     "Sources/RoostServer/Files/FileStore.swift", "Task {",
                     because: "one loop that is cancelled at the end"),
                 Allowed(

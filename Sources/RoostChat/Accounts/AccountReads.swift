@@ -117,7 +117,7 @@ package struct FindPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<[Person]> {
         let (partition, limit) = (replica.partition, min(Int(limit), ReadLimits.members))
         return .lookUp(for: viewer, .messages(in: [])) {
-            try $0.users(partition: partition, named: beginning, limit: limit)
+            try $0.users(partition: partition, named: beginning, disabled: false, limit: limit)
         } then: { users, _ in
             .load(StateNeeds(rows: StateRequest(accounts: users), user: viewer)) { replica in
                 // Only users who accept messages from everybody.

@@ -3,11 +3,12 @@ internal import RoostModel
 enum AccountsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeAccountCommand.self, AccountRecord.self, RevokeTokensCommand.self, EraseAccountCommand.self,
-        UnsignCommand.self,
+        UnsignCommand.self, SetRoleCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [
         AccountRead.self, AccountsRead.self, WelcomesRead.self, PeopleRead.self, FindPeopleRead.self, ContactsRead.self,
         LeftoversRead.self, SignaturesRead.self, LastKnownPeopleRead.self, LastKnownAccountRead.self,
+        FindAccountsRead.self,
     ]
     static let tables: [CheckedTable] = [.accounts, .names]
 

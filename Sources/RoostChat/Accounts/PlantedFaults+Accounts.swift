@@ -7,4 +7,6 @@ extension PlantedFaults {
     package static let cursorsOutliveAccount = Self(bit: 83)
     /// A replica without a leader speaks for an account although it may lack a revocation.
     package static let survivorAlwaysBelieved = Self(bit: 75)
+    /// A demoted admin's tokens and sessions go on.
+    package static let demotedKeepsTokens = Self(bit: 120)
 }

@@ -4,6 +4,8 @@ enum ClusterFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         RingChange.self, Ring.self, LaterCommand.self, ReplicationChange.self,
     ]
-    static let reads: [any DeclaredRead.Type] = [NodeStatusRead.self, RingRead.self, VotersRead.self, ReplicaRead.self]
+    static let reads: [any DeclaredRead.Type] = [
+        NodeStatusRead.self, RingRead.self, VotersRead.self, ReplicaRead.self, NodeHistoryRead.self,
+    ]
     static let rows: [any TableRow.Type] = [Ring.self, CallRow.self]
 }

@@ -9,6 +9,15 @@ package struct NodeStatusRead: Sendable, Equatable, NodeRead, WireEmpty {
     static var tag: UInt8 { 33 }
 }
 
+/// Asks a node for the last hour of its metrics.
+package struct NodeHistoryRead: Sendable, Equatable, NodeRead, WireEmpty {
+    package init() {}
+
+    package typealias Answer = ByteBuffer
+    static var tag: UInt8 { 151 }
+    static var since: UInt16 { 2 }
+}
+
 package struct RingRead: Sendable, Equatable, DeclaredRead, WireEmpty {
     package init() {}
 

@@ -45,7 +45,10 @@ package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
         partition: PartitionID, after: UInt64, through: UInt64, limit: Int, at time: Int64
     ) throws(StoreError) -> EventPage
     /// Users in whose username or name these words begin, those with them in a row first. May lag the state.
-    func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID]
+    /// - Parameter disabled: searches the disabled accounts instead of the others.
+    func users(
+        partition: PartitionID, named beginning: String, disabled: Bool, limit: Int
+    ) throws(StoreError) -> [UserID]
     /// Messages with certain words, as far as they are indexed.
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage
     /// Updates the index for up to about `maxBytes` of text in the query's conversations.

@@ -1,4 +1,5 @@
 import Logging
+internal import NIOCore
 package import RoostChat
 package import RoostCore
 internal import RoostProtocol
@@ -202,12 +203,22 @@ extension Node {
         if let read = call.request.read as? KeysHeldRead {
             links.answer(call.id, of: node, with: read.answer(signing.holds(read.digest)))
         } else if let read = call.request.read as? NodeStatusRead {
-            guard let statusWriter else { return links.answer(call.id, of: node, with: .failure(.unavailable)) }
-            statusWriter(links.callback { $0.answer(call.id, of: node, with: read.answer($1)) })
+            tell(.present, call, of: node) { read.answer($0) }
+        } else if let read = call.request.read as? NodeHistoryRead {
+            tell(.history, call, of: node) { read.answer($0) }
         } else if let partition = replicas[call.partition] {
             partition.onCore { $0.read(call, from: node) }
         } else {
             links.send(reply: ReadReply(id: call.id, outcome: .notLeader(streams.leader(of: call.partition))), to: node)
         }
+    }
+
+    private func tell(
+        _ kind: StatusKind, _ call: ReadCall, of node: NodeID, as answer: @escaping @Sendable (ByteBuffer) -> ReadAnswer
+    ) {
+        guard let writer = statusWriters[kind] else {
+            return links.answer(call.id, of: node, with: .failure(.unavailable))
+        }
+        writer(links.callback { $0.answer(call.id, of: node, with: answer($1)) })
     }
 }

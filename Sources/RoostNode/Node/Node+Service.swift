@@ -6,6 +6,9 @@ import RoostProtocol
 /// Produces this node's status report for operators. Calls back on the core executor.
 package typealias StatusWriter = @Sendable (@escaping @Sendable (ByteBuffer) -> Void) -> Void
 
+/// What a node tells the other nodes' dashboards: how it is, and how it was.
+package enum StatusKind: Sendable { case present, history }
+
 /// What HTTP, WebSocket and admin ask of the node.
 extension Node: NodeService {
     package nonisolated var configuration: ClusterConfig { context.configuration }
@@ -142,7 +145,9 @@ extension Node: NodeService {
         try? NodeStatusRead().result(await read(NodeStatusRead().request, at: node)).get()
     }
 
-    package func tellStatus(by writer: @escaping StatusWriter) { statusWriter = writer }
+    package func tellStatus(_ kind: StatusKind = .present, by writer: @escaping StatusWriter) {
+        statusWriters[kind] = writer
+    }
 
     package func untilReady() async { await withCheckedContinuation { startup.whenReady($0) } }
     package func drain() async { await departure.drain(on: self) }

@@ -20,7 +20,7 @@ package actor Node: CoreActor {
     package let signing: SigningKeys
     let tracer: Tracer
     /// Nil if there is no admin port.
-    var statusWriter: StatusWriter?
+    var statusWriters: [StatusKind: StatusWriter] = [:]
     let features: NodeFeatures
 
     // Other nodes.
@@ -102,7 +102,7 @@ package actor Node: CoreActor {
     /// Ends all timers and breaks the cycles: nothing is called back after it.
     package func stop() {
         life.stop()
-        statusWriter = nil
+        statusWriters = [:]
         for feature in features.all { feature.stop() }
         entrance.endWaiting()
         replicas.stop()

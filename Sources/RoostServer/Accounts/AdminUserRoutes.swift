@@ -14,13 +14,17 @@ struct AdminUserRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.get("/admin/users", .admin) { try await list($0) }
+        table.get("/admin/users", .admin) { request in
+            guard let text = request.query("q") else { return try await list(request) }
+            return try await find(text, request)
+        }
         table.post("/admin/users", .admin) { try await create($0) }
         table.get("/admin/users/:id", .admin) { try await show($0.id("id")) }
         table.get("/admin/users/:id/conversations", .admin) { try await conversations($0, of: $0.id("id")) }
         table.post("/admin/users/:id/disable", .admin) { try await set($0.id("id"), disabled: true) }
         table.post("/admin/users/:id/enable", .admin) { try await set($0.id("id"), disabled: false) }
         table.post("/admin/users/:id/logout", .admin) { try await logout($0.id("id")) }
+        table.put("/admin/users/:id/role", .admin) { try await setRole(of: $0.user("id"), $0) }
         table.post("/admin/users/:id/password", .admin) {
             guard let account = try await node.ask(AccountRead($0.user("id"))) else { throw Problem(.unknownUser) }
             return try await services.accounts.resetPassword(of: account, $0)
@@ -41,6 +45,23 @@ struct AdminUserRoutes: FeaturePart {
         return response
     }
 
+    /// Whoever has exactly this username or id comes first, however many others match.
+    private func find(_ text: String, _ request: Request) async throws -> Response {
+        let limit = try request.query("limit", in: 1...Self.maxPage) ?? Self.maxPage
+        let text = text.split(separator: " ").joined(separator: " ")
+        guard (1...DisplayName.maxBytes).contains(text.utf8.count) else {
+            throw Problem.invalid("q must have 1 to \(DisplayName.maxBytes) bytes")
+        }
+        guard request.query("after") == nil else { throw Problem.invalid("a search has no pages: leave out after") }
+        let read = FindAccountsRead(named: text, limit: min(limit, FindAccountsRead.maxFound))
+        var found = try await node.askAll { _ in read }.joined()
+            .sorted { ($0.username.lowercased(), $0.user) < ($1.username.lowercased(), $1.user) }
+        if let user = UsernameRules.userID(named: text), let exact = try await node.ask(AccountRead(user)) {
+            found = [exact] + found.filter { $0.user != user }
+        }
+        return .json { $0.objects(found.prefix(Int(read.limit))) { $0.fields(of: $1) } }
+    }
+
     private func create(_ request: Request) async throws -> Response {
         let credentials = try AccountRoutes.Credentials(request.json())
         request.audit.set("username=\(credentials.username) role=\(credentials.role ?? .user)")
@@ -54,6 +75,14 @@ struct AdminUserRoutes: FeaturePart {
         try await node.apply(ChangeAccountCommand(user, .disabled(disabled)))
         if disabled { await node.revokeSessions(of: user) }
         return .object { $0.field("status", disabled ? "disabled" : "enabled") }
+    }
+
+    private func setRole(of user: UserID, _ request: Request) async throws -> Response {
+        let role: AccountRole = try request.json().required("role")
+        request.audit.set("role=\(role.name)")
+        try await node.apply(SetRoleCommand(user, role))
+        services.gate.forget(user)
+        return .object { $0.field("status", "updated") }
     }
 
     /// Ends all sessions and tokens of the user, who may log in again.
@@ -124,8 +153,10 @@ extension JSONText {
     mutating func fields(of account: AccountRecord) {
         field("user_id", account.user.description)
         field("username", account.shownUsername)
+        field("name", account.profile.name)
         field("role", account.role.name)
         field("disabled", account.disabled)
+        field("deleted", account.isDeleted)
         field("created_at", Timestamps.rfc3339(account.createdAt))
     }
 }

@@ -4,7 +4,8 @@ internal import RoostNode
 internal import RoostProtocol
 
 extension ServerFeature {
-    static let cluster = ServerFeature(parts: [ClusterRoutes.self, HealthRoutes.self, MetricsRoutes.self])
+    static let cluster = ServerFeature(
+        parts: [ClusterRoutes.self, HealthRoutes.self, MetricsRoutes.self, MetricsHistory.self])
 }
 
 /// The cluster as this node sees it: members, partitions, links; and draining it.
@@ -60,11 +61,17 @@ struct ClusterRoutes: FeaturePart {
         return .object { $0.field("status", status) }
     }
 
+    /// Where users reach this node, for invite links.
+    private var clientURL: String? {
+        node.configuration.node(node.nodeID).map { $0.clientURL ?? $0.directURL(node.configuration.security) }
+    }
+
     func cluster(_ view: NodeView) -> JSONText {
         JSONText.object {
             $0.field("cluster", view.cluster)
             $0.field("cluster_id", view.clusterID.description)
             $0.field("node_id", view.node.name)
+            $0.field("client_url", clientURL)
             $0.field("version", Release.version)
             $0.field("peer_version", Int(node.configuration.speaks))
             $0.field("status", view.phase.rawValue)

@@ -51,8 +51,7 @@ struct HealthRoutes: FeaturePart {
 
     private func gather() async throws -> Overview {
         let at = node.wall()
-        let ring = await node.view().ring.filter { $0.state != .removed }.map(\.node)
-        let nodes = Set(ring + [node.nodeID]).sorted()
+        let nodes = await node.presentNodes()
         let answers = try await concurrently(nodes, width: nodes.count) { await status(of: $0) }
         let reports = answers.map { Data($0.bytes.readableBytesView) }
         guard let picture = ClusterPicture(asked: node.nodeID.name, at: Double(at) / 1e6, reports: reports) else {

@@ -106,7 +106,7 @@ enum PrometheusText {
 
 extension JSONText {
     /// Writes the node-wide metrics: unlabelled samples and histograms.
-    fileprivate mutating func metrics(_ families: [MetricsView.Family]) {
+    mutating func metrics(_ families: [MetricsView.Family]) {
         object { json in
             for family in families {
                 if family.kind == .histogram {

@@ -5,6 +5,7 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Where a message is, since when on which replica, and what each device has done with it: why did Bob not get it?
+/// And its deletion by an operator.
 struct AdminMessageRoutes: FeaturePart {
     /// The timeout for each replica. One that misses it is reported as not answering.
     private static let replicaMilliseconds = 1_000
@@ -13,6 +14,18 @@ struct AdminMessageRoutes: FeaturePart {
 
     func add(to table: RouteTable) {
         table.get("/admin/messages/:id", .admin) { try await message($0, $0.id("id")) }
+        table.delete("/admin/conversations/:id/messages/:seq", .admin) {
+            try await delete($0.seq("seq"), in: $0.id("id"))
+        }
+    }
+
+    /// The reports are closed second, so that no message stays without them if a step fails.
+    private func delete(_ seq: UInt64, in conversation: ConversationID) async throws -> Response {
+        let id = MessageID(await node.makeUUID())
+        let deletion = SendCommand(.delete, of: seq, in: conversation, by: ChangeMembersCommand.theOperator, id: id)
+        try await node.apply(.send(deletion))
+        try await node.apply(CloseReportsCommand(of: seq, in: conversation))
+        return .object { $0.field("status", "deleted") }
     }
 
     private func message(_ request: Request, _ id: MessageID) async throws -> Response {

@@ -10,11 +10,20 @@ extension ServerFeature {
 struct ReportRoutes: FeaturePart {
     private static let maxListed = 100
 
+    /// The message that a report is about.
+    private struct Place: Hashable {
+        let conversation: ConversationID
+        let seq: UInt64
+        init(_ report: MessageReport) { (conversation, seq) = (report.conversation, report.seq) }
+    }
+
     let services: Services
 
     func add(to table: RouteTable) {
         table.post("/api/reports", .user) { try await report($0, $0.caller()) }
-        table.get("/admin/reports", .admin) { _ in try await list() }
+        table.get("/admin/reports", .admin) {
+            try await list(limit: $0.query("limit", in: 0...Self.maxListed) ?? Self.maxListed)
+        }
         table.delete("/admin/reports/:conversation/:seq", .admin) { request in
             let seq = try request.seq("seq")
             try await node.apply(CloseReportsCommand(of: seq, in: request.id("conversation")))
@@ -32,9 +41,10 @@ struct ReportRoutes: FeaturePart {
     }
 
     /// The oldest first, each with its message as the reporter reads it.
-    private func list() async throws -> Response {
+    private func list(limit: Int) async throws -> Response {
         let reports = try await node.askAll { _ in ReportsRead() }.joined().sorted { $0.reportedAt < $1.reportedAt }
-        let shown = Array(reports.prefix(Self.maxListed))
+        let reporters = Dictionary(grouping: reports, by: Place.init).mapValues(\.count)
+        let shown = Array(reports.prefix(limit))
         let messages = try await concurrently(shown) { report in
             let read = HistoryRead(
                 of: report.conversation, for: report.reporter, before: report.seq + 1, after: nil, limit: 1)
@@ -42,12 +52,14 @@ struct ReportRoutes: FeaturePart {
         }
         return .object {
             $0.field("count", reports.count)
+            $0.field("message_count", reporters.count)
             $0.objects("reports", zip(shown, messages)) { json, row in
                 json.field("conversation_id", row.0.conversation.description)
                 json.field("seq", row.0.seq)
                 json.field("reporter_id", row.0.reporter.description)
                 json.field("reason", row.0.reason)
                 json.field("reported_at", Timestamps.rfc3339(row.0.reportedAt))
+                json.field("reporter_count", reporters[Place(row.0), default: 0])
                 // Null where it was removed meanwhile.
                 json.field("message", row.1)
             }

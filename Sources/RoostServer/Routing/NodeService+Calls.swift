@@ -11,6 +11,11 @@ extension NodeService {
     /// The rate limit cost of a call that asks every partition. Those reads are small and batched.
     var callsOfAll: Int { max(1, configuration.partitions / 4) }
 
+    /// This node and the others that were not removed, sorted.
+    func presentNodes() async -> [NodeID] {
+        Set(await view().ring.filter { $0.state != .removed }.map(\.node) + [nodeID]).sorted()
+    }
+
     /// - Throws: the partition's refusal, or 503 if it has no leader.
     func ask<Read: PartitionRead>(
         _ question: Read, of partition: PartitionID? = nil

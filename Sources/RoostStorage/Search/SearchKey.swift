@@ -11,9 +11,13 @@ enum SearchKey {
     private static let renewedAtOnce = 200
 
     static func keys(of account: AccountRecord) -> Set<String> {
-        guard !account.disabled else { return [] }
-        return Set([account.username, account.profile.name].compactMap(\.self).flatMap(keys(of:)))
+        guard !account.isDeleted else { return [] }
+        let keys = [account.username, account.profile.name].compactMap(\.self).flatMap(keys(of:))
+        return Set(keys.map { shelf(disabled: account.disabled) + $0 })
     }
+
+    /// What stands before each key. Disabled accounts are filed apart, so that they crowd nobody out of a user's search.
+    static func shelf(disabled: Bool) -> String { disabled ? "\u{1}" : "" }
 
     private static func keys(of name: String) -> [String] {
         let words = SearchWords.of(name)
@@ -67,11 +71,13 @@ extension SQLiteStore {
     /// Rows of `names` that one lookup passes at most.
     private static let maxNamesRead = 2_000
 
-    package func users(partition: PartitionID, named text: String, limit: Int) throws(StoreError) -> [UserID] {
-        let terms = SearchPattern(text).terms
-        let inARow = terms.isEmpty ? SearchKey.shortened(text) : SearchKey.beginning(Array(terms.joined()))
+    package func users(
+        partition: PartitionID, named text: String, disabled: Bool = false, limit: Int
+    ) throws(StoreError) -> [UserID] {
+        let (terms, shelf) = (SearchPattern(text).terms, SearchKey.shelf(disabled: disabled))
+        let inARow = shelf + (terms.isEmpty ? SearchKey.shortened(text) : SearchKey.beginning(Array(terms.joined())))
         // The longest is likely the rarest.
-        let apart = terms.map(SearchKey.beginning).sorted { $0.utf8.count > $1.utf8.count }
+        let apart = terms.map { shelf + SearchKey.beginning($0) }.sorted { $0.utf8.count > $1.utf8.count }
         return try readSnapshot { db in
             var users: [UserID] = []
             func find(_ key: String, with others: ArraySlice<String>) throws {

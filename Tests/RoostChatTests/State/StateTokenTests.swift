@@ -44,6 +44,26 @@ import Testing
         #expect(permits(machine, token(2, generation: generation)))
     }
 
+    @Test func onlyADemotionRevokesTokens() {
+        var machine = machine()
+        for role in [AccountRole.user, .admin, .admin] {
+            #expect(machine.apply(Command(SetRoleCommand(ada, role))) == .done)
+            #expect(machine.state.account(ada)?.role == role && permits(machine, token(1)))
+        }
+        let demotion = Command(SetRoleCommand(ada, .user))
+        #expect(demotion.mayRevoke(ada) && !demotion.mayRevoke(user(2)))
+        #expect(machine.apply(demotion) == .done && machine.last.tokensRevoked.map(\.user) == [ada])
+        #expect(machine.state.account(ada)?.role == .user && !permits(machine, token(1)))
+    }
+
+    @Test func onlyALivingAccountGetsARole() {
+        var machine = machine()
+        machine.apply(Command(ChangeAccountCommand(ada, .deleted(.keepMessages))))
+        for user in [ada, user(2)] {
+            #expect(machine.apply(Command(SetRoleCommand(user, .admin))) == .rejected(.unknownUser))
+        }
+    }
+
     /// With the device go the tokens that it has shown, wherever else they are used, but not the one that asks for it.
     @Test func aRemovedDeviceGoesWithItsTokens() {
         var machine = machine()

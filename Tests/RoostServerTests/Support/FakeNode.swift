@@ -208,6 +208,9 @@ final class FakeNode: NodeService {
                 isFirst && $0.username.hasPrefix(read.beginning) && $0.isFound(by: read.viewer)
             }
             return read.answer(found.map(Person.init))
+        case let read as FindAccountsRead:
+            let found = state.accounts.values.filter { isFirst && $0.username.contains(read.beginning) }
+            return read.answer(Array(found.sorted { $0.username < $1.username }.prefix(Int(read.limit))))
         case let read as LastSeenRead:
             return read.answer(
                 read.users.compactMap { user in
@@ -353,6 +356,7 @@ final class FakeNode: NodeService {
                     MetricsView.Sample(suffix: "_bucket", labels: [("le", "+Inf")], value: 3),
                     MetricsView.Sample(suffix: "_sum", value: 0.5), MetricsView.Sample(suffix: "_count", value: 3),
                 ]),
+            .gauge("roost_sessions", "charted", 4),
         ])
     }
     func drain() async { state.withLockedValue { $0.drained = true } }

@@ -1,0 +1,31 @@
+package import RoostCore
+internal import RoostModel
+
+/// For an operator: like `FindPeopleRead`, but with those who are disabled or hide from searches.
+package struct FindAccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package static let maxFound: UInt32 = 100
+
+    package var beginning: String
+    package var limit: UInt32
+    package init(named beginning: String, limit: UInt32) { (self.beginning, self.limit) = (beginning, limit) }
+
+    static var tag: UInt8 { 150 }
+    static var since: UInt16 { 2 }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.beginning, $0.limit) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[AccountRecord]> {
+        let (partition, limit) = (replica.partition, Int(min(limit, Self.maxFound)))
+        return .lookUp(for: nil, .messages(in: [])) { store in
+            let enabled = try store.users(partition: partition, named: beginning, disabled: false, limit: limit)
+            return try enabled
+                + store.users(partition: partition, named: beginning, disabled: true, limit: limit - enabled.count)
+        } then: { users, _ in
+            .load(.accounts(users)) { replica in
+                var accounts = users.compactMap(replica.state.account)
+                // Without their revocations, as in `AccountsRead`.
+                for place in accounts.indices { accounts[place].revocations = TokenRevocations() }
+                return .answer(accounts)
+            }
+        }
+    }
+}

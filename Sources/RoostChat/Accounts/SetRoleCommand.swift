@@ -1,0 +1,30 @@
+package import RoostCore
+package import RoostModel
+
+/// An operator makes an account an admin's or a plain user's.
+package struct SetRoleCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var user: UserID
+    package var role: AccountRole
+    package init(_ user: UserID, _ role: AccountRole) { (self.user, self.role) = (user, role) }
+
+    package static let tag = CommandTag(150, "setRole")
+    package static var since: UInt16 { 2 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.role) }, Self.init) }
+
+    /// A token states its role. So a demotion revokes all tokens, and a promotion counts from the next login.
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard var record = state[user: user].record, !record.isDeleted else { return .rejected(.unknownUser) }
+        guard record.role != role else { return .done }
+        record.role = role
+        state[user: user].record = record
+        output.changes.append(.account(record))
+        guard role == .user, !state.limits.planted.contains(.demotedKeepsTokens) else { return .done }
+        return RevokeTokensCommand(user: user, .all).apply(to: &state, stamp: stamp, into: &output)
+    }
+
+    package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? {
+        state.account(user) == nil ? .rejected(.unknownUser) : nil
+    }
+}
