@@ -7,7 +7,10 @@ internal import RoostServer
 struct UsersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "users", abstract: "Manage accounts as an operator.",
-        subcommands: [CreateUser.self, ListUsers.self, DisableUser.self, EnableUser.self])
+        subcommands: [
+            CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
+            EnableUser.self, ResetPassword.self, InviteCommand.self,
+        ])
 }
 
 struct AdminOptions: ParsableArguments {
@@ -52,6 +55,15 @@ private struct CreateUser: AsyncParsableCommand {
     }
 }
 
+private let accountHeader = ["USERNAME", "ROLE", "STATUS", "USER ID"]
+
+private func accountRow(_ user: JSONValue) -> [String] {
+    [
+        user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
+        user["disabled"] == .bool(true) ? "disabled" : "active", user["user_id"]?.stringValue ?? "?",
+    ]
+}
+
 private struct ListUsers: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "list", abstract: "List all accounts.")
 
@@ -59,13 +71,7 @@ private struct ListUsers: AsyncParsableCommand {
 
     func run() async throws {
         let users = try await options.with(all)
-        let rows = users.map { user in
-            [
-                user["username"]?.stringValue ?? "?", user["role"]?.stringValue ?? "-",
-                user["disabled"] == .bool(true) ? "disabled" : "active", user["user_id"]?.stringValue ?? "?",
-            ]
-        }
-        options.show(.array(users), Console.table(["USERNAME", "ROLE", "STATUS", "USER ID"], rows))
+        options.show(.array(users), Console.table(accountHeader, users.map(accountRow)))
     }
 
     /// Page by page, then by name.
@@ -86,6 +92,52 @@ private struct ListUsers: AsyncParsableCommand {
     }
 }
 
+private struct SearchUsers: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "search", abstract: "Find up to 100 accounts by username or display name.")
+
+    @Argument(help: "The beginnings of words of either name.")
+    var words: [String]
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        let text = words.joined(separator: " ")
+        let query = text.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+        let answer = try await options.with { try await $0.get("/admin/users?q=\(query)") }
+        let users = answer.arrayValue ?? []
+        // Release 1.0 ignores the query, and lists everybody.
+        guard users.allSatisfy({ $0["deleted"] != nil }) else {
+            throw Failure("this node cannot search: upgrade it, or use `roost users list`")
+        }
+        let rows = users.map { accountRow($0) + [$0["name"]?.stringValue ?? "-"] }
+        options.show(answer, Console.table(accountHeader + ["NAME"], rows))
+    }
+}
+
+private struct PromoteUser: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "promote", abstract: "Make an account an admin, from its next login on.")
+
+    @OptionGroup var account: NamedAccount
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        try await account.change("promoted", options) { try await $0.put($1 + "/role", ["role": "admin"]) }
+    }
+}
+
+private struct DemoteUser: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "demote", abstract: "Make an admin a plain user, and log them out everywhere.")
+
+    @OptionGroup var account: NamedAccount
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        try await account.change("demoted", options) { try await $0.put($1 + "/role", ["role": "user"]) }
+    }
+}
+
 private struct DisableUser: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "disable", abstract: "End an account's sessions and refuse its logins.")
@@ -93,7 +145,9 @@ private struct DisableUser: AsyncParsableCommand {
     @OptionGroup var account: NamedAccount
     @OptionGroup var options: AdminOptions
 
-    func run() async throws { try await account.change("disable", "disabled", options) }
+    func run() async throws {
+        try await account.change("disabled", options) { try await $0.post($1 + "/disable", [:]) }
+    }
 }
 
 private struct EnableUser: AsyncParsableCommand {
@@ -103,7 +157,25 @@ private struct EnableUser: AsyncParsableCommand {
     @OptionGroup var account: NamedAccount
     @OptionGroup var options: AdminOptions
 
-    func run() async throws { try await account.change("enable", "enabled", options) }
+    func run() async throws {
+        try await account.change("enabled", options) { try await $0.post($1 + "/enable", [:]) }
+    }
+}
+
+private struct ResetPassword: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "reset-password", abstract: "Set an account's password, and log it out everywhere.")
+
+    @OptionGroup var account: NamedAccount
+    @Option(help: "The new password. If you leave it out, you are asked for it.")
+    var password: String?
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        try await account.change("reset the password of", options) { client, path in
+            try await client.post(path + "/password", ["password": AccountOptions.password(given: password)])
+        }
+    }
 }
 
 private struct NamedAccount: ParsableArguments {
@@ -112,10 +184,13 @@ private struct NamedAccount: ParsableArguments {
     @Option(help: "The account's id, instead of its name.")
     var userID: String?
 
-    func change(_ action: String, _ done: String, _ options: AdminOptions) async throws {
+    /// - Parameter call: gets the account's path.
+    func change(
+        _ done: String, _ options: AdminOptions, by call: (AdminClient, String) async throws -> JSONValue
+    ) async throws {
         try await options.with { client in
             let id = try id()
-            let answer = try await client.post("/admin/users/\(id)/\(action)", [:])
+            let answer = try await call(client, "/admin/users/\(id)")
             options.show(answer, ["\(done) \(username ?? id.description)"])
         }
     }

@@ -43,6 +43,10 @@ package struct AdminClient {
         try await call("POST", target, body: Array(JSONEncoder().encode(body)))
     }
 
+    func put(_ target: String, _ body: [String: String]) async throws -> JSONValue {
+        try await call("PUT", target, body: Array(JSONEncoder().encode(body)))
+    }
+
     func delete(_ target: String) async throws -> JSONValue { try await call("DELETE", target) }
 
     private func call(_ method: String, _ target: String, body: [UInt8]? = nil) async throws -> JSONValue {

@@ -1,0 +1,102 @@
+internal import ArgumentParser
+internal import Foundation
+internal import RoostClient
+internal import RoostModel
+internal import RoostServer
+
+struct InviteCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "invite", abstract: "Manage links that let people sign up while registration is closed.",
+        subcommands: [CreateInvite.self, ListInvites.self, RevokeInvite.self], defaultSubcommand: CreateInvite.self)
+}
+
+/// Seconds, written with or without a unit.
+struct Lifetime: ExpressibleByArgument {
+    private static let units: [Substring: Int] = ["": 1, "s": 1, "m": 60, "h": 3_600, "d": 86_400]
+
+    let seconds: Int
+
+    init?(argument: String) {
+        let digits = argument.prefix(while: \.isNumber)
+        guard let count = UInt32(digits), let unit = Self.units[argument[digits.endIndex...]] else { return nil }
+        seconds = Int(count) * unit
+    }
+}
+
+private struct CreateInvite: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create", abstract: "Create an invite, and print its link and code. They cannot be shown again.")
+
+    @Option(help: "For how long it works, such as 30m, 12h or 7d; at most 366d (default: until it is revoked).")
+    var expiresIn: Lifetime?
+    @Option(help: "How many people may sign up with it (default: any number).")
+    var maxUses: Int?
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        if let expiresIn {
+            try require((1...366 * 86_400).contains(expiresIn.seconds), "--expires-in must be 1s to 366d")
+        }
+        if let maxUses { try require("--max-uses", maxUses, in: 1...1_000_000) }
+        let limits = ["expires_in": expiresIn?.seconds, "max_uses": maxUses].compactMapValues(\.self)
+        let (node, answer) = try await options.with { client in
+            // Asked first, so that no failure loses the code.
+            let node = try await client.get("/admin/cluster")["client_url"]?.stringValue ?? ""
+            return (node, try await client.post("/admin/invites", encoding: limits))
+        }
+        let (code, invite) = (answer["code"]?.stringValue ?? "?", InviteRow(answer))
+        let others = [["code", code], ["id", invite.id], ["expires", invite.expires], ["used", invite.used]]
+        options.show(answer, Console.table(["link", "\(node)/#invite=\(code)"], others))
+        if !options.json, let host = ServerAddress(node)?.host, ConfigFile.isLoopback(host) {
+            Console.note("This link works only on the node's machine. For others, set client_url in cluster.json.")
+        }
+    }
+}
+
+private struct ListInvites: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "List the invites that have not expired.")
+
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        let answer = try await options.with { try await $0.get("/admin/invites") }
+        let rows = (answer["invites"]?.arrayValue ?? []).map(InviteRow.init).map {
+            [$0.id, $0.created, $0.expires, $0.used]
+        }
+        options.show(answer, Console.table(["ID", "CREATED", "EXPIRES", "USED"], rows))
+    }
+}
+
+private struct RevokeInvite: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "revoke", abstract: "Refuse an invite from now on. Accounts that were made with it stay.")
+
+    @Argument(help: "The invite's id.")
+    var id: String
+    @OptionGroup var options: AdminOptions
+
+    func run() async throws {
+        // A code would end up in the audit log, as part of the path.
+        try require(UUID128(id) != nil, "give the invite's id, as `roost users invite list` shows it")
+        let answer = try await options.with { try await $0.delete("/admin/invites/\(id)") }
+        options.show(answer, ["revoked \(id)"])
+    }
+}
+
+/// An invite in words.
+private struct InviteRow {
+    let id: String
+    let created: String
+    let expires: String
+    let used: String
+
+    init(_ invite: JSONValue) {
+        func time(_ key: String) -> String? {
+            invite[key]?.doubleValue.map { Date(timeIntervalSince1970: $0).formatted(.iso8601) }
+        }
+        id = invite["id"]?.stringValue ?? "?"
+        (created, expires) = (time("created_at") ?? "?", time("expires_at") ?? "never")
+        used = "\(invite["uses"]?.intValue ?? 0) of \(invite["max_uses"]?.intValue.map(String.init) ?? "any number")"
+    }
+}
