@@ -1030,6 +1030,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/model/audit.js"
+        };
+        return (struct web_file){"Web/dashboard/model/audit.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/model/changes.js"
         };
         return (struct web_file){"Web/dashboard/model/changes.js", bytes, sizeof bytes};
@@ -1126,6 +1132,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/pages/people.js"
+        };
+        return (struct web_file){"Web/dashboard/pages/people.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/dashboard/pages/reports.js"
         };
         return (struct web_file){"Web/dashboard/pages/reports.js", bytes, sizeof bytes};
@@ -1141,6 +1153,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/dashboard/pages/visit.js"
         };
         return (struct web_file){"Web/dashboard/pages/visit.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/dashboard/parts/account.js"
+        };
+        return (struct web_file){"Web/dashboard/parts/account.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -2,6 +2,7 @@ import { Admin } from './model/admin.js'
 import { People } from './model/people.js'
 import { Watch } from './model/watch.js'
 import { draw } from './draw/draw.js'
+import { decoded } from './draw/words.js'
 import { conversation } from './pages/conversation.js'
 import { find } from './pages/find.js'
 import { hooks } from './pages/hooks.js'
@@ -9,6 +10,7 @@ import { keys } from './pages/keys.js'
 import { message } from './pages/message.js'
 import { node } from './pages/node.js'
 import { overview } from './pages/overview.js'
+import { people } from './pages/people.js'
 import { reports } from './pages/reports.js'
 import { user } from './pages/user.js'
 import { Visit } from './pages/visit.js'
@@ -22,30 +24,20 @@ import { summary, verdict } from './parts/verdict.js'
 /** By the first part of the address after `#/`; the second is the name that the page is about. */
 const pages = {
   '': overview, nodes: node, find, users: user, conversations: conversation, messages: message, reports, hooks, keys,
+  people,
 }
 
 const place = /** @type {HTMLElement} */ (document.querySelector('main'))
 const admin = new Admin()
-const watch = new Watch(admin, show)
-const context = { admin, people: new People(admin), watch, change }
+const names = new People(admin)
+const watch = new Watch(admin, names, show)
+const context = { admin, people: names, watch, change }
 let visit = open()
 
 function open() {
   const [, kind = '', name = ''] = location.hash.split('/').map(decoded)
   const page = /** @type {Record<string, import('./pages/visit.js').Page>} */ (pages)[kind] ?? overview
   return new Visit(page, name, context, show)
-}
-
-/**
- * What somebody typed into the address may be no encoding of anything.
- * @param {string} text
- */
-function decoded(text) {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
 }
 
 function show() {
@@ -78,6 +70,7 @@ async function change(wanted) {
   if (!(await confirm(wanted, admin))) return
   tell(wanted.done)
   visit.expire()
+  watch.expire()
   watch.lookNow()
 }
 

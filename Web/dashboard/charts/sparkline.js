@@ -2,19 +2,19 @@ import { svg } from '../draw/elements.js'
 import { History } from '../model/history.js'
 
 const [width, height] = [300, 48]
-/** Seconds without a value after which the line has a gap: the page was hidden, or nothing answered. */
-const gap = 4
+/** Seconds without a value after which the line has a gap. */
+const gap = 2.5 * History.step
 
 /**
- * The last minutes as a line, the newest at the right.
+ * The last `span` seconds as a line, the newest at the right.
  * @param {import('../model/history.js').Point[]} points
- * @param {{ label: string, floor?: number, marks?: number[] }} options `floor`: the least that the scale reaches up to;
- *   `marks`: when something went wrong
+ * @param {{ label: string, span: number, floor?: number, marks?: number[] }} options `floor`: the least that the scale
+ *   reaches up to; `marks`: when something went wrong
  */
-export function sparkline(points, { label, floor = 1, marks = [] }) {
+export function sparkline(points, { label, span, floor = 1, marks = [] }) {
   const end = points.at(-1)?.at ?? 0
   const top = scale(Math.max(floor, ...points.map((point) => point.value ?? 0)))
-  const x = (/** @type {number} */ at) => round(width - ((end - at) / History.span) * width)
+  const x = (/** @type {number} */ at) => round(width - ((end - at) / span) * width)
   const y = (/** @type {number} */ value) => round(height - 1 - (value / top) * (height - 3))
   const runs = unbroken(points)
   const lines = runs.map((run) => run.map(({ at, value }) => `${x(at)} ${y(value)}`).join('L'))
@@ -27,7 +27,7 @@ export function sparkline(points, { label, floor = 1, marks = [] }) {
       role: 'img',
       'aria-label': label,
     },
-    marks.filter((at) => at > end - History.span).map((at) => svg.path({ class: 'mark', d: `M${x(at)} 0V${height}` })),
+    marks.filter((at) => at > end - span).map((at) => svg.path({ class: 'mark', d: `M${x(at)} 0V${height}` })),
     svg.path({ class: 'area', d: areas.join('') }),
     svg.path({ class: 'line', d: lines.map((line) => `M${line}`).join('') }),
   )

@@ -1,3 +1,5 @@
+import { isLoopback } from './admin.js'
+
 /**
  * What operators can do.
  * @typedef {import('../parts/confirm.js').Change} Change
@@ -65,6 +67,90 @@ export const enable = (id, name) => ({
   carryOut: (admin) => admin.post(`/admin/users/${id}/enable`),
 })
 
+/** @param {string} id @param {string} name @returns {Change} */
+export const promote = (id, name) => ({
+  title: `Make ${name} an admin?`,
+  button: 'Make admin',
+  done: `${name} is an admin.`,
+  what:
+    `From their next login on, ${name} can create other admins and see who is online, and on which devices. ` +
+    'It does not let them into this dashboard.',
+  carryOut: (admin) => admin.put(`/admin/users/${id}/role`, { role: 'admin' }),
+})
+
+/** @param {string} id @param {string} name @returns {Change} */
+export const demote = (id, name) => ({
+  title: `Make ${name} a plain user?`,
+  button: 'Demote',
+  isGrave: true,
+  done: `${name} is no longer an admin.`,
+  what: `All sessions of ${name} end within a second. They can log in again as a plain user.`,
+  carryOut: (admin) => admin.put(`/admin/users/${id}/role`, { role: 'user' }),
+})
+
+/** @param {string} id @param {string} name @returns {Change} */
+export const resetPassword = (id, name) => ({
+  title: `Reset the password of ${name}?`,
+  button: 'Reset password',
+  isGrave: true,
+  done: `The password of ${name} is reset.`,
+  what: `The old one stops working, and ${name} is logged out on all devices.`,
+  fields: [{ name: 'password', label: 'New password, at least 8 characters', value: randomPassword(), minlength: 8 }],
+  carryOut: (admin, { password }) => admin.post(`/admin/users/${id}/password`, { password }),
+  secret: (_, { password }) => ({ title: `The new password of ${name}`, what: 'Pass it on in private.', text: password }),
+})
+
+/** 80 bits, without letters that look alike. */
+function randomPassword() {
+  const letters = 'abcdefghijkmnpqrstuvwxyz23456789'
+  const group = () => [...crypto.getRandomValues(new Uint8Array(4))].map((byte) => letters[byte % 32]).join('')
+  return Array.from({ length: 4 }, group).join('-')
+}
+
+/** @param {string} chat where users reach the node @returns {Change} */
+export const invite = (chat) => ({
+  title: 'Invite people',
+  button: 'Create link',
+  done: 'The invite is created.',
+  what: 'Whoever has the link can sign up, even while registration is closed.',
+  fields: [
+    {
+      name: 'expires_in',
+      label: 'Expires',
+      value: '604800',
+      choices: { 3600: 'in an hour', 86400: 'in a day', 604800: 'in a week', 2592000: 'in 30 days', never: 'never' },
+    },
+    {
+      name: 'max_uses',
+      label: 'Good for',
+      value: '1',
+      choices: { 1: 'one person', 10: '10 people', 100: '100 people', any: 'any number of people' },
+    },
+  ],
+  carryOut: (admin, { expires_in, max_uses }) =>
+    admin.post('/admin/invites', {
+      expires_in: Number(expires_in) || undefined,
+      max_uses: Number(max_uses) || undefined,
+    }),
+  secret: ({ code }) => ({
+    title: 'The invite link',
+    what: isLoopback(new URL(chat).hostname)
+      ? 'This address works only on the node’s machine. For others, set client_url in cluster.json.'
+      : 'Send it to the people you invite.',
+    text: `${chat}/#invite=${code}`,
+  }),
+})
+
+/** @param {string} id @returns {Change} */
+export const revokeInvite = (id) => ({
+  title: 'Revoke this invite?',
+  button: 'Revoke',
+  isGrave: true,
+  done: 'The invite is revoked.',
+  what: 'Its link stops working. Accounts that were made with it stay.',
+  carryOut: (admin) => admin.delete(`/admin/invites/${id}`),
+})
+
 /** @returns {Change} */
 export const rotateKeys = () => ({
   title: 'Make a new signing key?',
@@ -94,6 +180,16 @@ export const closeReports = (conversation, seq) => ({
   done: 'The reports are closed.',
   what: 'They leave this list. The message stays, and nobody is told.',
   carryOut: (admin) => admin.delete(`/admin/reports/${conversation}/${seq}`),
+})
+
+/** @param {string} conversation @param {number} seq @returns {Change} */
+export const deleteMessage = (conversation, seq) => ({
+  title: 'Delete this message for everybody?',
+  button: 'Delete message',
+  isGrave: true,
+  done: 'The message is deleted.',
+  what: 'It disappears from all devices, with its files, and its reports are closed. This cannot be undone.',
+  carryOut: (admin) => admin.delete(`/admin/conversations/${conversation}/messages/${seq}`),
 })
 
 /** @param {string} id @param {string} name @returns {Change} */

@@ -7,6 +7,8 @@ export class Refusal extends Error {
   }
 }
 
+export const isLoopback = (/** @type {string} */ host) => /^(localhost|127\..*|\[?::1\]?)$/.test(host)
+
 /** The admin port that served this page. It asks for a token only beyond loopback, or behind a proxy. */
 export class Admin {
   /** Kept for this tab alone, and gone with it. A dashboard under another path of this origin has its own. */
@@ -42,6 +44,11 @@ export class Admin {
   /** @param {string} path @param {object} [body] */
   async post(path, body = {}) {
     return (await this.#call('POST', path, body, 30_000)).json()
+  }
+
+  /** @param {string} path @param {object} body */
+  async put(path, body) {
+    return (await this.#call('PUT', path, body, 30_000)).json()
   }
 
   /** @param {string} path */

@@ -2,7 +2,7 @@ import { several } from '../draw/words.js'
 
 /**
  * @typedef {import('./look.js').Look} Look
- * @typedef {{ at: number, key: string, text: string, isGood: boolean }} Change
+ * @typedef {{ at: number, key: string, subject?: string, text: string, isGood: boolean }} Change
  */
 
 /**

@@ -6,19 +6,58 @@ import { quantile } from './metrics.js'
  * @typedef {import('./metrics.js').Metrics} Metrics
  */
 
-/** What the nodes counted in the last minutes, as series. Each is of one node, or of all together. */
+/** What the nodes counted in the last hour, as series. Each is of one node, or of all together. */
 export class History {
   /** Seconds that are kept. */
-  static span = 180
+  static longest = 3600
+  /** Seconds that a chart shows even if less is known. */
+  static shortest = 180
+  /** Seconds between the samples that nodes keep. */
+  static step = 15
 
   /** @type {{ at: number, nodes: Map<string, Metrics> }[]} */
   #looks = []
+
+  /** Seconds that the charts show. */
+  get span() {
+    const known = (this.#looks.at(-1)?.at ?? 0) - (this.#looks[1]?.at ?? Infinity)
+    return Math.min(History.longest, Math.max(History.shortest, known))
+  }
 
   /** @param {import('./look.js').Look} look */
   add(look) {
     const nodes = new Map(look.nodes.flatMap((node) => (node.says?.metrics ? [[node.id, node.says.metrics]] : [])))
     this.#looks.push({ at: look.at, nodes })
-    while (this.#looks[0].at < look.at - History.span) this.#looks.shift()
+    this.#thin(look.at)
+  }
+
+  /**
+   * Fills in what the page has not seen itself.
+   * @param {{ node_id: string, samples: { at: number, metrics: Metrics }[] }[]} nodes as `/admin/history` gives them
+   */
+  recall(nodes) {
+    /** @type {Map<number, Map<string, Metrics>>} */
+    const samples = new Map()
+    for (const { node_id: id, samples: own } of nodes) {
+      for (const { at, metrics } of own) samples.set(at, (samples.get(at) ?? new Map()).set(id, metrics))
+    }
+    const isNew = (/** @type {number} */ at) => this.#looks.every((look) => Math.abs(look.at - at) >= History.step)
+    const recalled = [...samples].filter(([at]) => isNew(at)).map(([at, nodes]) => ({ at, nodes }))
+    this.#looks = [...this.#looks, ...recalled].sort((one, other) => one.at - other.at)
+  }
+
+  /**
+   * Keeps all looks of the last seconds, for the latest values, and of the others as many as a chart can show.
+   * @param {number} now
+   */
+  #thin(now) {
+    // It doubles as the span grows, so that what is left stays evenly spaced.
+    const apart = History.step / 2 ** Math.floor(Math.log2(History.longest / this.span))
+    const isFirst = (/** @type {number} */ at, /** @type {number} */ index) =>
+      index === 0 || Math.floor(at / apart) > Math.floor(this.#looks[index - 1].at / apart)
+    this.#looks = this.#looks.filter(
+      ({ at }, index) => at > now - History.step || (isFirst(at, index) && at >= now - History.longest - 2 * History.step),
+    )
   }
 
   /**

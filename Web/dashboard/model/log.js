@@ -1,19 +1,21 @@
+import { audited, usersOf } from './audit.js'
+
 /** @typedef {{ at: number, level: string, message: string, fields: Record<string, string> }} Line */
 
 /**
- * What a node has logged up to a time, the newest first.
+ * What a node has logged, the newest first. From `opened` on only what operators did: the page sees the rest itself.
  * @param {Line[]} lines as `/admin/log` gives them
- * @param {number} until
- * @returns {import('./changes.js').Change[]}
+ * @param {number} opened
+ * @param {import('./people.js').People} people
+ * @returns {Promise<import('./changes.js').Change[]>}
  */
-export function logged(lines, until) {
-  return lines
-    .filter(({ at }) => at <= until)
-    .map((line, index) => ({ at: line.at, key: `log-${index}`, text: words(line), isGood: line.level === 'notice' }))
-    .reverse()
-}
-
-/** @param {Line} line */
-function words({ message, fields: { by, method, path, what, status } }) {
-  return message === 'audit' ? `${method} ${path}${what ? ` (${what})` : ''} by ${by}: ${status}` : message
+export async function logged(lines, opened, people) {
+  const shown = lines.filter(({ at, message }) => at <= opened || message === 'audit').reverse()
+  const names = await people.names(shown.flatMap(({ message, fields }) => (message === 'audit' ? usersOf(fields) : [])))
+  return shown.map(({ at, level, message, fields }, index) => ({
+    at,
+    key: `log-${shown.length - index}`,
+    isGood: level === 'notice',
+    ...(message === 'audit' ? audited(fields, names) : { text: message }),
+  }))
 }

@@ -4,7 +4,9 @@
  *   id: string, status: string, epoch: number, host: string, client_port?: number, admin_port?: number
  * }} Member
  * @typedef {{ node_id: string, role: string, match_index: number | null }} Replica
- * @typedef {{ id: number, leader: string | null, term: number, replicas: Replica[], last_index: number }} Partition
+ * @typedef {{
+ *   id: number, leader: string | null, term: number, replicas: Replica[], last_index: number, accounts: number
+ * }} Partition
  * @typedef {{
  *   node_id: string, connected: boolean, queued_bytes: number, bytes_in: number, bytes_out: number,
  *   round_trip_us?: number, last_error: string | null
@@ -20,7 +22,7 @@
  *   unfilled_replicas_everywhere: number, filling: { node_id: string }[],
  *   leaderless_partitions: number[], unsettled_partitions: number, awaited_nodes: string[],
  *   certificates: Certificate[], storage: Storage, members: Member[], problems: string[],
- *   recent?: { elections: number },
+ *   recent?: { elections: number }, client_url: string,
  *   ring: { replication: number, partitions: number, members: RingMember[] }
  * }} Cluster
  * @typedef {{

@@ -10,30 +10,53 @@ import { readOverview } from './overview.js'
  */
 export class Watch {
   static period = 500
+  /** Of the log and the reports, which are dearer to read. */
+  static slowPeriod = 10_000
   static maxChanges = 200
 
   history = new History()
   /** @type {import('./look.js').Look | null} */
   look = null
-  /**
-   * The newest first.
-   * @type {import('./changes.js').Change[]}
-   */
-  changes = []
+  /** How many messages have open reports. */
+  reported = 0
   /**
    * Since when there is no answer, and why.
    * @type {{ since: number, status: number, reason: string } | null}
    */
   trouble = null
 
+  /** @type {import('./changes.js').Change[]} */
+  #seen = []
+  /** @type {import('./changes.js').Change[]} */
+  #logged = []
+  /** @type {import('./log.js').Line[]} */
+  #lines = []
+  /** When the first look was. */
+  #opened = 0
+  #lastSlow = -Infinity
   #isLooking = false
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer
 
-  /** @param {import('./admin.js').Admin} admin @param {() => void} onchange */
-  constructor(admin, onchange) {
+  /**
+   * @param {import('./admin.js').Admin} admin
+   * @param {import('./people.js').People} people
+   * @param {() => void} onchange
+   */
+  constructor(admin, people, onchange) {
     this.admin = admin
+    this.people = people
     this.onchange = onchange
+  }
+
+  /** The newest first. */
+  get changes() {
+    return [...this.#seen, ...this.#logged].sort((one, other) => other.at - one.at)
+  }
+
+  /** The next look also reads the log and the reports. */
+  expire() {
+    this.#lastSlow = -Infinity
   }
 
   start() {
@@ -65,19 +88,36 @@ export class Watch {
       this.#tell([{ at: look.at, key: `${look.at}`, text: `${look.asked} answers again`, isGood: true }])
     // What a node knows while it starts is no news of the cluster.
     if (this.look && look.cluster.status === 'serving') this.#tell(changes(this.look, look))
-    if (!this.look) this.#recall(look.at)
+    if (!this.look || look.at - this.look.at > History.step) this.#recall()
+    this.#opened ||= look.at
+    if (performance.now() - this.#lastSlow > Watch.slowPeriod) this.#readSlowly()
     this.history.add(look)
     this.look = look
     this.trouble = null
   }
 
-  /**
-   * What happened before the first look is in the node's log.
-   * @param {number} until
-   */
-  async #recall(until) {
-    const lines = await this.admin.getIfThere('/admin/log')
-    this.changes = [...this.changes, ...logged(lines ?? [], until)]
+  /** The nodes know what they counted while the page was closed or hidden. */
+  async #recall() {
+    this.history.recall((await this.admin.getIfThere('/admin/history'))?.nodes ?? [])
+    this.onchange()
+  }
+
+  async #readSlowly() {
+    this.#lastSlow = performance.now()
+    await Promise.all([this.#readLog(), this.#countReports()])
+    this.onchange()
+  }
+
+  async #readLog() {
+    const lines = (await this.admin.getIfThere('/admin/log')) ?? []
+    // A node that was started again has forgotten the earlier ones.
+    const earlier = this.#lines.filter(({ at }) => at < (lines[0]?.at ?? Infinity))
+    this.#lines = [...earlier, ...lines].slice(-Watch.maxChanges)
+    this.#logged = await logged(this.#lines, this.#opened, this.people)
+  }
+
+  async #countReports() {
+    this.reported = (await this.admin.getIfThere('/admin/reports?limit=0'))?.message_count ?? this.reported
   }
 
   /** @param {import('./admin.js').Refusal} error */
@@ -90,6 +130,6 @@ export class Watch {
 
   /** @param {import('./changes.js').Change[]} news */
   #tell(news) {
-    this.changes = [...news.reverse(), ...this.changes].slice(0, Watch.maxChanges)
+    this.#seen = [...news.reverse(), ...this.#seen].slice(0, Watch.maxChanges)
   }
 }

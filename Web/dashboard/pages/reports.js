@@ -1,17 +1,19 @@
-import { closeReports } from '../model/actions.js'
+import { closeReports, deleteMessage } from '../model/actions.js'
 import { html } from '../draw/elements.js'
 import { several } from '../draw/words.js'
 import { toMessage, toUser } from '../parts/links.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
 
-const { section, h1, p, button, bdi, span } = html
+const { section, h1, p, button, bdi, span, div, ul, li } = html
 const longest = 1000
+const mostReasons = 5
 
 /**
- * `message` is null if it was removed meanwhile.
+ * `message` is null if the reporter can no longer read it.
  * @typedef {{
  *   conversation_id: string, seq: number, reporter_id: string, reason: string, reported_at: string,
+ *   reporter_count: number,
  *   message: { id: string, sender_id: string, content: any, deleted?: boolean, attachments?: { name: string }[] } | null
  * }} Report
  */
@@ -23,41 +25,72 @@ const longest = 1000
 export const reports = {
   title: () => 'Reports',
   every: 5,
-  async load({ admin, people }) {
-    const { count, reports } = /** @type {{ count: number, reports: Report[] }} */ (await admin.get('/admin/reports'))
+  async load({ admin, people, watch }) {
+    const answer = await admin.get('/admin/reports')
+    const reports = /** @type {Report[]} */ (answer.reports)
     const users = reports.flatMap(({ reporter_id, message }) => [reporter_id, message?.sender_id ?? reporter_id])
-    return { count, reports, names: await people.names(users) }
+    watch.reported = answer.message_count
+    return { count: answer.message_count, cases: byMessage(reports), names: await people.names(users) }
   },
   draw({ change }, loaded) {
     if (!loaded) return null
-    const reports = /** @type {Report[]} */ (loaded.reports)
-    if (!reports.length) return [h1({ class: 'title' }, 'No open reports'), p('Messages that users report appear here.')]
-    const user = (/** @type {string} */ id) => toUser(id, loaded.names.get(id))
+    const cases = /** @type {Case[]} */ (loaded.cases)
+    if (!cases.length) return [h1({ class: 'title' }, 'No open reports'), p('Messages that users report appear here.')]
+    const user = (/** @type {string} */ id) => toUser(id, bdi(loaded.names.get(id)))
     return [
-      h1({ class: 'title' }, several(loaded.count, 'open report')),
+      h1({ class: 'title' }, several(loaded.count, 'reported message')),
       p(
-        loaded.count > reports.length && `These are the oldest ${reports.length}. `,
+        loaded.count > cases.length && 'Only the oldest are shown. ',
         'Choose a sender to log them out or to disable their account.',
       ),
       section(
         { class: 'reports' },
-        tableOf('Reports', reports, (one) => `${one.conversation_id} ${one.seq} ${one.reporter_id}`, {
+        tableOf('Reports', cases, (one) => `${one.conversation_id} ${one.seq}`, {
           Message: ({ message }) => quote(message),
           Sender: ({ message }) => (message ? user(message.sender_id) : '–'),
-          'Reported by': (one) => user(one.reporter_id),
-          Reason: (one) => bdi(one.reason || '–'),
-          When: (one) => time(one.reported_at),
-          '': (one) =>
-            button({ type: 'button', onclick: () => change(closeReports(one.conversation_id, one.seq)) }, 'Close…'),
+          'Reported by': (one) => several(one.reporter_count, 'person', 'people'),
+          Reasons: ({ all }) =>
+            ul(all.slice(0, mostReasons).map((one) => li(user(one.reporter_id), one.reason !== '' && [': ', bdi(one.reason)]))),
+          Since: (one) => time(one.reported_at),
+          '': ({ conversation_id: conversation, seq, message }) =>
+            div(
+              { class: 'choices' },
+              button({ type: 'button', onclick: () => change(closeReports(conversation, seq)) }, 'Close…'),
+              !message?.deleted &&
+                button(
+                  { type: 'button', class: 'grave', onclick: () => change(deleteMessage(conversation, seq)) },
+                  'Delete…',
+                ),
+            ),
         }),
       ),
     ]
   },
 }
 
+/**
+ * The first report of a message, with all of them.
+ * @typedef {Report & { all: Report[] }} Case
+ */
+
+/** @param {Report[]} reports @returns {Case[]} */
+function byMessage(reports) {
+  /** @type {Map<string, Case>} */
+  const cases = new Map()
+  for (const report of reports) {
+    const key = `${report.conversation_id} ${report.seq}`
+    const known = cases.get(key) ?? { ...report, all: /** @type {Report[]} */ ([]) }
+    known.message ??= report.message
+    known.all.push(report)
+    cases.set(key, known)
+  }
+  return [...cases.values()]
+}
+
 /** @param {Report['message']} message */
 function quote(message) {
-  if (!message || message.deleted) return span({ class: 'word' }, 'Deleted since')
+  if (!message) return span({ class: 'word' }, 'Removed, or hidden by those who reported it')
+  if (message.deleted) return span({ class: 'word' }, 'Deleted since')
   const { id, content, attachments = [] } = message
   const files = attachments.map(({ name }) => `📎 ${name} `).join('')
   const text = files + (typeof content === 'string' ? content : JSON.stringify(content))

@@ -1,11 +1,12 @@
-import { disable, enable, logOut } from '../model/actions.js'
+import { logOut } from '../model/actions.js'
 import { html } from '../draw/elements.js'
 import { count, several } from '../draw/words.js'
+import { accountButtons } from '../parts/account.js'
 import { missing, toConversation, toNode } from '../parts/links.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
 
-const { section, h1, h2, p, button, span, code } = html
+const { section, h1, h2, p, button, span, code, bdi } = html
 
 /**
  * `pending` is null while a partition has no leader.
@@ -33,20 +34,27 @@ export const user = {
   draw({ change }, loaded, id) {
     if (!loaded) return null
     const { account, list } = loaded
-    const { username, role, disabled, devices } = account
+    const { username, name, role, disabled, deleted, devices } = account
+    const state = deleted ? 'deleted' : disabled ? 'disabled' : presence(devices)
     return [
-      h1({ class: 'title' }, username, span({ class: 'word' }, disabled ? 'disabled' : presence(devices))),
-      p(role === 'admin' ? 'Admin' : 'User', ' since ', time(account.created_at), '. ', code({ class: 'id' }, id)),
+      h1({ class: 'title' }, bdi(username), span({ class: 'word' }, state)),
+      p(
+        name && [bdi(name), '. '],
+        role === 'admin' ? 'Admin' : 'User',
+        ', signed up ',
+        time(account.created_at),
+        '. ',
+        code({ class: 'id' }, id),
+      ),
       section(h2('Devices'), devices.length ? devicesTable(devices) : p('They have never connected a device.')),
       list.length > 0 && section(h2('Conversations'), conversationsTable(list, username)),
-      section(
-        { class: 'actions' },
-        h2('Change'),
-        button({ type: 'button', onclick: () => change(logOut(id, username)) }, 'Log out…'),
-        disabled
-          ? button({ type: 'button', onclick: () => change(enable(id, username)) }, 'Enable…')
-          : button({ type: 'button', class: 'grave', onclick: () => change(disable(id, username)) }, 'Disable…'),
-      ),
+      !deleted &&
+        section(
+          { class: 'actions' },
+          h2('Change'),
+          button({ type: 'button', onclick: () => change(logOut(id, username)) }, 'Log out…'),
+          accountButtons(account, change),
+        ),
     ]
   },
 }

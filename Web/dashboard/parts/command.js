@@ -1,7 +1,7 @@
 import { html } from '../draw/elements.js'
 
 /**
- * A line for a terminal, to be copied by one click.
+ * A line for a terminal, or a link, to be copied by one click.
  * @param {string} line
  */
 export const command = (line) =>
@@ -13,6 +13,7 @@ async function copy({ currentTarget }) {
   const code = /** @type {HTMLElement} */ (button.previousElementSibling)
   try {
     await navigator.clipboard.writeText(code.textContent ?? '')
+    button.textContent = 'Copied'
   } catch {
     // Only pages of loopback or TLS may write there: then it is selected, for the keyboard.
     getSelection()?.selectAllChildren(code)

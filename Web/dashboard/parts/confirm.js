@@ -1,14 +1,20 @@
 import { draw } from '../draw/draw.js'
 import { html } from '../draw/elements.js'
+import { command } from './command.js'
 
-const { dialog, form, h2, p, label, input, button, strong, div } = html
+const { dialog, form, h2, p, label, input, select, option, button, strong, div } = html
 
 /**
  * A change by the operator. It is asked for twice, and what cannot be undone by typing a name.
+ * It may ask for `fields`, and end in a `secret` that is shown only once.
  * @typedef {{
- *   title: string, what: string, button: string, typed?: string, isGrave?: boolean,
- *   carryOut: (admin: import('../model/admin.js').Admin) => Promise<unknown>, done: string
+ *   title: string, what: string, button: string, typed?: string, isGrave?: boolean, fields?: Field[],
+ *   carryOut: (admin: import('../model/admin.js').Admin, values: Values) => Promise<unknown>, done: string,
+ *   secret?: (answer: any, values: Values) => Secret
  * }} Change
+ * @typedef {{ name: string, label: string, value: string, minlength?: number, choices?: Values }} Field
+ * @typedef {Record<string, string>} Values
+ * @typedef {{ title: string, what: string, text: string }} Secret
  */
 
 /**
@@ -26,6 +32,7 @@ export function confirm(change, admin) {
         { method: 'dialog', onsubmit: submit },
         h2({ id: 'change' }, change.title),
         p(change.what),
+        change.fields?.map(field),
         change.typed &&
           label(
             'To confirm, type ',
@@ -53,11 +60,13 @@ export function confirm(change, admin) {
   /** @param {SubmitEvent} event */
   async function submit(event) {
     event.preventDefault()
+    const values = /** @type {Values} */ (Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target))))
     show({ isBusy: true })
     try {
-      await change.carryOut(admin)
+      const answer = await change.carryOut(admin, values)
       isMade = true
-      box.close()
+      if (change.secret) reveal(box, change.secret(answer, values))
+      else box.close()
     } catch (error) {
       show({ refusal: `Refused: ${/** @type {Error} */ (error).message}` })
     }
@@ -71,6 +80,27 @@ export function confirm(change, admin) {
       resolve(isMade)
     }),
   )
+}
+
+/** @param {Field} field */
+function field({ name, label: words, value, minlength, choices }) {
+  const options = Object.entries(choices ?? {}).map(([one, text]) => option({ value: one, selected: one === value }, text))
+  const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', required: true }
+  return label(words, choices ? select({ name }, options) : input({ name, value, minlength, ...typing }))
+}
+
+/** @param {HTMLDialogElement} box @param {Secret} secret */
+function reveal(box, { title, what, text }) {
+  box.replaceChildren(
+    div(
+      { class: 'secret' },
+      h2({ id: 'change' }, title),
+      p(what, ' It cannot be shown again.'),
+      command(text),
+      div({ class: 'buttons' }, button({ type: 'button', class: 'main', onclick: () => box.close() }, 'Done')),
+    ),
+  )
+  box.querySelector('button')?.focus()
 }
 
 const exactly = (/** @type {string} */ text) => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')

@@ -1,7 +1,6 @@
 import { html } from '../draw/elements.js'
+import { isLoopback } from '../model/admin.js'
 import { command } from './command.js'
-
-const isLoopback = (/** @type {string} */ host) => /^(localhost|127\..*|\[?::1\]?)$/.test(host)
 
 /**
  * Another node's dashboard, and the way there where it may listen on its own loopback only.

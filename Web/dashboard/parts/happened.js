@@ -1,16 +1,16 @@
 import { html } from '../draw/elements.js'
 import { time } from './time.js'
 
-const { section, h2, ol, li, p, details, summary } = html
+const { section, h2, ol, li, p, details, summary, span, bdi } = html
 const shown = 8
 
 /**
- * What has changed since the page was opened, and what the node has logged before.
+ * What has changed since the page was opened, what the node has logged before, and what operators did at it.
  * @param {import('../model/watch.js').Watch} watch
  */
 export function happened({ changes }) {
-  const lines = changes.map((change) =>
-    li({ 'data-key': change.key, class: change.isGood ? 'good' : 'bad' }, time(change.at), ' ', change.text),
+  const lines = changes.map(({ key, isGood, at, subject, text }) =>
+    li({ 'data-key': key, class: isGood ? 'good' : 'bad' }, time(at), ' ', span(subject && bdi(subject), text)),
   )
   return section(
     { class: 'happened' },

@@ -1,5 +1,6 @@
 import { draw } from '../draw/draw.js'
 import { html } from '../draw/elements.js'
+import { count, several } from '../draw/words.js'
 
 const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector))
 
@@ -9,13 +10,14 @@ const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (doc
  * @param {import('../model/overview.js').Finding[]} findings
  * @param {string} title
  */
-export function header({ look, trouble }, findings, title) {
+export function header({ look, trouble, reported }, findings, title) {
   const worst = findings.find((finding) => finding.level !== 'note')
   const isWell = look && !trouble && !worst
   const state = trouble ? 'no answer' : worst?.what
   document.title = [state, title, look?.cluster.cluster ?? 'Roost'].filter(Boolean).join(' · ')
   find('link[rel=icon]').setAttribute('href', `images/${isWell || !look ? 'well' : 'trouble'}.svg`)
   draw(find('#cluster'), look && html.span(look.cluster.cluster), look && html.small(` as ${look.asked} sees it`))
+  draw(find('#reported'), reported > 0 && html.span({ title: several(reported, 'reported message') }, count(reported)))
   for (const link of document.querySelectorAll('nav a')) {
     const isHere = (link.getAttribute('href') ?? '') === (location.hash.split('/').slice(0, 2).join('/') || '#/')
     if (isHere) link.setAttribute('aria-current', 'page')
@@ -35,11 +37,14 @@ export function tell(text) {
   }, 8_000)
 }
 
-find('#search').addEventListener('submit', (event) => {
+/** @param {Event} event of a form with the field `text` */
+export function search(event) {
   event.preventDefault()
   const text = new FormData(/** @type {HTMLFormElement} */ (event.target)).get('text')
   location.hash = `#/find/${encodeURIComponent(String(text).trim())}`
-})
+}
+
+find('#search').addEventListener('submit', search)
 
 addEventListener('keydown', (event) => {
   const isTyping = event.target instanceof HTMLInputElement

@@ -1,5 +1,5 @@
 import { sparkline } from '../charts/sparkline.js'
-import { History, latest } from '../model/history.js'
+import { latest } from '../model/history.js'
 import { html } from '../draw/elements.js'
 import { count, duration, rate } from '../draw/words.js'
 
@@ -13,7 +13,10 @@ const { dl, div, dt, dd, p } = html
  * }} VitalSign
  */
 
-/** @type {VitalSign[]} */
+/**
+ * Nodes keep the history of these: see `MetricsHistory.swift`.
+ * @type {VitalSign[]}
+ */
 const vitalSigns = [
   {
     name: 'Messages accepted',
@@ -30,14 +33,6 @@ const vitalSigns = [
     kind: 'rate',
     floor: 10,
     write: rate,
-  },
-  {
-    name: 'Time to accept',
-    means: 'Of 100 messages, 99 were accepted within this time.',
-    metric: 'roost_send_seconds',
-    kind: 'quantile',
-    floor: 0.01,
-    write: duration,
   },
   {
     name: 'Time to write',
@@ -71,7 +66,7 @@ const vitalSigns = [
 ]
 
 /**
- * What the cluster does, as lines of the last minutes, with a mark where something went wrong.
+ * What the cluster does, as lines of up to an hour, with a mark where something went wrong.
  * @param {import('../model/watch.js').Watch} watch
  * @param {string} [node] of one node alone
  */
@@ -79,6 +74,8 @@ export function vitals({ history, changes, look }, node) {
   // The warning about few replicas describes a setting, not something that happened at that time.
   const marks = changes.filter(({ isGood, text }) => !isGood && !text.startsWith('replication is')).map(({ at }) => at)
   const nodes = look?.nodes.filter(({ id }) => !node || id === node) ?? []
+  const { span } = history
+  const shown = `last ${duration(span)}`
   const charts = dl(
     { class: 'vitals' },
     vitalSigns
@@ -90,10 +87,11 @@ export function vitals({ history, changes, look }, node) {
           { 'data-key': name, title: `${means} At most ${write(highest)} in what is shown.` },
           dt(name),
           dd(headline ? headline(nodes) : write(latest(points))),
-          dd(sparkline(points, { label: `${name}, the last minutes`, floor, marks })),
+          dd(sparkline(points, { label: `${name}, the ${shown}`, span, floor, marks })),
         )
       }),
   )
-  const isMarked = marks.some((at) => at > (look?.at ?? 0) - History.span)
-  return div(charts, isMarked && p({ class: 'hint' }, 'A red line marks a problem listed under “What happened”.'))
+  const isMarked = marks.some((at) => at > (look?.at ?? 0) - span)
+  const aboutMarks = isMarked && ' A red line marks a problem listed under “What happened”.'
+  return div(charts, p({ class: 'hint' }, `The ${shown}.`, aboutMarks))
 }

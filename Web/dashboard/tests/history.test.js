@@ -53,11 +53,29 @@ test('a node that is gone has no rate, and spoils that of no other', () => {
   assert.equal(latest(gone.rate('sent_total', 'node-2')), null)
 })
 
-test('old looks are dropped', () => {
+const lookWith = (/** @type {number} */ at, /** @type {number} */ count) =>
+  lookAt(overview(at, says('node-1', { metrics: { a: count } })), null)
+
+test('old looks are thinned out, and dropped after an hour', () => {
   const long = new History()
-  for (let second = 0; second < 400; second += 1)
-    long.add(lookAt(overview(second, says('node-1', { metrics: { a: 1 } })), null))
-  assert.equal(long.gauge('a').length, History.span)
+  for (let second = 0; second < 4_500; second += 0.5) long.add(lookWith(second, second))
+  const points = long.rate('a')
+  assert.equal(long.span, History.longest)
+  assert.ok(points.length < 300 && Math.abs(points[0].at - 900) <= 2 * History.step, `${points.length}, ${points[0].at}`)
+  assert.ok(points.slice(1).every(({ at, value }, index) => value === 1 && at - points[index].at <= 2 * History.step))
+})
+
+test('what the nodes have kept fills in what the page has not seen', () => {
+  const recalled = new History()
+  recalled.add(lookWith(607, 1_214))
+  assert.equal(recalled.span, History.shortest)
+  const samples = (/** @type {number} */ rate) =>
+    Array.from({ length: 41 }, (_, index) => ({ at: 15 * index, metrics: { a: 15 * index * rate } }))
+  const nodes = [{ node_id: 'node-1', samples: samples(2) }, { node_id: 'node-2', samples: samples(5) }]
+  recalled.recall(nodes)
+  recalled.recall(nodes)
+  assert.deepEqual(recalled.rate('a').map(({ value }) => value), [...Array(39).fill(7), 2])
+  assert.equal(recalled.span, 592)
 })
 
 test('quantiles are of what came between two looks', () => {

@@ -16,6 +16,8 @@ const posted = []
 const metrics = { roost_elections_total: 0 }
 const message = { id: 'm', sender_id: 'mallory', content: '<b>buy now</b>' }
 const reports = [{ conversation_id: 'c', seq: 7, reporter_id: 'ann', reason: 'spam', reported_at: 1, message }]
+reports[0].reporter_count = 1
+const hour = (end) => Array.from({ length: 241 }, (_, index) => ({ at: end - 3_600 + 15 * index, metrics }))
 
 /** An admin port with the pages. */
 const server = createServer(async (request, response) => {
@@ -33,7 +35,12 @@ const server = createServer(async (request, response) => {
     return response.end(JSON.stringify([{ at: 1, level: 'warning', message: 'node-3: link lost', fields: {} }]))
   }
   if (request.url.startsWith('/admin/users/')) return response.end(JSON.stringify({ username: request.url.slice(13) }))
-  if (request.url === '/admin/reports') return response.end(JSON.stringify({ count: reports.length, reports }))
+  if (request.url === '/admin/history') {
+    return response.end(JSON.stringify({ nodes: [{ node_id: 'node-1', samples: hour(Date.now() / 1000 - 1) }] }))
+  }
+  if (request.url.split('?')[0] === '/admin/reports') {
+    return response.end(JSON.stringify({ count: reports.length, message_count: reports.length, reports }))
+  }
   if (request.url === '/admin/reports/c/7') return response.end(JSON.stringify(reports.pop()))
   const path = request.url === '/' ? '/index.html' : request.url
   response.setHeader('content-type', types[path.split('.').at(-1)])
@@ -79,6 +86,11 @@ test('with the first node down, copies, elections and headings are still true', 
 test('what happened before the page was opened is shown', options, () =>
   browser.until(() => document.querySelector('.happened').textContent.includes('node-3: link lost')))
 
+test('the charts have the hour before the page was opened', options, async () => {
+  await browser.see('.vitals + .hint', 'The last 60 min.')
+  assert.match(await browser.run(() => document.querySelector('.sparkline .line').getAttribute('d')), /^M-?[0-2][^M]*L300 [\d.]+$/)
+})
+
 test('axe finds no barrier', { skip: skip || noAxe }, async () => assert.deepEqual(await barriers(browser), []))
 
 test('a node is removed only after its name was typed', options, async () => {
@@ -95,7 +107,8 @@ test('a report is shown with its message, and can be closed', options, async () 
   await browser.click('nav a', 'Reports')
   await browser.see('.reports th', '<b>buy now</b>')
   await browser.see('.reports td', 'mallory')
-  await browser.click('.reports button')
+  await browser.see('#reported', '1')
+  await browser.click('.reports button', 'Close')
   await browser.click('dialog button', 'Close reports')
   await browser.see('h1', 'No open reports')
 })

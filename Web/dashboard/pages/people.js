@@ -1,0 +1,123 @@
+import { html } from '../draw/elements.js'
+import { count, several } from '../draw/words.js'
+import { invite, revokeInvite } from '../model/actions.js'
+import { isID } from '../model/people.js'
+import { accountButtons } from '../parts/account.js'
+import { search } from '../parts/header.js'
+import { missing, toUser } from '../parts/links.js'
+import { tableOf } from '../parts/table.js'
+import { time } from '../parts/time.js'
+
+const { section, h1, h2, p, a, div, form, input, button, bdi, span } = html
+/** Accounts on a page, and as many as a search finds. */
+const pageSize = 100
+
+/**
+ * @typedef {import('../model/people.js').Account} Account
+ * @typedef {{ id: string, created_at: number, expires_at: number | null, max_uses: number | null, uses: number }} Invite
+ * @typedef {import('./visit.js').Context} Context
+ */
+
+/**
+ * The node pages only forwards. This has the page before each that was reached so.
+ * @type {Map<string, string>}
+ */
+const previous = new Map()
+
+/**
+ * Accounts and invites. The page's name is what is searched for, or the id of the account after which it begins.
+ * @type {import('./visit.js').Page}
+ */
+export const people = {
+  title: () => 'People',
+  every: 10,
+  async load({ admin }, name) {
+    // One more than is shown tells whether there is a next page.
+    const query = isSearch(name) ? `q=${encodeURIComponent(name)}` : `limit=${pageSize + 1}&after=${name}`
+    const [found, open] = await Promise.all([admin.get(`/admin/users?${query}`), admin.getIfThere('/admin/invites')])
+    const accounts = /** @type {Account[]} */ (found.slice(0, pageSize))
+    const next = found.length > pageSize ? accounts[pageSize - 1].user_id : null
+    if (next) previous.set(next, name)
+    if (!isSearch(name)) accounts.sort((one, other) => one.username.localeCompare(other.username))
+    return { accounts, next, invites: open?.invites ?? [] }
+  },
+  draw({ watch, change }, loaded, name) {
+    const look = /** @type {import('../model/look.js').Look} */ (watch.look)
+    const total = look.partitions.reduce((sum, partition) => sum + (partition?.accounts ?? 0), 0)
+    const text = isSearch(name) ? name : ''
+    return [
+      h1({ class: 'title' }, 'People', span({ class: 'word' }, several(total, 'account'))),
+      div(
+        { class: 'tools', 'data-key': `tools ${text}` },
+        form(
+          { onsubmit: search },
+          input({ name: 'text', type: 'search', value: text, dir: 'auto', ...searchField }),
+          button('Search'),
+        ),
+        button({ type: 'button', class: 'main', onclick: () => change(invite(look.cluster.client_url)) }, 'Invite…'),
+      ),
+      !name && loaded?.invites.length > 0 && section({ class: 'invites' }, h2('Invites'), invites(loaded.invites, change)),
+      loaded &&
+        section(
+          { class: 'people' },
+          loaded.accounts.length > 0 && accounts(loaded.accounts, change),
+          text ? aboutSearch(loaded.accounts.length, text) : aboutPage(loaded.accounts.length, name, loaded.next),
+        ),
+    ]
+  },
+}
+
+const isSearch = (/** @type {string} */ name) => name !== '' && !isID(name)
+const searchField = {
+  'aria-label': 'Search people',
+  placeholder: 'Username or display name',
+  autocomplete: 'off',
+  autocapitalize: 'off',
+  spellcheck: 'false',
+}
+
+/** @param {Account[]} list @param {Context['change']} change */
+const accounts = (list, change) =>
+  tableOf('Accounts', list, (account) => account.user_id, {
+    Username: (account) => toUser(account.user_id, bdi(account.username)),
+    Name: ({ name }) => bdi(name || '–'),
+    Role: ({ role }) => role,
+    Account: ({ deleted, disabled }) => (deleted ? 'deleted' : disabled ? missing('disabled') : 'active'),
+    Created: (account) => time(account.created_at),
+    '': (account) => div({ class: 'choices' }, accountButtons(account, change)),
+  })
+
+/** @param {number} found @param {string} text */
+const aboutSearch = (found, text) =>
+  p(
+    { class: 'hint' },
+    !found && ['No username or display name has words that begin with “', bdi(text), '”. '],
+    !found && /^[a-z]$/i.test(text) && 'Type at least two letters. ',
+    found >= pageSize && `Only ${pageSize} are shown: type more of the name. `,
+    a({ href: '#/people' }, 'Show everybody'),
+  )
+
+/** @param {number} shown @param {string} after @param {string | null} next */
+function aboutPage(shown, after, next) {
+  if (!after && !next) return !shown && p('Nobody has signed up yet. Invite somebody.')
+  const back = previous.get(after)
+  return p(
+    { class: 'hint pages' },
+    after && a({ href: `#/people/${back ?? ''}` }, back === undefined ? 'First page' : 'Previous page'),
+    next && a({ href: `#/people/${next}` }, 'Next page'),
+    span('Pages go by user id, not by name: search to find somebody.'),
+  )
+}
+
+/** @param {Invite[]} list @param {Context['change']} change */
+const invites = (list, change) =>
+  tableOf('Invites', list, (one) => one.id, {
+    Created: (one) => time(one.created_at),
+    Expires: (one) => (one.expires_at ? time(one.expires_at) : 'never'),
+    'Signed up': ({ uses, max_uses: most }) => (most ? `${count(uses)} of ${count(most)}` : count(uses)),
+    '': ({ id }) =>
+      div(
+        { class: 'choices' },
+        button({ type: 'button', class: 'grave', onclick: () => change(revokeInvite(id)) }, 'Revoke…'),
+      ),
+  })
