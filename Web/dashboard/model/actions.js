@@ -97,7 +97,7 @@ export const resetPassword = (id, name) => ({
   what: `The old one stops working, and ${name} is logged out on all devices.`,
   fields: [{ name: 'password', label: 'New password, at least 8 characters', value: randomPassword(), minlength: 8 }],
   carryOut: (admin, { password }) => admin.post(`/admin/users/${id}/password`, { password }),
-  secret: (_, { password }) => ({ title: `The new password of ${name}`, what: 'Pass it on in private.', text: password }),
+  secret: (_, { password }) => ({ title: `The new password of ${name}`, what: 'Pass it on safely.', text: password }),
 })
 
 /** 80 bits, without letters that look alike. */

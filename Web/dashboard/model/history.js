@@ -55,9 +55,8 @@ export class History {
     const apart = History.step / 2 ** Math.floor(Math.log2(History.longest / this.span))
     const isFirst = (/** @type {number} */ at, /** @type {number} */ index) =>
       index === 0 || Math.floor(at / apart) > Math.floor(this.#looks[index - 1].at / apart)
-    this.#looks = this.#looks.filter(
-      ({ at }, index) => at > now - History.step || (isFirst(at, index) && at >= now - History.longest - 2 * History.step),
-    )
+    const oldest = now - History.longest - 2 * History.step
+    this.#looks = this.#looks.filter(({ at }, index) => at > now - History.step || (at >= oldest && isFirst(at, index)))
   }
 
   /**

@@ -8,13 +8,15 @@ import { missing, toUser } from '../parts/links.js'
 import { tableOf } from '../parts/table.js'
 import { time } from '../parts/time.js'
 
-const { section, h1, h2, p, a, div, form, input, button, bdi, span } = html
+const { section, h1, p, a, div, form, input, button, bdi, span, details, summary } = html
 /** Accounts on a page, and as many as a search finds. */
 const pageSize = 100
 
 /**
  * @typedef {import('../model/people.js').Account} Account
- * @typedef {{ id: string, created_at: number, expires_at: number | null, max_uses: number | null, uses: number }} Invite
+ * @typedef {{
+ *   id: string, created_at: number, expires_at: number | null, max_uses: number | null, uses: number
+ * }} Invite
  * @typedef {import('./visit.js').Context} Context
  */
 
@@ -30,7 +32,7 @@ const previous = new Map()
  */
 export const people = {
   title: () => 'People',
-  every: 10,
+  every: 5,
   async load({ admin }, name) {
     // One more than is shown tells whether there is a next page.
     const query = isSearch(name) ? `q=${encodeURIComponent(name)}` : `limit=${pageSize + 1}&after=${name}`
@@ -45,6 +47,7 @@ export const people = {
     const look = /** @type {import('../model/look.js').Look} */ (watch.look)
     const total = look.partitions.reduce((sum, partition) => sum + (partition?.accounts ?? 0), 0)
     const text = isSearch(name) ? name : ''
+    const open = /** @type {Invite[]} */ (loaded?.invites ?? [])
     return [
       h1({ class: 'title' }, 'People', span({ class: 'word' }, several(total, 'account'))),
       div(
@@ -56,10 +59,10 @@ export const people = {
         ),
         button({ type: 'button', class: 'main', onclick: () => change(invite(look.cluster.client_url)) }, 'Invite…'),
       ),
-      !name && loaded?.invites.length > 0 && section({ class: 'invites' }, h2('Invites'), invites(loaded.invites, change)),
+      open.length > 0 && details({ class: 'invites' }, summary(several(open.length, 'invite')), invites(open, change)),
       loaded &&
         section(
-          { class: 'people' },
+          { class: 'people', 'data-key': 'accounts' },
           loaded.accounts.length > 0 && accounts(loaded.accounts, change),
           text ? aboutSearch(loaded.accounts.length, text) : aboutPage(loaded.accounts.length, name, loaded.next),
         ),

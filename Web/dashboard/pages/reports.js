@@ -37,6 +37,7 @@ export const reports = {
     const cases = /** @type {Case[]} */ (loaded.cases)
     if (!cases.length) return [h1({ class: 'title' }, 'No open reports'), p('Messages that users report appear here.')]
     const user = (/** @type {string} */ id) => toUser(id, bdi(loaded.names.get(id)))
+    const said = (/** @type {Report} */ one) => li(user(one.reporter_id), one.reason !== '' && [': ', bdi(one.reason)])
     return [
       h1({ class: 'title' }, several(loaded.count, 'reported message')),
       p(
@@ -49,8 +50,7 @@ export const reports = {
           Message: ({ message }) => quote(message),
           Sender: ({ message }) => (message ? user(message.sender_id) : '–'),
           'Reported by': (one) => several(one.reporter_count, 'person', 'people'),
-          Reasons: ({ all }) =>
-            ul(all.slice(0, mostReasons).map((one) => li(user(one.reporter_id), one.reason !== '' && [': ', bdi(one.reason)]))),
+          Reasons: ({ all }) => ul(all.slice(0, mostReasons).map(said)),
           Since: (one) => time(one.reported_at),
           '': ({ conversation_id: conversation, seq, message }) =>
             div(

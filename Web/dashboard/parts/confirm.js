@@ -60,7 +60,8 @@ export function confirm(change, admin) {
   /** @param {SubmitEvent} event */
   async function submit(event) {
     event.preventDefault()
-    const values = /** @type {Values} */ (Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target))))
+    const entered = new FormData(/** @type {HTMLFormElement} */ (event.target))
+    const values = /** @type {Values} */ (Object.fromEntries(entered))
     show({ isBusy: true })
     try {
       const answer = await change.carryOut(admin, values)
@@ -74,6 +75,8 @@ export function confirm(change, admin) {
   show({})
   document.body.append(box)
   box.showModal()
+  // What is typed replaces a suggestion.
+  box.querySelector('input')?.select()
   return new Promise((resolve) =>
     box.addEventListener('close', () => {
       box.remove()
@@ -84,7 +87,9 @@ export function confirm(change, admin) {
 
 /** @param {Field} field */
 function field({ name, label: words, value, minlength, choices }) {
-  const options = Object.entries(choices ?? {}).map(([one, text]) => option({ value: one, selected: one === value }, text))
+  const options = Object.entries(choices ?? {}).map(([one, text]) =>
+    option({ value: one, selected: one === value }, text),
+  )
   const typing = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', required: true }
   return label(words, choices ? select({ name }, options) : input({ name, value, minlength, ...typing }))
 }
@@ -95,7 +100,7 @@ function reveal(box, { title, what, text }) {
     div(
       { class: 'secret' },
       h2({ id: 'change' }, title),
-      p(what, ' It cannot be shown again.'),
+      p('Copy it now: it cannot be shown again. ', what),
       command(text),
       div({ class: 'buttons' }, button({ type: 'button', class: 'main', onclick: () => box.close() }, 'Done')),
     ),

@@ -61,7 +61,7 @@ test('old looks are thinned out, and dropped after an hour', () => {
   for (let second = 0; second < 4_500; second += 0.5) long.add(lookWith(second, second))
   const points = long.rate('a')
   assert.equal(long.span, History.longest)
-  assert.ok(points.length < 300 && Math.abs(points[0].at - 900) <= 2 * History.step, `${points.length}, ${points[0].at}`)
+  assert.ok(points.length < 300 && Math.abs(points[0].at - 900) <= 2 * History.step)
   assert.ok(points.slice(1).every(({ at, value }, index) => value === 1 && at - points[index].at <= 2 * History.step))
 })
 

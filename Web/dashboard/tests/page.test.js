@@ -88,7 +88,8 @@ test('what happened before the page was opened is shown', options, () =>
 
 test('the charts have the hour before the page was opened', options, async () => {
   await browser.see('.vitals + .hint', 'The last 60 min.')
-  assert.match(await browser.run(() => document.querySelector('.sparkline .line').getAttribute('d')), /^M-?[0-2][^M]*L300 [\d.]+$/)
+  const line = await browser.run(() => document.querySelector('.sparkline .line').getAttribute('d'))
+  assert.match(line, /^M-?[0-2][ .].*L300 [\d.]+$/)
 })
 
 test('axe finds no barrier', { skip: skip || noAxe }, async () => assert.deepEqual(await barriers(browser), []))

@@ -16,13 +16,15 @@ let key
 /** @param {string} method @param {string} path @param {object} [body] @param {string} [user] */
 async function call(method, path, body, user) {
   const origin = (path.startsWith('/admin') ? cluster.adminURLs : cluster.urls)[0]
-  const headers = { 'content-type': 'application/json', ...(user && { authorization: `Bearer ${key}`, 'roost-as': user }) }
+  const actor = user && { authorization: `Bearer ${key}`, 'roost-as': user }
+  const headers = { 'content-type': 'application/json', ...actor }
   const answer = await fetch(origin + path, { method, headers, body: JSON.stringify(body) })
   return { status: answer.status, body: await answer.json() }
 }
 
 const create = (username, name) => call('PUT', `/api/server/users/${username}`, { name }, username)
-const usernames = () => browser.run(() => [...document.querySelectorAll('.people tbody th')].map((cell) => cell.textContent))
+const usernames = () =>
+  browser.run(() => [...document.querySelectorAll('.people tbody th')].map((cell) => cell.textContent))
 const secret = async () => browser.run((code) => code.textContent, await browser.see('dialog code'))
 
 /** Clicks a button of the page, and the one that confirms it. */
@@ -51,8 +53,10 @@ test('the first person is invited by a link, which can be revoked', options, asy
   const [chat, invite] = (await secret()).split('/#invite=')
   assert.equal(chat, cluster.urls[0])
   assert.deepEqual(await barriers(browser), [])
-  assert.equal((await call('POST', '/api/register', { username: 'daniel', password: 'long enough', invite })).status, 200)
+  const signUp = await call('POST', '/api/register', { username: 'daniel', password: 'long enough', invite })
+  assert.equal(signUp.status, 200)
   await browser.click('dialog button', 'Done')
+  await browser.click('.invites summary', '1 invite')
   await browser.see('.invites td', '1 of 1')
   await carryOut('.invites button', 'Revoke')
   await browser.until(() => !document.querySelector('.invites'))
@@ -115,6 +119,12 @@ test('many people come in pages', options, async () => {
   await browser.click('.pages a', 'Next page')
   await browser.see('.pages a', 'Previous page')
   assert.deepEqual([first.length, new Set([...first, ...(await usernames())]).size], [100, 104])
+})
+
+test('the list fits a phone', options, async () => {
+  const size = { width: 340, height: 700, deviceScaleFactor: 1, mobile: false }
+  await browser.devTools('Emulation.setDeviceMetricsOverride', size)
+  assert.ok(await browser.run(() => document.documentElement.scrollWidth <= innerWidth))
 })
 
 test('the page breaks none of its own rules', options, async () => assert.deepEqual(await browser.complaints(), []))
