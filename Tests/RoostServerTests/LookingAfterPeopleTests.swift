@@ -83,7 +83,8 @@ import Testing
             #expect(answer.status == status)
             let proposals = server.node.state.withLockedValue { $0.proposals }
             #expect(proposals.first?.sending?.change?.target == 7)
-            #expect(Array(proposals.dropFirst()) == (status == 200 ? [Command(CloseReportsCommand(of: 7, in: group))] : []))
+            #expect(
+                Array(proposals.dropFirst()) == (status == 200 ? [Command(CloseReportsCommand(of: 7, in: group))] : []))
         }
     }
 }

@@ -67,7 +67,7 @@ package struct SendCommand: Sendable, Equatable {
             content: ByteBuffer(), order: .none, change: MessageChange(target: seq, author: user, kind: kind))
     }
 
-    /// The server deletes the message, because its time is up or its sender's account was deleted.
+    /// The server deletes the message, because its time is up, its sender's account was deleted, or an operator asks.
     package var isExpiry: Bool { device == .reader && change?.kind == .delete }
 }
 

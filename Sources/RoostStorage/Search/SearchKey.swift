@@ -16,7 +16,7 @@ enum SearchKey {
         return Set(keys.map { shelf(disabled: account.disabled) + $0 })
     }
 
-    /// What stands before each key. Disabled accounts are filed apart, so that they crowd nobody out of a user's search.
+    /// What stands before each key. Disabled accounts are filed apart, so that they crowd nobody out of a search.
     static func shelf(disabled: Bool) -> String { disabled ? "\u{1}" : "" }
 
     private static func keys(of name: String) -> [String] {
