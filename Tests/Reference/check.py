@@ -48,7 +48,8 @@ def start_node(program, folder, cleanup):
 
 
 def upload(client, headers):
-    file = call("POST", f"{client}/api/files", {"name": "a.json", "type": "application/json", "size": 2}, headers)
+    about = {"name": "a.json", "type": "application/json", "size": 2, "duration": 1.5, "waveform": [0, 1024]}
+    file = call("POST", f"{client}/api/files", about, headers)
     return call("PUT", file["upload"]["url"], {})
 
 
@@ -81,6 +82,7 @@ def check_frames(client, headers, file):
         group = call("POST", f"{client}/api/conversations", {"type": "group", "user_ids": ["bob"]}, headers)
         there = {"conversation_id": group["id"]}
         first = send(alice, "send", "accepted", **there, content="hello", mentions=["all"], attachments=[file])
+        send(alice, "send", "accepted", **there, content="hello", attachments=[file], forwarded=True)
         second = send(alice, "send", "accepted", **there, content={"text": "oops"}, reply_to=first["seq"], ttl=9_999)
         send(alice, "edit", "accepted", **there, seq=first["seq"], content="hello again")
         send(alice, "react", "accepted", **there, seq=first["seq"], emoji=["👍"])
@@ -89,7 +91,7 @@ def check_frames(client, headers, file):
         send(alice, "send", "error", to_user="nobody", content="hello")
         send(alice, "token", "token_accepted", token=headers["Authorization"].split()[1])
         path = f"{client}/api/conversations/{group['id']}"
-        call("PUT", path, {"name": "Team"}, headers)
+        call("PUT", path, {"name": "Team", "visibility": "open", "history": "all", "slow_seconds": 1}, headers)
         call("PUT", f"{client}/api/me", {"name": "Alice"}, headers)
         call("POST", f"{path}/members", {"action": "promote", "user_ids": ["bob"]}, headers)
         send(alice, "typing", **there)
@@ -132,6 +134,11 @@ def main():
         call("POST", f"{client}/api/reports", place, headers)
         known = {**place, "message_id": message["id"], "user": "bob", "user_id": bob["user_id"], "key": "reference"}
         known |= {**file, "device_id": "phone"}
+        path = f"{client}/api/conversations/{message['conversation_id']}"
+        call("POST", f"{path}/members", {"action": "silence", "user_ids": ["bob"]}, headers)
+        # Two invites, so that revoking the one does not end the other.
+        known["invite"] = call("POST", f"{path}/invites", {}, headers)["id"]
+        known["code"] = call("POST", f"{path}/invites", {}, headers)["code"]
         # Each of the skipped calls would make all later ones fail.
         failed = check_calls(client, headers, known, "deleteAccount", folder)
         return failed | check_calls(admin, {}, known, "drain", folder)

@@ -88,8 +88,10 @@ export class History {
     if (!timeline.isStale && missing().length === 0) return false
     this.#isFinding = true
     try {
-      while (timeline.isStale) await this.#reload()
-      await this.#find(missing())
+      do {
+        if (timeline.isStale) await this.#reload()
+        await this.#find(missing())
+      } while (timeline.isStale)
       return true
     } catch {
       return false // with the next change, then

@@ -5,7 +5,7 @@ from typing import Literal, TypedDict, Unpack
 
 from .api import Api
 from .ids import new_id
-from .records import Conversation, ConversationSettings, Member
+from .records import Conversation, ConversationSettings, Listing, Member, Readable, Restriction, Visibility
 
 
 class Changes(TypedDict, total=False):
@@ -14,6 +14,9 @@ class Changes(TypedDict, total=False):
     name: str | None
     avatar: str | None
     ttl: int | None
+    visibility: Visibility
+    history: Readable
+    slow_seconds: int
 
 
 class OwnSettings(TypedDict, total=False):
@@ -55,6 +58,15 @@ class Conversations:
         created = await self._api.post("/conversations", id=new_id(), type=type, name=name, user_ids=list(users))
         return Conversation.of(created)
 
+    async def directory(self, words: str | None = None) -> AsyncIterator[Listing]:
+        """Open groups and channels, the largest first. Each of the `words` has to begin a word of the name."""
+        async for listing in self._api.pages("/directory", "conversations", q=words, limit=100):
+            yield Listing.of(listing)
+
+    async def join(self, conversation_id: str) -> Conversation:
+        """Joins one of the directory, unless the user is a member. Raises `not_allowed` if they are banned."""
+        return Conversation.of(await self._api.post(f"/conversations/{conversation_id}/join"))
+
     async def update(self, conversation_id: str, **changes: Unpack[Changes]) -> Conversation:
         """`ttl`: messages sent from now on disappear after so many seconds."""
         return Conversation.of(await self._api.call("PUT", f"/conversations/{conversation_id}", {**changes}))
@@ -81,7 +93,18 @@ class Conversations:
             yield Member.of(member)
 
     async def change_members(
-        self, conversation_id: str, action: Literal["add", "remove", "promote", "demote"], *users: str
+        self,
+        conversation_id: str,
+        action: Literal["add", "remove", "promote", "demote", "ban", "unban", "silence"],
+        *users: str,
+        until: float | None = None,
     ) -> None:
-        """Everybody may remove themselves."""
-        await self._api.post(f"/conversations/{conversation_id}/members", action=action, user_ids=list(users))
+        """Everybody may remove themselves. `silence` lasts `until` a time, or until `unban`, which lifts both."""
+        body = {"action": action, "user_ids": list(users), **({} if until is None else {"until": until})}
+        await self._api.call("POST", f"/conversations/{conversation_id}/members", body)
+
+    async def restrictions(self, conversation_id: str) -> AsyncIterator[Restriction]:
+        """Who is banned or silenced. For the owner and admins."""
+        path = f"/conversations/{conversation_id}/restrictions"
+        async for restriction in self._api.pages(path, "restrictions", cursor="after"):
+            yield Restriction.of(restriction)

@@ -6,7 +6,7 @@ from typing import Any, Literal, Self, TypeAlias
 from .actions import Status
 from .emoji import distinct, merged
 from .frames import Frame, Json
-from .records import Conversation, ConversationSettings, Message, Record, User
+from .records import Conversation, ConversationSettings, Message, Readable, Record, User, Visibility
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,8 +35,16 @@ class Change(Record):
     removed: list[str] = field(default_factory=list)
     roles: dict[str, str] = field(default_factory=dict)
     """Of `members`, like `added` and `removed`: the new roles by user id."""
+    changed: list[str] = field(default_factory=list)
+    """Of `conversation`: which of the following fields it has changed. Empty if version 1.0 stored it."""
     name: str | None = None
     avatar: str | None = None
+    ttl: int | None = None
+    visibility: Visibility | None = None
+    history: Readable | None = None
+    slow_seconds: int | None = None
+    replaced: bool = False
+    """From `history.timeline`: `name` and `avatar` were replaced since, and are unknown."""
 
     @classmethod
     def of(cls, frame: Frame) -> Self:

@@ -3,6 +3,9 @@
 from collections.abc import AsyncIterator, Iterable
 
 from .api import Api
+from .errors import RoostError
+from .events import Change
+from .frames import Frame
 from .records import Message, Reaction, Receipt
 
 PAGE = 100
@@ -15,11 +18,43 @@ class History:
 
     async def newest(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
         """Newest first, as far back as you read on."""
-        path = f"/conversations/{conversation_id}/messages"
-        while page := await self._api.get(path, size=PAGE, before=before):
-            for message in page:
+        async for message in self._backwards(conversation_id, before):
+            yield Message.of(message)
+
+    async def pinned(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
+        """Like `newest`, only the pinned ones."""
+        async for message in self._backwards(conversation_id, before, "pinned"):
+            if message.get("pinned"):
                 yield Message.of(message)
+
+    async def with_files(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
+        """Like `newest`, only those with attachments."""
+        async for message in self._backwards(conversation_id, before, "files"):
+            if message.get("attachments"):
+                yield Message.of(message)
+
+    async def timeline(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message | Change]:
+        """Like `newest`, with the changes of the kinds `members` and `conversation` between the messages.
+
+        A cluster gives no changes until its last node is upgraded from 1.0.
+        """
+        async for entry in self._backwards(conversation_id, before, "events"):
+            yield Change.of(entry) if "kind" in entry else Message.of(entry)
+
+    async def _backwards(self, conversation_id: str, before: int | None, flag: str = "") -> AsyncIterator[Frame]:
+        """Nodes of version 1.0 ignore the `flag`, and give all messages."""
+        while page := await self._page(f"/conversations/{conversation_id}/messages", before, flag):
+            for entry in page:
+                yield entry
             before = page[-1]["seq"]
+
+    async def _page(self, path: str, before: int | None, flag: str) -> list[Frame]:
+        try:
+            return list(await self._api.get(path, size=PAGE, before=before, **({flag: "true"} if flag else {})))
+        except RoostError as error:
+            if flag != "events" or error.status != 503:
+                raise
+        return await self._page(path, before, "")
 
     async def after(self, conversation_id: str, seq: int) -> AsyncIterator[Message]:
         """Oldest first."""

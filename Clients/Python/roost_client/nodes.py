@@ -18,6 +18,8 @@ class Nodes:
         named = list(urls)
         if not named or not all(map(_address, named)):
             raise ValueError(f"addresses of nodes look like http://localhost:8001, and not so: {named}")
+        self.home = str(_address(named[0]))
+        """For links that people pass on."""
         self.learn(named)
 
     @property

@@ -15,6 +15,10 @@ CLOSED_FOR = {
 }
 
 
+def is_slow_mode(error: Frame) -> bool:
+    return error.get("code") == "rate_limited" and str(error.get("detail")).startswith("slow mode")
+
+
 @dataclass(slots=True)
 class _Entry:
     operation: Frame
@@ -36,6 +40,8 @@ class Outbox:
         self._entries: dict[str, _Entry] = {}
         self._holds: dict[str, float] = {}
         """Conversations that wait after a refusal, and until when."""
+        self.slowed: dict[str, float] = {}
+        """Until when slow mode takes no messages in a conversation. Changes go on."""
         self._under_way = 0
         self.max_frame = MAX_FRAME
         self._suspects = Suspects()
@@ -106,6 +112,7 @@ class Outbox:
             entry.written_at = None
         self._under_way = 0
         self._holds.clear()
+        self.slowed.clear()
 
     def postpone(self, id: str, until: float) -> bool:
         """The node cannot take it now. Returns whether it was one of ours."""
@@ -120,18 +127,31 @@ class Outbox:
         self._holds[conversation] = max(until, self._holds.get(conversation, 0))
         return True
 
+    def slow_down(self, id: str, until: float) -> None:
+        """Slow mode has refused this message."""
+        if self.postpone(id, 0):
+            self.slowed[self._entries[id].operation["conversation_id"]] = until
+
+    def follow(self, frame: Frame) -> None:
+        """After a change of slow mode or of roles, a message that waits is worth another try."""
+        if "slow_seconds" in frame.get("changed", []) or frame.get("roles"):
+            self.slowed.pop(frame["conversation_id"], None)
+
     def take(self, now: float) -> list[Frame]:
         """What may be written now. It counts as written."""
         for conversation, until in list(self._holds.items()):
             if now >= until and not self._is_under_way(conversation):
                 del self._holds[conversation]
+        self.slowed = {conversation: until for conversation, until in self.slowed.items() if now < until}
         taken: list[Frame] = []
         if self._under_way == len(self._entries):
             return taken
         for entry in self._entries.values():
             if self._under_way >= (1 if self._doubtful else MAX_UNDER_WAY):
                 break
-            if entry.written_at is None and entry.operation["conversation_id"] not in self._holds:
+            conversation = entry.operation["conversation_id"]
+            is_slowed = entry.operation["op"] == "send" and conversation in self.slowed
+            if entry.written_at is None and conversation not in self._holds and not is_slowed:
                 entry.written_at = now
                 self._under_way += 1
                 taken.append(entry.operation)
@@ -141,7 +161,7 @@ class Outbox:
     def release_at(self) -> float:
         """When the next conversation may continue that waits only for its delay, or an operation is given up."""
         delays = (until for each, until in self._holds.items() if not self._is_under_way(each))
-        return min([self._suspects.due_at, *delays])
+        return min([self._suspects.due_at, *delays, *self.slowed.values()])
 
     @property
     def answer_due_at(self) -> float:

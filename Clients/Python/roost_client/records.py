@@ -9,7 +9,13 @@ from typing import Any, Literal, Self, TypeAlias
 from .emoji import distinct, merged
 from .frames import Frame, Json
 
+UPLOAD = "upload:"
+
 Role: TypeAlias = Literal["owner", "admin", "member"]
+Visibility: TypeAlias = Literal["private", "open"]
+"""An open conversation is in the directory, and anybody may join it."""
+Readable: TypeAlias = Literal["joined", "all"]
+"""With `all`, members may read what was sent before they joined."""
 
 
 @dataclass(frozen=True)
@@ -62,6 +68,15 @@ class Attachment(Record):
     width: int | None = None
     height: int | None = None
     preview: str | None = field(default=None, repr=False)
+    duration: float | None = None
+    """Of audio or video, in seconds."""
+    waveform: list[int] | None = field(default=None, repr=False, hash=False)
+    """How loud it is over time. Scale the numbers to the largest."""
+
+    @property
+    def avatar(self) -> str:
+        """The `avatar` that makes this image the photo of the user or of a conversation."""
+        return UPLOAD + self.file_id
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -81,6 +96,7 @@ class Message(Record):
     mentions: list[str] = field(default_factory=list)
     attachments: list[Attachment] = field(default_factory=list)
     silent: bool = False
+    forwarded: bool = False
     meta: dict[str, Any] | None = None
     edited_at: float | None = None
     expires_at: float | None = None
@@ -122,6 +138,12 @@ class Conversation(Record):
     name: str | None = None
     avatar: str | None = None
     ttl: int | None = None
+    visibility: Visibility = "private"
+    history: Readable = "joined"
+    slow_seconds: int = 0
+    """How long plain members wait between two messages."""
+    silenced_until: float | None = None
+    """Until when the user may not send, edit, react or pin. It may be past."""
     created_at: str = ""
     last_seq: int = 0
     member_count: int = 0
@@ -162,6 +184,37 @@ class ConversationSettings(Record):
     archived: bool = False
     pinned: bool = False
     cleared_to: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class Listing(Record):
+    """A group or channel as those see it who are not in it."""
+
+    id: str
+    type: Literal["group", "channel"]
+    name: str | None = None
+    avatar: str | None = None
+    member_count: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class Invite(Record):
+    id: str
+    created_at: float
+    expires_at: float | None = None
+    max_uses: int | None = None
+    uses: int = 0
+    code: str = field(default="", repr=False, compare=False)
+    """Like `link`, empty except from `invites.create`."""
+    link: str = field(default="", repr=False, compare=False)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Restriction(User):
+    """Somebody who is banned from a conversation, or silenced in it."""
+
+    banned: bool = False
+    silenced_until: float | None = None
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -28,9 +28,11 @@ from .frames import Frame, Json, repaired
 from .history import MAX_SEQS, History
 from .http_calls import Http
 from .ids import answer_id, new_id
+from .invites import Invites
 from .message_changes import changed
 from .nodes import Nodes
 from .operations import Operations
+from .outbox import is_slow_mode
 from .people import People
 from .records import Attachment, Message
 from .session import Session
@@ -57,6 +59,7 @@ class Extras(TypedDict, total=False):
     attachments: list[Attachment]
     """From `files.upload`, or from another message to forward them."""
     silent: bool
+    forwarded: bool
     traceparent: str
     """W3C Trace Context. If it is sampled, the nodes log what they do with the message."""
     ttl: int
@@ -69,6 +72,7 @@ async def connect(
     username: str | None = None,
     password: str | None = None,
     register: bool = False,
+    invite: str | None = None,
     get_token: GetToken | None = None,
     store: str | Path | None = None,
     device: str | None = None,
@@ -78,6 +82,7 @@ async def connect(
 
     - `nodes`: addresses such as `http://localhost:8001`. One is enough, several are safer; the client learns the rest.
     - `username` and `password`; with `register`, the account is created if it does not exist.
+    - `invite`: an operator's code, which `register` needs while registration is closed.
     - `get_token`: instead of a password, a function that returns an access token, or None if there is no valid one.
     - `store`: a file that remembers what was handled and what is still to be sent. Without it, a program that was
       restarted only gets what arrives from then on.
@@ -89,7 +94,7 @@ async def connect(
         if get_token is not None:
             source: Function | Password = Function(get_token)
         elif username is not None and password is not None:
-            source = Password(username, password, register, memory)
+            source = Password(username, password, register, memory, invite)
         else:
             raise TypeError("connect needs a username with a password, or get_token")
         async with aiohttp.ClientSession() as client:
@@ -113,6 +118,7 @@ class Roost:
         self.conversations = Conversations(self.api, self._cleared)
         self.files = Files(self.api, http)
         self.history = History(self.api)
+        self.invites = Invites(self.api, nodes.home)
         self.people = People(self.api)
         self.status: Status = "idle"
         self._sign_in = sign_in
@@ -201,6 +207,20 @@ class Roost:
             log.info("no other answer to message %s: %s", message.id, error)
             return None
 
+    async def forward(self, message: Message, conversation_id: str) -> Message:
+        """Sends its content and files, marked as `forwarded`. No file is uploaded again."""
+        if message.deleted:
+            raise RoostError("unknown_message", "a deleted message cannot be forwarded")
+        files: Extras = {"attachments": message.attachments} if message.attachments else {}
+        return await self._send(
+            new_id(), conversation_id, message.content, {"type": message.type, "forwarded": True, **files}
+        )
+
+    def slowed_until(self, conversation_id: str) -> float | None:
+        """When the next message goes, by `now`, while slow mode holds back those to this conversation."""
+        until = self._connection.session.outbox.slowed.get(conversation_id)
+        return None if until is None else self.now() + until - asyncio.get_running_loop().time()
+
     async def _send(self, id: str, conversation_id: str, content: Json, extras: Extras) -> Message:
         fields: dict[str, Any] = {"type": "text", "content": content, **extras}
         if "attachments" in extras:
@@ -284,6 +304,8 @@ class Roost:
                     asyncio.get_running_loop().call_soon(self.watch, *self._watched)
             case "changed":
                 self._deliveries.add(Change.of(frame), again)
+            case "error" if is_slow_mode(frame):
+                log.info("a message waits: %s", frame["detail"])
             case "accepted" | "error":
                 self._operations.answered(frame)
                 self._keep_bookmark()

@@ -11,7 +11,7 @@ from .frames import MAX_FRAME, Frame, check_size, repaired
 from .ids import new_id
 from .inbox import Inbox
 from .nodes import Nodes
-from .outbox import Outbox
+from .outbox import Outbox, is_slow_mode
 from .renewal import Renewal
 
 LATER = 5.0
@@ -223,11 +223,16 @@ class Session:
                 self.renewal = Renewal(ends_at=now + frame.get("expires_in_ms", 0) / 1_000, due_at=now)
             case "message" | "changed":
                 is_new = self.inbox.receive(frame)
+                if is_new:
+                    self.outbox.follow(frame)
                 self._actions.append(Deliver(frame, again=not is_new))
             case "error" if self._phase == "dialing":
                 self._told_to_wait = frame.get("retry_after_ms", 0) / 1_000
             case "error" if frame.get("id", "") == self.renewal.frame_id:
                 self.renewal.failed(now)
+            case "error" if is_slow_mode(frame):
+                self.outbox.slow_down(frame.get("id", ""), now + frame.get("retry_after_ms", 0) / 1_000)
+                self._actions.append(Deliver(frame))
             case "error" if frame.get("retryable") and self._will_pass(frame, now):
                 pass
             case "error" if "id" not in frame and not frame.get("retryable") and self.outbox.suspect(frame, now):

@@ -38,9 +38,10 @@ def _claim(store: Store, user_id: str) -> None:
 class Password:
     """Signs in with a name and a password. The token is kept for the next start."""
 
-    def __init__(self, username: str, password: str, register: bool, store: Store) -> None:
+    def __init__(self, username: str, password: str, register: bool, store: Store, invite: str | None = None) -> None:
         self._account = {"username": username, "password": password}
         self._may_register = register
+        self._invite = {"invite": invite} if invite else {}
         self._store = store
 
     async def grant(self, http: Http, device: str, refused: str | None) -> Grant:
@@ -74,8 +75,10 @@ class Password:
 
     async def _register(self, http: Http) -> None:
         try:
-            await http.call("POST", "/register", {**self._account}, repeatable=False)
+            await http.call("POST", "/register", {**self._account, **self._invite}, repeatable=False)
         except RoostError as error:
+            if error.code == "unknown_invite":
+                raise SignedOut(str(error)) from error
             # 409: there is an account, perhaps since a moment ago.
             if error.status != 409:
                 raise

@@ -14,23 +14,29 @@ PORT = 19_100
 class Cluster:
     """`roost up` starts the nodes, and starts them again when they are killed."""
 
-    def __init__(self, directory: Path) -> None:
+    def __init__(self, directory: Path, port: int = PORT, count: int = 3, **security: str) -> None:
         self._directory = directory
         nodes = [
             {
                 "id": f"node-{index + 1}",
                 "host": "127.0.0.1",
-                "client_port": PORT + 3 * index,
-                "peer_port": PORT + 3 * index + 1,
-                "admin_port": PORT + 3 * index + 2,
+                "client_port": port + 3 * index,
+                "peer_port": port + 3 * index + 1,
+                "admin_port": port + 3 * index + 2,
                 "data_dir": str(directory / f"node-{index + 1}"),
             }
-            for index in range(3)
+            for index in range(count)
         ]
         self.urls = [f"http://127.0.0.1:{node['client_port']}" for node in nodes]
+        self.admin_url = f"http://127.0.0.1:{nodes[0]['admin_port']}"
         file = directory / "cluster.json"
         # Passwords cost little here: the tests are not about them.
-        settings = {"cluster": "test", "replication": 3, "nodes": nodes, "security": {"scrypt_log_n": 10}}
+        settings = {
+            "cluster": "test",
+            "replication": count,
+            "nodes": nodes,
+            "security": {"scrypt_log_n": 10, **security},
+        }
         file.write_text(json.dumps(settings))
         self._log = directory / "log"
         self._process = subprocess.Popen(

@@ -23,6 +23,7 @@ export class Device {
   /** By how many milliseconds its clock is ahead. */
   ahead = 0
   isOffline = false
+  events = false
   /** Holds back the answer to a call of this address until it resolves. */
   beforeAnswer = _url => {}
   /** May replace an answer. */
@@ -31,7 +32,7 @@ export class Device {
   /** @param {string[]} nodes @param {string | Device} who a name for a new account, or another device of the user */
   static async of(nodes, who, fields = {}) {
     const device = Object.assign(new Device(), { nodes }, fields)
-    const options = { store: device.store, world: device.#world(), as: who.roost?.me.username }
+    const options = { store: device.store, events: device.events, world: device.#world(), as: who.roost?.me.username }
     device.roost = await signUp(device.nodes, who.roost ? null : who, options)
     await device.#connect()
     return device
@@ -44,7 +45,7 @@ export class Device {
   async restart(fields = {}) {
     await this.roost.close()
     Object.assign(this, fields)
-    this.roost = new Roost({ nodes: this.nodes, store: this.store }, this.#world())
+    this.roost = new Roost({ nodes: this.nodes, store: this.store, events: this.events }, this.#world())
     await this.#connect()
   }
 
