@@ -1,5 +1,5 @@
 import { RoostError } from './errors.js'
-import { isMessage } from './timeline.js'
+import { isEvent } from './timeline.js'
 import { MAX_COUNTED, needsRecount, stillCounted } from './unread.js'
 
 /**
@@ -120,8 +120,9 @@ export class Catalog {
    * @returns {Promise<import('./wire').MessageRecord[]>}
    */
   async messages(id, query) {
+    /** @type {import('./wire').MessageRecord[]} */
     const messages = await this.#core.http.get(`/conversations/${id}/messages`, query)
-    this.#core.learn([{ op: 'loaded', conversation_id: id, messages: messages.filter(isMessage) }])
+    this.#core.learn([{ op: 'loaded', conversation_id: id, messages: messages.filter(each => !isEvent(each)) }])
     return messages
   }
 

@@ -1,5 +1,5 @@
 import { storedMessages } from './archive.js'
-import { isMessage } from './timeline.js'
+import { isEvent } from './timeline.js'
 
 const PAGE = 100
 /** Most gaps close by themselves: the frames are on their way. */
@@ -45,7 +45,7 @@ export class Gaps {
   async #compare(id, end) {
     const core = this.#core
     const held = [...(await storedMessages(core.buffer, id)), ...(core.state.timelines.get(id)?.all ?? [])]
-    let rest = [...new Set(held.filter(isMessage).map(({ seq }) => seq))]
+    let rest = [...new Set(held.filter(each => !isEvent(each)).map(({ seq }) => seq))]
     while (rest.length > 0) {
       const page = await core.catalog.messages(id, { after: Math.min(...rest) - 1, size: PAGE })
       const last = page[PAGE - 1]?.seq ?? Infinity

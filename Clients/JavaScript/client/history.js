@@ -1,5 +1,5 @@
 import { storedMessages } from './archive.js'
-import { isMessage } from './timeline.js'
+import { isEvent } from './timeline.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
 
@@ -8,7 +8,7 @@ const FAR_BEHIND = 200
 const PAGE = 50
 /** Nodes give no more messages at once. */
 const MAX_PAGE = 100
-/** Of a timeline that is stale, so many are loaded again. */
+/** Of a stale conversation, so many are loaded again. */
 const MAX_RELOADED = 1_000
 
 /** Loads the messages of an open chat: from the store, and from nodes. */
@@ -30,7 +30,7 @@ export class History {
    */
   async load(count) {
     const { state, buffer } = this.#core
-    const stored = (await storedMessages(buffer, this.id)).filter(each => state.hasEvents || isMessage(each))
+    const stored = (await storedMessages(buffer, this.id)).filter(each => state.hasEvents || !isEvent(each))
     const { last_seq: newest = 0 } = state.conversations.get(this.id) ?? {}
     const isFarBehind = newest - (stored.at(-1)?.seq ?? 0) > FAR_BEHIND
     if (isFarBehind && count > 0) await this.loadOlder(count).catch(() => {})
@@ -83,15 +83,15 @@ export class History {
   /** Gets what is stale, what loaded messages answer, and what was erased too early. Whether there was any. */
   async findMissing() {
     if (this.#isFinding) return false
-    const timeline = this.#timeline
-    const missing = () => timeline.missing(this.#core.state.now).slice(0, PAGE)
-    if (!timeline.isStale && missing().length === 0) return false
+    const { state } = this.#core
+    const missing = () => this.#timeline.missing(state.now).slice(0, PAGE)
+    if (!state.stale.has(this.id) && missing().length === 0) return false
     this.#isFinding = true
     try {
       do {
-        if (timeline.isStale) await this.#reload()
+        if (state.stale.delete(this.id)) await this.#reload()
         await this.#find(missing())
-      } while (timeline.isStale)
+      } while (state.stale.has(this.id))
       return true
     } catch {
       return false // with the next change, then
@@ -114,13 +114,12 @@ export class History {
 
   /** Loads the same stretch again, and swaps it in at once, so that what is on screen stays in its place. */
   async #reload() {
-    const timeline = this.#timeline
+    const [timeline, { state }] = [this.#timeline, this.#core]
     const { first, last } = timeline
-    const before = (last?.seq ?? this.#core.state.conversations.get(this.id)?.last_seq ?? 0) + 1
+    const before = timeline.hasNewer && last ? last.seq + 1 : null
     /** @type {MessageRecord[]} */
     const loaded = []
     let hasOlder
-    timeline.isStale = false
     try {
       do {
         const page = await this.#page({ before: loaded[0]?.seq ?? before, size: MAX_PAGE })
@@ -128,11 +127,12 @@ export class History {
         hasOlder = page.length === MAX_PAGE
       } while (hasOlder && first && loaded[0].seq > first.seq && loaded.length < MAX_RELOADED)
     } catch (error) {
-      timeline.isStale = true
+      state.stale.add(this.id)
       throw error
     }
     // After a jump it does not connect any more.
-    if (!last || timeline.covers(last.seq)) timeline.replace(this.#core.state.upToDate(loaded), before, hasOlder)
+    if (last && !timeline.covers(last.seq)) return
+    timeline.replace(state.upToDate(loaded), Math.max(last?.seq ?? 0, loaded.at(-1)?.seq ?? 0), hasOlder)
   }
 
   /** @param {Record<string, number | string | null>} query @returns {Promise<MessageRecord[]>} */

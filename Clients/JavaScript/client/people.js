@@ -80,6 +80,12 @@ export class People {
     return user
   }
 
+  /** @param {string} id of somebody whose name is to be stored, if it is known */
+  keep(id) {
+    const known = this.#users.get(id)
+    if (known?.username) this.renamed({ ...known, user_id: id })
+  }
+
   /** @param {Told[]} stored of each user, the last entry counts */
   restore(stored) {
     const names = new Map(stored.filter(({ username }) => username).map(told => [told.user_id, userOf(told)]))

@@ -1,7 +1,7 @@
 import { Archive } from './archive.js'
 import { expired, opensPast, readsAll } from './conversation-changes.js'
 import { asChange, asMessage } from './message-changes.js'
-import { eventIn } from './timeline.js'
+import { isEvent } from './timeline.js'
 
 /** @typedef {import('./wire').Frame} Frame */
 
@@ -18,7 +18,8 @@ export class Records {
   #readsAll = new Map()
 
   /** @param {import('./core.js').Core} core whose state has it already */
-  constructor({ buffer, state, expiry }) {
+  constructor({ buffer, state, expiry, people }) {
+    this.people = people
     this.buffer = buffer.forThisUser()
     this.state = state
     this.archive = new Archive(this.buffer, { onExpiring: (id, seconds) => expiry.note(id, seconds) })
@@ -86,10 +87,12 @@ export class Records {
   /** @param {Frame} frame */
   async #change(frame) {
     const { archive, state: { conversations, hasEvents, me } } = this
-    const event = eventIn(frame)
-    if (!event) return archive.change(/** @type {any} */ (frame), me)
-    if (opensPast(conversations.get(event.conversation_id), frame, me)) await archive.forget(event.conversation_id)
-    if (hasEvents) await this.#add(event)
+    if (!isEvent(frame)) return archive.change(/** @type {any} */ (frame), me)
+    if (opensPast(conversations.get(frame.conversation_id), frame, me)) await archive.forget(frame.conversation_id)
+    if (!hasEvents) return
+    // No stored conversation has their names any more.
+    for (const user of frame.removed ?? []) this.people.keep(user)
+    await this.#add(messageIn(frame))
   }
 
   /** @param {import('./wire').MessageRecord} told @param {boolean} [isSentHere] */

@@ -1,6 +1,6 @@
 import * as conversations from './conversation-changes.js'
 import { asChange, asMessage, corrected, erased, retold, withChange } from './message-changes.js'
-import { eventIn, Timeline } from './timeline.js'
+import { isEvent, Timeline } from './timeline.js'
 import { count } from './unread.js'
 
 /**
@@ -32,6 +32,8 @@ export class State {
   clockOffset = 0
   /** The application wants the conversations' events among their messages. */
   hasEvents = false
+  /** @type {Set<string>} conversations of which the user may read more or less than when they were loaded */
+  stale = new Set()
   /** @type {Map<string, ConversationRecord>} */
   conversations = new Map()
   /**
@@ -161,10 +163,9 @@ export class State {
     if (kind === 'edit') this.onEdited(change)
     this.#changes.push(change)
     if (this.#changes.length > 256) this.#changes.shift()
-    const [timeline, event] = [this.timelines.get(id), this.hasEvents && eventIn(change)]
-    if (target) timeline?.update(target, message => withChange(message, change, this.me))
-    if (event) timeline?.add(event)
-    if (timeline && conversations.opensPast(this.conversations.get(id), change, this.me)) timeline.isStale = true
+    if (target) this.timelines.get(id)?.update(target, message => withChange(message, change, this.me))
+    if (this.hasEvents && isEvent(change)) this.timelines.get(id)?.add(/** @type {any} */ (change))
+    if (conversations.opensPast(this.conversations.get(id), change, this.me)) this.stale.add(id)
     return this.#update(id, known => conversations.changed(known, change, this.me))
   }
 
@@ -292,8 +293,7 @@ export class State {
 
   /** @param {string} id @param {ConversationRecord} next */
   #set(id, next) {
-    const [known = next, timeline] = [this.conversations.get(id), this.timelines.get(id)]
-    if (timeline && conversations.readsAll(known) !== conversations.readsAll(next)) timeline.isStale = true
+    if (conversations.readsAll(this.conversations.get(id) ?? next) !== conversations.readsAll(next)) this.stale.add(id)
     this.conversations.set(id, next)
   }
 }

@@ -7,15 +7,11 @@ const MAX_MESSAGES = 10_000
 /** As many as can come while a page is read. */
 const MAX_BEYOND = 100
 
-/** @param {MessageRecord} record of history or of the store */
-export const isMessage = ({ kind }) => !kind
-
 /**
- * The record of a frame that changes the members or the conversation itself; otherwise null.
- * @param {Record<string, any>} frame @returns {MessageRecord | null}
+ * Whether it changes the members or the conversation itself.
+ * @param {Record<string, any>} record a frame, or an entry of history or of the store
  */
-export const eventIn = ({ op, n, ...event }) =>
-  (['members', 'conversation'].includes(event.kind) ? /** @type {MessageRecord} */ (event) : null)
+export const isEvent = ({ kind }) => kind === 'members' || kind === 'conversation'
 
 /**
  * The messages of a conversation that are loaded: without holes, oldest first, up to the newest or up to `hasNewer`.
@@ -26,8 +22,6 @@ export class Timeline {
   messages = []
   hasOlder = true
   hasNewer = false
-  /** The user may read more or less than when this was loaded. */
-  isStale = false
   /**
    * Messages that are not loaded, but answered by one that is. Null: there is none, as far as this user may know.
    * @type {Map<number, MessageRecord | null>}
@@ -141,11 +135,11 @@ export class Timeline {
   }
 
   /**
-   * Puts what a node gives today in the place of all that came before `before`.
-   * @param {MessageRecord[]} page oldest first @param {number} before @param {boolean} hasOlder
+   * Puts what a node gives today in the place of all up to `seq`.
+   * @param {MessageRecord[]} page oldest first @param {number} seq @param {boolean} hasOlder
    */
-  replace(page, before, hasOlder) {
-    this.messages.splice(0, this.#place(before))
+  replace(page, seq, hasOlder) {
+    this.messages.splice(0, this.#place(seq + 1))
     this.quoted.clear()
     this.prepend(page, hasOlder)
   }

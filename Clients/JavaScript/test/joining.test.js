@@ -216,7 +216,7 @@ suite('groups of a real cluster', { skip }, () => {
 })
 
 test('an operator\'s invite admits to a closed cluster', { skip }, async t => {
-  const cluster = await Cluster.start(21_610, { nodes: 1, config: { partitions: 2, security: { registration: 'closed', scrypt_log_n: 10 } } })
+  const cluster = await Cluster.start(21_610, { nodes: 1, config: { partitions: 2, auth: { registration: 'closed' } } })
   t.after(() => cluster.stop())
   const { code } = await (await fetch(`${cluster.adminURLs[0]}/admin/invites`, { method: 'POST' })).json()
   const roost = new Roost({ nodes: cluster.urls })

@@ -14,7 +14,7 @@ PORT = 19_100
 class Cluster:
     """`roost up` starts the nodes, and starts them again when they are killed."""
 
-    def __init__(self, directory: Path, port: int = PORT, count: int = 3, **security: str) -> None:
+    def __init__(self, directory: Path, port: int = PORT, count: int = 3, **auth: str) -> None:
         self._directory = directory
         nodes = [
             {
@@ -31,13 +31,8 @@ class Cluster:
         self.admin_url = f"http://127.0.0.1:{nodes[0]['admin_port']}"
         file = directory / "cluster.json"
         # Passwords cost little here: the tests are not about them.
-        settings = {
-            "cluster": "test",
-            "replication": count,
-            "nodes": nodes,
-            "security": {"scrypt_log_n": 10, **security},
-        }
-        file.write_text(json.dumps(settings))
+        settings = {"cluster": "test", "replication": count, "nodes": nodes, "security": {"scrypt_log_n": 10}}
+        file.write_text(json.dumps({**settings, "auth": auth}))
         self._log = directory / "log"
         self._process = subprocess.Popen(
             [BINARY.resolve(), "up", "--config", file], stdout=subprocess.PIPE, stderr=self._log.open("w"), text=True

@@ -121,7 +121,7 @@ def test_a_voice_note_is_forwarded_and_a_photo_is_seen_by_all(cluster: Cluster) 
 @pytest.mark.usefixtures("cluster")
 def test_an_operators_invite_admits_to_a_closed_cluster(tmp_path: Path) -> None:
     async def test() -> None:
-        async with aiohttp.request("POST", f"{closed.admin_url}/admin/invites") as answer:
+        async with aiohttp.request("POST", f"{closed.admin_url}/admin/invites", json={}) as answer:
             code = (await answer.json())["code"]
         async with sign_in(closed, "ann", invite="A" * 22) as ann:
             with pytest.raises(SignedOut, match="unknown_invite"):
