@@ -57,13 +57,21 @@ extension RoostClient {
 
     // MARK: Conversations
 
-    /// - Parameter ttl: seconds after which new messages disappear.
+    /// - Parameters:
+    ///   - ttl: seconds after which new messages disappear.
+    ///   - visibility: like `history` and `slowSeconds`, one of the conversation's `rules`.
     @discardableResult
     public func changeConversation(
-        _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, ttl: UInt32?? = nil, token: String
+        _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, ttl: UInt32?? = nil,
+        visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
+        slowSeconds: UInt32? = nil, token: String
     ) async throws(RoostError) -> Conversation {
-        let seconds: JSONValue? = ttl.map { $0.map { .integer(Int64($0)) } ?? .null }
-        let fields = ["name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds]
+        let seconds: JSONValue? = ttl.map { $0.map(JSONValue.count) ?? .null }
+        let fields: [String: JSONValue?] = [
+            "name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds,
+            "visibility": visibility.map { .string($0.name) }, "history": history.map { .string($0.name) },
+            "slow_seconds": slowSeconds.map(JSONValue.count),
+        ]
         return try await submit("PUT", "/api/conversations/\(id)", fields, token).decoded()
     }
 
@@ -103,6 +111,54 @@ extension RoostClient {
     {
         let list = seqs.map(String.init).joined(separator: ",")
         return try await get("/api/conversations/\(id)/messages", [("seqs", list)], token)
+    }
+
+    /// Up to 100 pinned messages, newest first.
+    public func pinnedMessages(in id: ConversationID, before: UInt64? = nil, size: Int = 50, token: String)
+        async throws(RoostError) -> [StoredMessage]
+    {
+        try Self.selected(await page(of: id, [("pinned", "true"), ("before", before?.description)], size, token)) {
+            $0.isPinned
+        }
+    }
+
+    /// Up to 100 messages with attachments, newest first.
+    public func messagesWithFiles(in id: ConversationID, before: UInt64? = nil, size: Int = 50, token: String)
+        async throws(RoostError) -> [StoredMessage]
+    {
+        try Self.selected(await page(of: id, [("files", "true"), ("before", before?.description)], size, token)) {
+            !$0.attachments.isEmpty
+        }
+    }
+
+    /// A node of version 1.0 ignores what is asked for, and answers with all messages.
+    private static func selected(_ page: [StoredMessage], by isWanted: (StoredMessage) -> Bool) throws(RoostError)
+        -> [StoredMessage]
+    {
+        guard page.allSatisfy({ $0.isDeleted || isWanted($0) }) else {
+            throw RoostError(.unavailable, "the cluster has to be upgraded from 1.0 for this", retryable: true)
+        }
+        return page.filter(isWanted)
+    }
+
+    /// Like `history`, with the conversation's own events between the messages. A cluster gives no events until its
+    /// last node is upgraded from 1.0.
+    public func timeline(
+        of id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
+    ) async throws(RoostError) -> [TimelineEntry] {
+        let place = [("before", before?.description), ("after", after?.description)]
+        do {
+            return try await page(of: id, place + [("events", "true")], size, token)
+        } catch {
+            guard error.status == 503 else { throw error }
+            return try await page(of: id, place, size, token)
+        }
+    }
+
+    private func page<Entry: Decodable>(
+        of id: ConversationID, _ query: [(String, String?)], _ size: Int, _ token: String
+    ) async throws(RoostError) -> [Entry] {
+        try await get("/api/conversations/\(id)/messages", query + [("size", String(size))], token)
     }
 
     /// Deletes a message on all of the user's devices. The other members keep it.

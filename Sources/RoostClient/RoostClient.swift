@@ -52,12 +52,14 @@ public final class RoostClient: Sendable {
 
     // MARK: Accounts
 
+    /// - Parameter invite: an operator's code, which is needed while registration is closed.
     /// - Throws: code `username_taken` or the like with status 409 where the name is taken.
     @discardableResult
     public func register(
-        username: String, password: String, role: String? = nil, token: String? = nil
+        username: String, password: String, role: String? = nil, invite: String? = nil, token: String? = nil
     ) async throws(RoostError) -> Registration {
-        let fields = ["username": .string(username), "password": .string(password), "role": role.map(JSONValue.string)]
+        let fields = ["username": username, "password": password, "role": role, "invite": invite]
+            .mapValues { $0.map(JSONValue.string) }
         return try await submit("POST", "/api/register", fields, token, repeatable: false).decoded()
     }
 
@@ -180,7 +182,7 @@ public final class RoostClient: Sendable {
     }
 
     /// Sends the query parameters that are not nil.
-    func get<Value: Decodable>(_ path: String, _ query: [(String, String?)], _ token: String) async throws(RoostError)
+    func get<Value: Decodable>(_ path: String, _ query: [(String, String?)], _ token: String?) async throws(RoostError)
         -> Value
     {
         let items = query.compactMap { key, value in value.map { "\(key)=\(PercentEncoding.encode($0))" } }
@@ -199,7 +201,7 @@ public final class RoostClient: Sendable {
         return answer
     }
 
-    private static func list(_ users: [UserID]) -> JSONValue { .array(users.map { .string($0.description) }) }
+    static func list(_ users: [UserID]) -> JSONValue { .array(users.map { .string($0.description) }) }
 }
 
 /// Name and password of an account.

@@ -115,12 +115,12 @@ struct MachineHarness {
         AcceptedFrame(id: id(number), conversation: conversation, seq: number, sentAt: 5)
     }
 
-    mutating func refuse(_ number: UInt64?, _ code: String, retryable: Bool, after: UInt32? = nil) {
+    mutating func refuse(_ number: UInt64?, _ code: String, retryable: Bool, after: UInt32? = nil, detail: String = "no") {
         feed(
             .received(
                 .error(
                     ServerError(
-                        codeText: code, detail: "no", retryable: retryable, retryAfterMilliseconds: after,
+                        codeText: code, detail: detail, retryable: retryable, retryAfterMilliseconds: after,
                         id: number.map(Self.id)))))
     }
 }

@@ -104,6 +104,19 @@ import Testing
         #expect(harness.machine.pendingSends == 0)
     }
 
+    @Test func slowModeThatOutlastsTheTimeoutSaysWhatIsLeft() {
+        var harness = MachineHarness()
+        harness.open()
+        harness.send(1)
+        harness.refuse(1, "rate_limited", retryable: true, after: 100_000, detail: "slow mode is on")
+        harness.now += 30_000
+        harness.feed(.wake)
+        guard case .answer(_, .failure(let error))? = harness.decisions.first else {
+            return #expect(Bool(false), "not answered")
+        }
+        #expect(error.code == .rateLimited && error.retryable && error.retryAfterMilliseconds == 70_000)
+    }
+
     @Test func isBounded() {
         var harness = MachineHarness {
             $0.maxSends = 5

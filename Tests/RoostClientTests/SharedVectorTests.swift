@@ -164,8 +164,9 @@ private struct VectorPlayer {
         let bytes = try Self.bytes(.object(fields.merging(Self.filler[op] ?? [:]) { given, _ in given }))
         if op == "error", !harness.machine.isOpen { return refusal = bytes }
         try feed(.connected)
+        let place = done.count
         try feed(.received(op == "welcome" ? MachineHarness.welcome(frame) : ServerFrame(parsing: bytes)))
-        if harness.actions.contains(.wakeConsumer) { did("deliver", frame) }
+        if harness.actions.contains(.wakeConsumer) { done.insert(.object(["deliver": frame]), at: place) }
     }
 
     private mutating func close(_ code: UInt16?) throws {
@@ -183,7 +184,8 @@ private struct VectorPlayer {
     private mutating func perform(_ frame: JSONValue) throws {
         let id = try #require(UUID128(frame["id"]?.stringValue ?? ""))
         let target = try #require(frame["conversation_id"]?.stringValue)
-        try feed(.send(OutgoingSend(id: MessageID(id), target: target, frame: Self.bytes(frame))))
+        let isChange = frame["op"] != .string("send")
+        try feed(.send(OutgoingSend(id: MessageID(id), target: target, frame: Self.bytes(frame), isChange: isChange)))
     }
 
     private mutating func wait(until end: UInt64) throws {
@@ -220,6 +222,8 @@ private struct VectorPlayer {
             case .answer(let id, .failure(let error)):
                 let fields = ["op": "error", "id": "\(id)", "code": error.code.rawValue]
                 did("deliver", .object(fields.mapValues(JSONValue.string)))
+            case .notify(.serverError(let error)) where error.code == .rateLimited:
+                did("deliver", .object(["op": .string("error"), "code": .string(error.code.rawValue)]))
             case .notify(.disconnected(_, let delay)): did("retry", .integer(Int64(delay)))
             case .finish(let error):
                 did("end", .string(error?.code == .unauthorized ? "signedOut" : error?.code.rawValue ?? ""))

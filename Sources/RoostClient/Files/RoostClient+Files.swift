@@ -1,6 +1,13 @@
 internal import Foundation
 public import RoostModel
 
+private let uploadPrefix = "upload:"
+
+extension Attachment {
+    /// The `avatar` that makes this image the photo of the user or of a conversation.
+    public var avatar: String { uploadPrefix + file.description }
+}
+
 extension RoostClient {
 
     private struct SignedAddress: Decodable {
@@ -23,14 +30,18 @@ extension RoostClient {
     /// - Parameters:
     ///   - type: a media type such as `image/png`.
     ///   - preview: up to 2,048 bytes that receivers can show until they have the file.
+    ///   - duration: of a sound or a video, in seconds.
+    ///   - waveform: 1 to 256 levels from 0 to 1,024.
     public func upload(
         _ bytes: [UInt8], name: String, type: String = "application/octet-stream", width: UInt32? = nil,
-        height: UInt32? = nil, preview: String? = nil, token: String
+        height: UInt32? = nil, preview: String? = nil, duration: Double? = nil, waveform: [UInt32]? = nil,
+        token: String
     ) async throws(RoostError) -> Attachment {
         let fields: [String: JSONValue?] = [
             "name": .string(name), "type": .string(type), "size": .integer(Int64(bytes.count)),
             "width": width.map { .integer(Int64($0)) }, "height": height.map { .integer(Int64($0)) },
-            "preview": preview.map(JSONValue.string),
+            "preview": preview.map(JSONValue.string), "duration": duration.map(JSONValue.number),
+            "waveform": waveform.map { .array($0.map(JSONValue.count)) },
         ]
         let ticket: Upload = try await submit("POST", "/api/files", fields, token).decoded()
         let answer = try await transport.forFile(of: bytes.count, type: type)
@@ -38,12 +49,19 @@ extension RoostClient {
         guard answer.isSuccess else { throw APICoding.error(of: answer) }
         return Attachment(
             file: ticket.file, name: ticket.name ?? name, type: type, size: UInt64(bytes.count), width: width,
-            height: height, preview: preview)
+            height: height, preview: preview, duration: duration, waveform: waveform)
     }
 
     /// An address at which the file can be had without a token for five minutes, for an image view or a player.
     public func url(of file: FileID, token: String) async throws(RoostError) -> String {
         try await address(of: file, token).url
+    }
+
+    /// The same for an `avatar` that is an uploaded photo. Nil for any other.
+    public func url(ofAvatar avatar: String?, token: String) async throws(RoostError) -> String? {
+        guard let avatar, avatar.hasPrefix(uploadPrefix), let file = FileID(String(avatar.dropFirst(uploadPrefix.count)))
+        else { return nil }
+        return try await url(of: file, token: token)
     }
 
     /// - Throws: `unknown_file` if it is gone, or the user may read no message that names it.

@@ -62,6 +62,8 @@ public struct Conversation: Sendable, Equatable, Decodable {
     public let avatar: String?
     /// Seconds after which its messages disappear.
     public let ttl: UInt32?
+    /// Until when the user may not send, edit, react or pin, in UNIX seconds. It may be past.
+    public let silencedUntil: Double?
     @OrEmpty public var readSeq: UInt64
     /// Without deleted and expired messages. No notice tells that it has fallen: fetch the conversation again.
     @OrEmpty public var unread: Int
@@ -76,12 +78,22 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var clearedTo: UInt64
     /// From `changeSettings`: the user is no longer a member, so all but `id` and their own settings is empty.
     @OrEmpty public var hasLeft: Bool
+    @OrEmpty private var visibility: String
+    @OrEmpty private var history: String
+    private let slowSeconds: UInt32?
+
+    public var rules: ConversationRules {
+        ConversationRules(
+            visibility: .init(name: visibility) ?? .private, history: .init(name: history) ?? .joined,
+            slowSeconds: slowSeconds ?? 0)
+    }
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, members, memberCount = "member_count", lastSeq = "last_seq"
         case avatar, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left"
+        case visibility, history, slowSeconds = "slow_seconds", silencedUntil = "silenced_until"
     }
 }
 
@@ -145,6 +157,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     /// A deleted message has null content.
     @OrEmpty public var isDeleted: Bool
     @OrEmpty public var isPinned: Bool
+    @OrEmpty public var isForwarded: Bool
     /// How often each emoji was chosen.
     @OrEmpty public var reactions: [String: Int]
     /// From `search`: the passage around the first match, in pieces. Those at odd indexes are the matches.
@@ -152,7 +165,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
 
     private enum CodingKeys: String, CodingKey {
         case id, seq, type, content, attachments, reactions, isDeleted = "deleted", isPinned = "pinned"
-        case replyTo = "reply_to", editedAt = "edited_at"
+        case replyTo = "reply_to", editedAt = "edited_at", isForwarded = "forwarded"
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta, excerpt
     }

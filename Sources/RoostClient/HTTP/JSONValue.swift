@@ -43,6 +43,8 @@ public enum JSONValue: Sendable, Equatable, Codable {
         }
     }
 
+    static func count(_ number: UInt32) -> JSONValue { .integer(Int64(number)) }
+
     public var stringValue: String? { if case .string(let value) = self { value } else { nil } }
     public var arrayValue: [JSONValue]? { if case .array(let value) = self { value } else { nil } }
     public var intValue: Int? {

@@ -19,6 +19,8 @@ struct Outbox: Sendable {
     private var inFlight = 0
     /// Targets that wait after a refusal: until the time, and until nothing of theirs is under way.
     private var holds: [String: UInt64] = [:]
+    /// Until when slow mode takes no messages for a target. Changes go on.
+    private(set) var slowed: [String: UInt64] = [:]
     /// Unknown before the first welcome.
     private var maxFrame = Int.max
     private var suspects = Suspects()
@@ -35,7 +37,9 @@ struct Outbox: Sendable {
     /// Entries are in deadline order, because all have the same timeout.
     var nextTimeout: UInt64? { entries.first?.deadline }
     /// When the next waiting target may send again. Targets with a send in flight are woken by its answer.
-    var nextRelease: UInt64? { holds.filter { !hasInFlight($0.key) }.values.min() }
+    var nextRelease: UInt64? {
+        holds.filter { !hasInFlight($0.key) }.merging(slowed, uniquingKeysWith: min).values.min()
+    }
 
     /// When a send fails for an error without an id.
     var nextBlame: UInt64? { suspects.due }
@@ -83,6 +87,7 @@ struct Outbox: Sendable {
         suspects = Suspects()
         for index in entries.indices { entries[index].inFlight = false }
         inFlight = 0
+        slowed = [:]
     }
 
     private func hasInFlight(_ target: String) -> Bool {
@@ -95,14 +100,28 @@ struct Outbox: Sendable {
         if !holds.isEmpty {
             holds = holds.filter { target, until in now < until || hasInFlight(target) }
         }
+        if !slowed.isEmpty { slowed = slowed.filter { now < $0.value } }
         guard inFlight < entries.count else { return }
         let limit = doubtful.isEmpty ? maxInFlight : 1
         for index in entries.indices where !entries[index].inFlight && inFlight < limit {
-            guard holds[entries[index].send.target] == nil else { continue }
+            guard holds[entries[index].send.target] == nil, slowedUntil(entries[index].send) == nil else { continue }
             entries[index].inFlight = true
             inFlight += 1
             actions.append(.write(entries[index].send.frame))
         }
+    }
+
+    private func slowedUntil(_ send: OutgoingSend) -> UInt64? {
+        slowed.isEmpty || send.isChange ? nil : slowed[send.target]
+    }
+
+    /// After a change of slow mode or of roles, a message that waits is worth another try.
+    mutating func follow(_ event: Message, now: UInt64, into actions: inout [ConnectionMachine.Action]) {
+        guard !slowed.isEmpty, let change = event.change else { return }
+        let hasRoles = if case .members(let members) = change.kind { !members.roles.isEmpty } else { false }
+        guard hasRoles || change.update?.changed.contains(.slowSeconds) == true else { return }
+        slowed[event.conversation.description] = nil
+        pump(now: now, into: &actions)
     }
 
     private mutating func remove(_ id: MessageID) -> Entry? {
@@ -121,7 +140,7 @@ struct Outbox: Sendable {
         return entry.send
     }
 
-    /// Returns the error if it names no pending send.
+    /// Returns the error if it names no pending send, or is that of slow mode.
     mutating func refused(
         _ error: ServerError, now: UInt64, random: inout any RandomNumberGenerator & Sendable,
         into actions: inout [ConnectionMachine.Action]
@@ -146,16 +165,26 @@ struct Outbox: Sendable {
         let ceiling = UInt64(100) << UInt64(min(entries[index].refusals, 5))
         let delay = error.retryAfterMilliseconds.map { UInt64($0) } ?? UInt64.random(in: 50...ceiling, using: &random)
         let target = entries[index].send.target
-        holds[target] = max(holds[target] ?? 0, now + delay)
-        return nil
+        let isSlowMode = failure.code == .rateLimited && failure.detail.hasPrefix("slow mode")
+        if isSlowMode { slowed[target] = now + delay }
+        holds[target] = max(holds[target] ?? 0, isSlowMode ? now : now + delay)
+        return isSlowMode ? failure : nil
     }
 
     mutating func expire(now: UInt64, into actions: inout [ConnectionMachine.Action]) {
         while let first = entries.first, first.deadline <= now {
-            let error = RoostError(
-                .timeout, "not answered in \(timeout) ms; sending again with the same id is safe", retryable: true)
-            fail(first.send.id, error, into: &actions)
+            fail(first.send.id, lateness(of: first.send, now: now), into: &actions)
         }
+    }
+
+    private func lateness(of send: OutgoingSend, now: UInt64) -> RoostError {
+        guard let until = slowedUntil(send), until > now else {
+            return RoostError(
+                .timeout, "not answered in \(timeout) ms; sending again with the same id is safe", retryable: true)
+        }
+        return RoostError(
+            .rateLimited, "slow mode outlasts sendTimeout: send it again later, with the same id", retryable: true,
+            retryAfterMilliseconds: Int(clamping: until - now))
     }
 
     /// After a restore, their seqs may belong to other messages.

@@ -164,6 +164,12 @@ public actor RoostSession {
     /// off. Nil until a node has told it.
     public var clusterTime: Int64? { machine.clock.time(now: now) }
 
+    /// How long slow mode still holds back the messages to this conversation, if it does. A `serverError` notice with
+    /// `rate_limited` tells when that begins.
+    public func slowModeWait(in conversation: ConversationID) -> Duration? {
+        machine.outbox.slowed[conversation.description].map { .milliseconds($0 - min($0, now)) }
+    }
+
     /// Up to when the consumer has handled everything. Store it with the messages, and pass it as `start` to the next
     /// `connect`: then nothing is missed even if the cluster has forgotten this device by then.
     public var resumePoint: SessionStart { machine.start }
