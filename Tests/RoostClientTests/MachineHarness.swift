@@ -115,7 +115,9 @@ struct MachineHarness {
         AcceptedFrame(id: id(number), conversation: conversation, seq: number, sentAt: 5)
     }
 
-    mutating func refuse(_ number: UInt64?, _ code: String, retryable: Bool, after: UInt32? = nil, detail: String = "no") {
+    mutating func refuse(
+        _ number: UInt64?, _ code: String, retryable: Bool, after: UInt32? = nil, detail: String = "no"
+    ) {
         feed(
             .received(
                 .error(

@@ -1,6 +1,10 @@
+import NIOCore
 import RoostClient
 import RoostModel
+import RoostProtocol
 import Testing
+
+@testable import RoostCLI
 
 extension ProcessSuite {
     @Suite("The Swift client") struct SwiftClientTests {
@@ -44,7 +48,8 @@ private struct Club {
     }
 
     private func refusal(_ call: () async throws -> Void) async -> RoostError.Code? {
-        await #expect(throws: RoostError.self, performing: call)?.code
+        do { try await call() } catch { return (error as? RoostError)?.code }
+        return nil
     }
 
     func invites() async throws {

@@ -59,7 +59,8 @@ extension RoostClient {
 
     /// The same for an `avatar` that is an uploaded photo. Nil for any other.
     public func url(ofAvatar avatar: String?, token: String) async throws(RoostError) -> String? {
-        guard let avatar, avatar.hasPrefix(uploadPrefix), let file = FileID(String(avatar.dropFirst(uploadPrefix.count)))
+        guard let avatar, avatar.hasPrefix(uploadPrefix),
+            let file = FileID(String(avatar.dropFirst(uploadPrefix.count)))
         else { return nil }
         return try await url(of: file, token: token)
     }
