@@ -85,7 +85,7 @@ async function dashboard() {
   const load = spawn(binary, [...LOAD, '--servers', cluster.urls.join()], { stdio: ['ignore', 'ignore', 'inherit'] })
   const browser = await open(cluster.adminURLs[0], 1120)
   try {
-    await pause(30_000) // The charts show what has happened since the page was opened.
+    await pause(30_000) // The charts need something to show.
     cluster.kill(1)
     await browser.see('.happened li', 'node-2 is back')
     await pause(20_000)
