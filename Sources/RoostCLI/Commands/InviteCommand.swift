@@ -25,7 +25,8 @@ struct Lifetime: ExpressibleByArgument {
 
 private struct CreateInvite: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Create an invite, and print its link and code. They cannot be shown again.")
+        commandName: "create", abstract: "Create an invite, and print its link and code. They cannot be shown again.",
+        discussion: "See also `roost users invite list` and `roost users invite revoke`.")
 
     @Option(help: "For how long it works, such as 30m, 12h or 7d; at most 366d (default: until it is revoked).")
     var expiresIn: Lifetime?

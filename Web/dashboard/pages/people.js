@@ -73,7 +73,7 @@ export const people = {
 const isSearch = (/** @type {string} */ name) => name !== '' && !isID(name)
 const searchField = {
   'aria-label': 'Search people',
-  placeholder: 'Username or display name',
+  placeholder: 'Name or username',
   autocomplete: 'off',
   autocapitalize: 'off',
   spellcheck: 'false',
