@@ -171,7 +171,9 @@ let package = Package(
         .testTarget(name: "RoostTidyTests", swiftSettings: settings),
         .testTarget(
             name: "RoostProcessTests",
-            dependencies: ["RoostModel", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting", nioCore, nioPosix],
+            dependencies: [
+                "RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting", nioCore, nioPosix,
+            ],
             swiftSettings: settings),
     ],
     // For `#embed`.
