@@ -46,7 +46,7 @@ extension RoostClient {
 
     // MARK: For those who join
 
-    /// Where a code leads. It needs no account and uses nothing up. Nil for an operator's code, which is for `register`.
+    /// Where a code leads; nil for an operator's code, which is for `register`. Needs no account and uses nothing up.
     /// - Throws: `unknown_invite`, or `rate_limited` after too many wrong codes.
     public func previewInvite(code: String) async throws(RoostError) -> ConversationListing? {
         struct Answer: Decodable { var conversation: ConversationListing? }
