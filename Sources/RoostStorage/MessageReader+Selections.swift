@@ -61,7 +61,7 @@ extension MessageSelection {
     fileprivate var index: (source: String, column: String) {
         switch self {
         case .pinned: ("message_changes INDEXED BY pins WHERE \(Schema.isPin)", "target")
-        case .files: ("attachments WHERE 1", "seq")
+        case .withAttachments: ("attachments WHERE 1", "seq")
         case .events: ("message_changes INDEXED BY announcements WHERE \(Schema.isAnnouncement)", "target")
         }
     }
@@ -70,7 +70,7 @@ extension MessageSelection {
     fileprivate func includes(_ message: Message) -> Bool {
         switch self {
         case .pinned: message.state?.isPinned == true
-        case .files: !message.attachments.isEmpty
+        case .withAttachments: !message.attachments.isEmpty
         case .events: true
         }
     }

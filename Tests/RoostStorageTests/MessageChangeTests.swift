@@ -333,14 +333,15 @@ struct MessageChangeTests {
         }
         try replica.apply(event(5, "2", by: author, 1, .edit, details: details))
         try replica.apply(event(6, by: author, 3, .delete, details: details))
-        #expect(try seqs(of: .files, replica) == [4, 1] && seqs(of: .files, replica, limit: 1) == [4])
+        #expect(
+            try seqs(of: .withAttachments, replica) == [4, 1] && seqs(of: .withAttachments, replica, limit: 1) == [4])
         try replica.replay()
-        #expect(try seqs(of: .files, replica) == [4, 1])
+        #expect(try seqs(of: .withAttachments, replica) == [4, 1])
         try replica.store.writer.write { db in
             try db.run("DELETE FROM attachments")
             try MessageReader.indexAttachments(db)
         }
-        #expect(try seqs(of: .files, replica) == [4, 1])
+        #expect(try seqs(of: .withAttachments, replica) == [4, 1])
     }
 
     @Test func pinsAreListedAsTheReaderKnowsThem() throws {

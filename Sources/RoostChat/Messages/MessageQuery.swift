@@ -54,10 +54,9 @@ package struct MessageQuery: Sendable {
 }
 
 /// What a page of history holds instead of all messages.
-package enum MessageSelection: UInt8, Sendable, NamedCase, WireTag {
+package enum MessageSelection: UInt8, Sendable, WireTag {
     case pinned = 1
-    /// Messages with attachments.
-    case files = 2
+    case withAttachments = 2
     /// All messages, and the changes of the conversation itself.
     case events = 3
 }

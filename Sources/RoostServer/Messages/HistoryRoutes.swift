@@ -121,15 +121,18 @@ struct HistoryRoutes: FeaturePart {
 
 extension Request {
     fileprivate func selection() throws -> MessageSelection? {
-        let chosen = try MessageSelection.allCases.filter {
-            guard let isOn = Bool(query($0.name) ?? "false") else {
-                throw Problem.invalid("\($0.name) must be true or false")
+        let all: KeyValuePairs<String, MessageSelection> = [
+            "pinned": .pinned, "files": .withAttachments, "events": .events,
+        ]
+        let chosen = try all.filter { name, _ in
+            guard let isOn = Bool(query(name) ?? "false") else {
+                throw Problem.invalid("\(name) must be true or false")
             }
             return isOn
         }
         guard chosen.isEmpty || chosen.count == 1 && query("page") ?? "1" == "1" && query("seqs") == nil else {
             throw Problem.invalid("pinned, files and events cannot be combined with each other, page or seqs")
         }
-        return chosen.first
+        return chosen.first?.value
     }
 }
