@@ -1,16 +1,18 @@
 #!/usr/bin/env node
 // Measures the web pages in Chromium against a real cluster: a first visit, a long chat, and a killed node.
-//   ROOST=.build/release/roost Web/measure.mjs
+//   ROOST=.build/release/roost Web/measure.mjs [LANGUAGE]
+import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { signUp } from '../Clients/JavaScript/test/support/clients.js'
 import { Cluster } from '../Clients/JavaScript/test/support/cluster.js'
 import { Browser, Key } from './chat/tests/support/browser.js'
 
 const MESSAGES = 10_000
+const [language] = process.argv.slice(2)
 
 const limits = { messages_per_second_user: 0, bytes_per_second_user: 0 }
 const cluster = await Cluster.start(23_600, { config: { limits } })
-const browser = await Browser.open(cluster.urls[0])
+const browser = await Browser.open(cluster.urls[0], language)
 try {
   await firstVisit(await fillChat())
   await longChat()
@@ -23,10 +25,12 @@ try {
 async function fillChat() {
   const writer = await signUp(cluster.urls, 'writer')
   await writer.connect()
-  const chat = await writer.openDirect(writer.me.id)
+  const chat = await writer.createGroup({ name: 'Long', people: [] })
   const send = number => chat.send(`#${number} ${'and so on '.repeat(number % 20)}`)
   for (let first = 1; first <= MESSAGES; first += 250) {
     await Promise.all(Array.from({ length: 250 }, (_, index) => send(first + index)))
+    // A line between the messages.
+    await chat.rename(`Long ${first}`)
   }
   await writer.close()
   return writer.me.username
@@ -38,6 +42,7 @@ async function firstVisit(username) {
   await browser.type('[name=password]', 'correct horse battery' + Key.Enter)
   await browser.click('roost-conversation')
   await browser.see('roost-message', `#${MESSAGES}`)
+  await browser.run(async () => void await navigator.serviceWorker.ready) // it is registered last
   console.log(`first visit: ${await browser.loadedBytes()} bytes with an open chat`)
 }
 
@@ -59,15 +64,16 @@ async function longChat() {
 async function scrollUp() {
   const view = $('roost-messages .view')
   const items = view.firstElementChild.children
+  const oldest = () => Number(/\d+/.exec($('roost-message').message.text))
   let [frames, jumps] = [0, 0]
-  for (const end = performance.now() + 10_000; performance.now() < end && items[0].message.seq > 1; frames++) {
+  for (const end = performance.now() + 10_000; performance.now() < end && oldest() > 1; frames++) {
     view.scrollTop -= view.clientHeight / 2
     const watched = [...items].find(item => item.getBoundingClientRect().top > 200)
     const { top } = watched.getBoundingClientRect()
     await new Promise(resolve => requestAnimationFrame(() => setTimeout(resolve)))
     if (Math.abs(watched.getBoundingClientRect().top - top) > 1) jumps++
   }
-  return { frames, jumps, shown: items.length, oldest: items[0].message.seq }
+  return { frames, jumps, shown: items.length, oldest: oldest() }
 }
 
 async function killedNode() {

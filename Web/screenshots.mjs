@@ -54,15 +54,16 @@ async function join(name) {
 }
 
 async function talkAboutTheLake(alice, ben, chloe, daniel) {
-  const { id } = await chloe.createGroup({ name: 'Lake trip', people: ['alice', 'ben', 'daniel'] })
-  const say = async (person, text, replyTo) => (await person.open(id)).send({ text, replyTo })
+  const { id, invites } = await chloe.createGroup({ name: 'Lake trip', people: ['alice', 'ben'] })
+  const say = async (person, text) => (await person.open(id)).send(text)
   const react = async (person, message, emoji) => (await person.open(id)).react(message, emoji, true)
 
   await say(chloe, 'Who is coming to the lake on Saturday?')
-  const drive = await say(ben, 'Me! I can drive, and there is room for three.')
-  await say(daniel, 'I am in, if we are back by six.')
-  await say(alice, 'We will be. I can bring the tent, so we have some shade.')
-  const time = await say(chloe, 'Perfect. Shall we leave at nine?', drive)
+  await say(ben, 'Me! I can drive, and there is room for three.')
+  const joined = await daniel.acceptInvite((await invites.create()).code)
+  const waveform = Array.from({ length: 64 }, (_, at) => Math.round(999 * Math.abs(Math.sin(at / 5) * Math.cos(at))))
+  await joined.send({ files: [{ blob: new Blob(['…'], { type: 'audio/webm' }), duration: 12, waveform }] })
+  const time = await say(chloe, 'Perfect. Shall we leave at *nine*?')
   await say(alice, 'Nine is good. I will make sandwiches for everybody 🥪')
   await react(ben, time, '👍')
   await react(daniel, time, '👍')

@@ -394,6 +394,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/download.js"
+        };
+        return (struct web_file){"Web/chat/attachments/download.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/attachments/file-tray.js"
         };
         return (struct web_file){"Web/chat/attachments/file-tray.js", bytes, sizeof bytes};
@@ -412,6 +418,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/voice-note.js"
+        };
+        return (struct web_file){"Web/chat/attachments/voice-note.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/attachments/waveform.js"
+        };
+        return (struct web_file){"Web/chat/attachments/waveform.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/attention.js"
         };
         return (struct web_file){"Web/chat/attention.js", bytes, sizeof bytes};
@@ -421,6 +439,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/avatar.js"
         };
         return (struct web_file){"Web/chat/avatar.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/chat-event.js"
+        };
+        return (struct web_file){"Web/chat/chat/chat-event.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -514,6 +538,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/unread-marks.js"
+        };
+        return (struct web_file){"Web/chat/chat/unread-marks.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/unstarted-chat.js"
         };
         return (struct web_file){"Web/chat/chat/unstarted-chat.js", bytes, sizeof bytes};
@@ -523,6 +553,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/chat/writing-about.js"
         };
         return (struct web_file){"Web/chat/chat/writing-about.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/clipboard.js"
+        };
+        return (struct web_file){"Web/chat/clipboard.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -550,6 +586,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/directory.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/directory.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/emoji-picker.js"
         };
         return (struct web_file){"Web/chat/dialogs/emoji-picker.js", bytes, sizeof bytes};
@@ -565,6 +607,30 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/dialogs/file.js"
         };
         return (struct web_file){"Web/chat/dialogs/file.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/forward.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/forward.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/invitation.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/invitation.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/invite-links.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/invite-links.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/invite.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/invite.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -586,6 +652,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/photo-button.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/photo-button.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/reactions.js"
         };
         return (struct web_file){"Web/chat/dialogs/reactions.js", bytes, sizeof bytes};
@@ -598,9 +670,27 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/recorder.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/recorder.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/dialogs/report.js"
         };
         return (struct web_file){"Web/chat/dialogs/report.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/restrict.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/restrict.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/dialogs/selection.js"
+        };
+        return (struct web_file){"Web/chat/dialogs/selection.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -661,6 +751,30 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/errors.js"
         };
         return (struct web_file){"Web/chat/errors.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/invitation.js"
+        };
+        return (struct web_file){"Web/chat/groups/invitation.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/link-box.js"
+        };
+        return (struct web_file){"Web/chat/groups/link-box.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/open-groups.js"
+        };
+        return (struct web_file){"Web/chat/groups/open-groups.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/groups/rules.js"
+        };
+        return (struct web_file){"Web/chat/groups/rules.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -904,6 +1018,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/events.js"
+        };
+        return (struct web_file){"Web/chat/text/events.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/text/format.js"
         };
         return (struct web_file){"Web/chat/text/format.js", bytes, sizeof bytes};
@@ -949,6 +1069,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/text/time.js"
         };
         return (struct web_file){"Web/chat/text/time.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/vendor/qrcodegen.js"
+        };
+        return (struct web_file){"Web/chat/vendor/qrcodegen.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -8,6 +8,8 @@ import { unsubscribe } from './notifications.js'
 import { roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
 
+const RETRY_MS = 1000
+
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
 
@@ -23,11 +25,18 @@ async function begin() {
     navigator.clearAppBadge?.().catch(() => {})
     return signIn.show()
   }
+  await signIn.followInvite()
   await import('./page.js')
 }
 
-useClient(new Roost({ nodes: [HERE] }))
-signIn.addEventListener('signed-in', begin)
+/** The node has failed in the middle of the sign-in, and a browser asks for no module twice. */
+async function reloadOnceServed() {
+  if (await fetch('api/auth').then(({ ok }) => ok, () => false)) location.reload()
+  else setTimeout(reloadOnceServed, RETRY_MS)
+}
+
+useClient(new Roost({ nodes: [HERE], events: true }))
+signIn.addEventListener('signed-in', () => begin().catch(reloadOnceServed))
 // Whatever was on screen goes with the account.
 roost.on('signedOut', () => location.reload())
 loadLanguage().then(() => {

@@ -1,10 +1,26 @@
 import { element } from './dom.js'
+import { roost } from './roost.js'
 import { HERE } from './storage.js'
+
+/** Nodes give addresses that work for a minute at least. */
+const REUSE_MS = 50_000
+const MAX_ADDRESSES = 500
+const RETRY_MS = 3000
+const ATTEMPTS = 3
+
+/** Of uploaded photos, so that one request serves all the places where somebody appears. */
+const addresses = new Map()
+const inView = new IntersectionObserver(entries => {
+  for (const { target, isIntersecting } of entries) if (isIntersecting) /** @type {UserAvatar} */ (target).load()
+})
 
 /** A picture, or the first letters of a name on a colour that stays with the person. */
 export class UserAvatar extends HTMLElement {
   #shown
   #drawing
+  /** An uploaded photo that is still to be loaded. */
+  #wanted = null
+  #failures = 0
 
   /** `who` is a person or a conversation: what has an id, an avatar and a name or title. */
   show(who) {
@@ -17,14 +33,54 @@ export class UserAvatar extends HTMLElement {
     if (drawing === this.#drawing) return
     this.#drawing = drawing
     this.style.setProperty('--hue', hueOf((who.peer ?? who).id))
-    this.replaceChildren(pictureOf(who.avatar) ?? initials(name))
+    this.replaceChildren(initials(name))
+    this.#wanted = who.avatar?.startsWith('upload:') ? who.avatar : null
+    this.#failures = 0
+    // Only from here: a picture from elsewhere would tell its owner who looks at it, and from where.
+    if (/^(data:image\/|\/api\/files\/)/.test(who.avatar ?? '')) this.#cover(who.avatar.replace(/^\//, () => HERE))
+    else if (addresses.has(this.#wanted)) this.load()
+    else this.connectedCallback()
+  }
+
+  connectedCallback() {
+    if (this.#wanted && this.isConnected) inView.observe(this)
+  }
+
+  disconnectedCallback() { inView.unobserve(this) }
+
+  async load() {
+    const [avatar, drawing] = [this.#wanted, this.#drawing]
+    this.#wanted = null
+    inView.unobserve(this)
+    if (!avatar) return
+    try {
+      const address = await addressOf(avatar, this.#failures > 0)
+      if (drawing === this.#drawing) await this.#cover(address).decode()
+    } catch (error) {
+      addresses.delete(avatar)
+      // Without a connection it is worth waiting.
+      if (drawing !== this.#drawing || (!error.retryable && ++this.#failures >= ATTEMPTS)) return
+      this.#wanted = avatar
+      setTimeout(() => this.connectedCallback(), RETRY_MS)
+    }
+  }
+
+  /** The initials stay below, for as long as there is no picture. */
+  #cover(src) {
+    const picture = element('img', {
+      src, alt: '', onload: () => picture.previousSibling?.remove(), onerror: () => picture.remove(),
+    })
+    return this.appendChild(picture)
   }
 }
 
-/** Only from here: a picture from elsewhere would tell its owner who looks at it, and from where. */
-function pictureOf(address) {
-  if (!/^(data:image\/|\/api\/files\/)/.test(address ?? '')) return null
-  return element('img', { src: address.replace(/^\//, () => HERE), alt: '', loading: 'lazy' })
+function addressOf(avatar, fresh) {
+  if (addresses.size >= MAX_ADDRESSES) addresses.clear()
+  const known = addresses.get(avatar)
+  if (known?.until > Date.now()) return known.address
+  const address = roost.avatarURL(avatar, { fresh })
+  addresses.set(avatar, { address, until: Date.now() + REUSE_MS })
+  return address
 }
 
 const letters = new Intl.Segmenter(undefined, { granularity: 'grapheme' })

@@ -11,6 +11,7 @@ const sentences = () => ({
   unknown_conversation: t('This is not there, or you may not see it.'),
   unknown_message: t('That message is not there any more.'),
   unknown_file: t('That file is not there any more.'),
+  unknown_invite: t('This link is wrong, has expired or is used up. Ask for a new one.'),
   unknown_user: t('There is nobody by that name.'),
   too_large: t('That is too long for one message. Shorten it, or send it as a file.'),
   storage: t('This browser cannot save anything right now, perhaps for lack of space. Roost keeps trying.'),
@@ -26,7 +27,15 @@ const refusals = ({ message }) => ({
   register: { 400: brokenRule(message), 409: t('That username is taken.') },
   password: { 400: brokenRule(message), 401: t('That password is not right.'), 403: t('That password is not right.') },
   upload: { too_large: t('That file is too large.'), rate_limited: t('You have sent too many files for now.') },
-  send: { not_allowed: t('They do not take messages from you.') },
+  send: {
+    not_allowed: /silenced/.test(message) ? t('You are silenced here.') : t('They do not take messages from you.'),
+  },
+  join: {
+    400: t('This group is full.'), 403: t('You are banned from this group.'),
+    429: t('Too many attempts. Wait a few minutes and try again.'),
+  },
+  invite: { 400: t('This group has too many links. Revoke one first.') },
+  add: { 403: t('Somebody you chose is banned from this group, or does not want to be added.') },
 })
 
 /** The server states all its rules for names and passwords, in words for programmers. */

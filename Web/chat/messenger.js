@@ -1,6 +1,7 @@
 import './announcer.js'
 import './avatar.js'
 import './chat/chat-view.js'
+import './groups/open-groups.js'
 import './sidebar/connection-notice.js'
 import './sidebar/conversation-list.js'
 import './sidebar/search-results.js'
@@ -19,6 +20,7 @@ export function showMessenger(frame, route, signal) {
   for (const touch of ['pointerdown', 'focusin']) frame.addEventListener(touch, () => floatIn(frame), true)
   listenForKeys(frame)
   frame.append(copy('messenger'))
+  for (const place of frame.querySelectorAll('.welcome')) place.append(copy('welcome'))
 
   const me = frame.querySelector('roost-avatar')
   signal.addEventListener('abort', roost.subscribe(state => state.me && me.show(state.me)))

@@ -1,3 +1,4 @@
+import './messenger.js'
 import { keepInAddress } from './address.js'
 import { callAttention } from './attention.js'
 import { preload, show } from './dialogs/show.js'

@@ -25,7 +25,8 @@ export const hasAccess = () => access !== null
 export async function share(nodes, signal) {
   await closing
   signal.throwIfAborted()
-  if (!users++) roost = access?.client ?? new Roost({ nodes: nodes ?? [HERE], getToken: () => access?.getToken?.() })
+  const options = { nodes: nodes ?? [HERE], getToken: () => access?.getToken?.(), events: true }
+  if (!users++) roost = access?.client ?? new Roost(options)
   signal.addEventListener('abort', () => {
     if (--users) return
     // At once, because the next element may be for somebody else.

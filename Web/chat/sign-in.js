@@ -1,11 +1,18 @@
-import { parts, write } from './dom.js'
+import { element, parts, write } from './dom.js'
 import { explain } from './errors.js'
+import { admission, invitationTo, inviteIn } from './groups/invitation.js'
 import { t } from './language.js'
 import { showKeptNote } from './notes.js'
 import { roost } from './roost.js'
 
+/**
+ * The link in the address, and where it leads or why that is not known. The group of a sign-up link is null.
+ * @typedef {{ code?: string, group?: import('/client.js').Listing | null, error?: any }} Invite
+ */
+
 /** The server takes shorter ones unless `password_min` says otherwise, since programs have always set them. */
 export const SHORTEST_PASSWORD = 8
+const RETRY_MS = 1000
 
 const wordsFor = way => way === 'login' ? {
   title: t('Sign in to Roost'), submit: t('Sign in'), question: t('New here?'), other: t('Create an account'), hint: '',
@@ -19,21 +26,40 @@ export class SignIn extends HTMLElement {
   #parts = parts(this)
   #form = this.querySelector('form')
   #way = 'login'
+  /** @type {Invite} */
+  #invite = {}
+  /** The last attempt got no answer, so it may have made the account. */
+  #wasCutOff = false
 
   connectedCallback() {
     this.#form.addEventListener('submit', event => this.#submit(event))
     this.#parts.other.addEventListener('click', () => this.#take(this.#way === 'login' ? 'register' : 'login'))
+    addEventListener('hashchange', () => this.hidden || this.show())
   }
 
   async show() {
-    const signal = /** @type {any} */ (AbortSignal).timeout(5000)
-    const { passwords = true, registration } =
-      await fetch('api/auth', { signal }).then(answer => answer.json()).catch(() => ({}))
-    this.#parts.other.parentElement.hidden = !passwords || registration === 'closed'
+    const [{ passwords = true, registration }, invite] = await Promise.all([admission(), inviteInAddress()])
+    const { code, group, error } = this.#invite = invite
+    const mayRegister = passwords && (registration !== 'closed' || group === null || Boolean(error?.retryable))
+    this.#parts.other.parentElement.hidden = !mayRegister
+    this.#parts.invitation.replaceChildren(...aboutInvite(invite, mayRegister))
+    this.#take(mayRegister && code && !error ? 'register' : 'login')
     if (!passwords) write(this.#parts.error, t('This server takes no passwords. Sign in from the app that uses it.'))
     this.hidden = false
     showKeptNote()
     this.querySelector('input').focus()
+  }
+
+  /** Once signed in, joins the group that the form has shown. After a refusal the link stays, and the chat says why. */
+  async followInvite() {
+    const { code, group } = this.#invite
+    if (group === undefined) return
+    try {
+      if (group) (await roost.acceptInvite(code, { history: 0 })).close()
+      history.replaceState(null, '', group ? `#${group.id}` : location.pathname + location.search)
+    } catch (error) {
+      if (error.retryable) await new Promise(resolve => setTimeout(resolve, RETRY_MS)).then(() => this.followInvite())
+    }
   }
 
   #take(way) {
@@ -54,17 +80,39 @@ export class SignIn extends HTMLElement {
     write(this.#parts.error, '')
     this.#parts.submit.disabled = true
     try {
-      await roost[this.#way](username.value.trim(), password.value)
+      await this.#enter(username.value.trim(), password.value)
       this.#form.reset()
       this.#take('login')
       this.hidden = true
       this.dispatchEvent(new Event('signed-in'))
     } catch (error) {
+      this.#wasCutOff ||= error.retryable
       write(this.#parts.error, explain(error, this.#way))
     } finally {
       this.#parts.submit.disabled = false
     }
   }
+
+  async #enter(username, password) {
+    if (this.#way === 'login') return roost.login(username, password)
+    const me = this.#wasCutOff && await roost.login(username, password).catch(() => null)
+    return me || roost.register(username, password, { invite: this.#invite.code })
+  }
+}
+
+/** @returns {Promise<Invite>} */
+async function inviteInAddress() {
+  const code = inviteIn(location.hash.slice(1))
+  return code ? roost.previewInvite(code).then(group => ({ code, group }), error => ({ code, error })) : {}
+}
+
+/** @param {Invite} invite @param {boolean} mayRegister */
+function aboutInvite({ code, group, error }, mayRegister) {
+  if (error) return [element('p', { className: 'error', role: 'alert' }, explain(error, 'join'))]
+  if (!group) return code ? [element('p', {}, t('You are invited to create an account.'))] : []
+  const closed = t('This link cannot create an account. Sign in, or ask whoever runs this server for a sign-up link.')
+  // Photos are only for those who are signed in.
+  return [invitationTo({ ...group, avatar: null }), ...(mayRegister ? [] : [element('p', {}, closed)])]
 }
 
 customElements.define('sign-in', SignIn)

@@ -3,13 +3,14 @@ import { element, icon } from '../dom.js'
 import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { note } from '../notes.js'
-import { isPicture } from '../text/summary.js'
+import { isPicture, kindOf } from '../text/summary.js'
 import { fileLabel } from './message-file.js'
 import { forSending } from './photo.js'
+import { VoiceNote } from './voice-note.js'
 
 const MAX_FILES = 10
 
-/** The files that go with the next message: chosen, pasted, dropped or photographed. Tells by `change`. */
+/** The files that go with the next message: chosen, pasted, dropped, photographed or recorded. Tells by `change`. */
 export class FileTray extends HTMLElement {
   #files = []
   #items = element('div')
@@ -84,14 +85,15 @@ export class FileTray extends HTMLElement {
 
   #item(file, index) {
     const onclick = () => this.#change(this.#files.filter((_, other) => other !== index))
-    return element('div', {},
-      isPicture(file) ? thumbnail(file) : element('div', { className: 'file' }, ...fileLabel(file)),
+    return element('div', {}, preview(file),
       element('button', { type: 'button', className: 'icon', onclick },
         icon('close', t('Remove {name}', { name: file.name }))))
   }
 }
 
-function thumbnail(file) {
+function preview(file) {
+  if (kindOf(file) === 'voice') return new VoiceNote(file, 0)
+  if (!isPicture(file)) return element('div', { className: 'file' }, ...fileLabel(file))
   const src = URL.createObjectURL(file)
   const release = () => URL.revokeObjectURL(src)
   return element('img', { src, alt: file.name, onload: release, onerror: release })

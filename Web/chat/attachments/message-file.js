@@ -2,6 +2,7 @@ import { element, icon } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { fileSize, kindOf } from '../text/summary.js'
+import { VoiceNote } from './voice-note.js'
 
 /** Larger pictures are loaded only when somebody opens them. */
 const MAX_SHOWN_BYTES = 16e6
@@ -24,10 +25,11 @@ export class MessageFile extends HTMLElement {
 
   get file() { return this.#file }
 
-  show(file) {
+  show(file, tabIndex = -1) {
     this.#file = file
     if (this.firstChild) return
-    const button = element('button', { type: 'button', tabIndex: -1 })
+    if (kindOf(file) === 'voice') return this.append(new VoiceNote(file, tabIndex))
+    const button = element('button', { type: 'button', tabIndex })
     this.append(button)
     const isVideo = kindOf(file) === 'video'
     button.className = isVideo || (kindOf(file) === 'picture' && file.size <= MAX_SHOWN_BYTES) ? 'picture' : 'file'
@@ -70,17 +72,6 @@ function draw(image, address) {
   // Safari draws no frame unless the address names a time.
   image.src = `${address}#t=0.001`
   return new Promise((onloadedmetadata, onerror) => Object.assign(image, { onloadedmetadata, onerror }))
-}
-
-/**
- * The bytes of a file of a message.
- * @param {import('/client.js').Attachment} file
- */
-export async function download(file) {
-  if (file.blob) return file.blob
-  const response = await fetch(await roost.fileURL(file, { fresh: true }), { cache: 'no-store' })
-  if (!response.ok) throw new Error(t('The download failed. Try again in a moment.'))
-  return response.blob()
 }
 
 customElements.define('roost-file', MessageFile)

@@ -39,6 +39,8 @@ export function scaledSize(width, height) {
 
 /** @param {File} file */
 async function prepare(file) {
+  // A recording is a description around its bytes.
+  if (!(file instanceof Blob)) return file
   const format = formatOf(new Uint8Array(await file.slice(0, 12).arrayBuffer()))
   if (!format && !/^image\/(?!svg)/.test(file.type) && !EXTENSIONS.test(file.name)) return file
   const frames = bareAnimation(new Uint8Array(await file.arrayBuffer()))
@@ -72,7 +74,7 @@ function hasTransparency({ data }) {
 }
 
 /** @param {HTMLCanvasElement} canvas @param {string} type @returns {Promise<Blob>} */
-const encode = (canvas, type) => new Promise((resolve, reject) =>
+export const encode = (canvas, type) => new Promise((resolve, reject) =>
   canvas.toBlob(blob => blob ? resolve(blob) : reject(new Error('the picture is too large')), type, QUALITY))
 
 // What the bytes of a picture say, whatever its file is called.

@@ -8,7 +8,7 @@ import { roost } from '../roost.js'
 import { isEmoji } from '../text/parse.js'
 import { richText } from '../text/rich-text.js'
 import { nameOf, summary } from '../text/summary.js'
-import { clock, day, exact, sameDay } from '../text/time.js'
+import { clock, day, exact, sameDay, toTheSecond } from '../text/time.js'
 
 const TOGETHER_MS = 5 * 60_000
 const LONG = 2000
@@ -18,7 +18,7 @@ const STATES = {
 }
 
 const goesOn = (before, message) =>
-  before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS
+  !before.kind && before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS
 
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */
 export class ChatMessage extends HTMLElement {
@@ -67,10 +67,12 @@ export class ChatMessage extends HTMLElement {
     // A reaction must not close what somebody has unfolded, nor end their selection.
     const isOther = ['text', 'type', 'deleted'].some(key => message[key] !== drawn.message?.[key])
     if (isOther || names !== drawn.names) this.#drawText(message, names ? names.split('\n') : [])
+    this.#parts.forwarded.hidden = !message.forwarded || message.deleted
     this.#drawQuote(message)
     this.#drawFiles(message)
     write(this.#parts.remark, remark(message))
     write(this.#parts.time, clock(message.sentAt))
+    this.#parts.time.hidden = Boolean(message.waiting)
     this.#parts.time.title = exact(message.sentAt)
     this.#parts.timer.toggleAttribute('hidden', !message.expiresAt)
     this.#drawState(message)
@@ -122,8 +124,9 @@ export class ChatMessage extends HTMLElement {
   }
 }
 
-function remark({ state, error, deleted, pinned, editedAt, attachments }) {
+function remark({ state, error, waiting, deleted, pinned, editedAt, attachments }) {
   if (state === 'failed') return explain(error, attachments.some(file => !file.id) ? 'upload' : 'send')
+  if (waiting) return t('Slow mode: waiting until {time}', { time: toTheSecond(waiting.until) })
   return [pinned && t('Pinned'), editedAt && !deleted && t('Edited')].filter(Boolean).join(' · ')
 }
 

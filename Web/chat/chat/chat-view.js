@@ -1,18 +1,20 @@
 import './message-composer.js'
 import './message-list.js'
 import { show } from '../dialogs/show.js'
-import { Follower, layer, parts, write } from '../dom.js'
+import { Follower, parts, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
+import { inviteIn } from '../groups/invitation.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { groupNews, howMany, lifetime, titleOf, typists } from '../text/summary.js'
+import { howMany, leads, titleOf, typists } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
 import { conversationMenu } from './conversation-menu.js'
 import { loadDrafts } from './drafts.js'
 import { firstUnread, hasEarlierUnread } from './read-mark.js'
+import { markUnread } from './unread-marks.js'
 import { UnstartedChat, release, userIn } from './unstarted-chat.js'
 
 const PAGE = 50
@@ -27,7 +29,6 @@ export class ChatView extends Follower {
   #route
   #chat
   #leave
-  #announced
   /** The conversation that is to be seen, and when it is. */
   #wanted
   #opening
@@ -42,6 +43,9 @@ export class ChatView extends Follower {
       const { conversation } = this.#chat
       conversationMenu(conversation, placeOf(event), [
         ['info', t('Details'), () => this.#details()],
+        leads(conversation) && ['link', t('Invite with a link'), () => show('invite-links', this.#chat)],
+        ['camera', t('Photos and files'), () => show('selection', this.#chat, 'withFiles')],
+        ['pin', t('Pinned messages'), () => show('selection', this.#chat, 'pinned')],
         !this.#route.isFixed &&
           ['search', t('Search in this chat'), () => this.#find('roost-results').within(conversation)],
       ])
@@ -80,6 +84,10 @@ export class ChatView extends Follower {
 
   async #open(id) {
     this.#problem = ''
+    if (inviteIn(id)) {
+      this.#replace(null)
+      return show('invitation', this.#route, inviteIn(id))
+    }
     const chat = id && await this.#get(id).catch(error => {
       if (id === this.#wanted) this.#problem = explain(error)
       return null
@@ -106,7 +114,6 @@ export class ChatView extends Follower {
     this.#leave?.()
     release(this.#chat)
     this.#chat = chat
-    this.#announced = null
     if (!this.isConnected) return
     const isUnstarted = chat instanceof UnstartedChat
     // A chat that the page around has opened must not take the focus from it.
@@ -119,6 +126,7 @@ export class ChatView extends Follower {
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
     this.#list.show(isUnstarted ? null : chat, this.#isJumping)
     this.#composer.show(chat, mayFocus)
+    if (chat) markUnread(chat.id, false)
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())
   }
@@ -141,17 +149,6 @@ export class ChatView extends Follower {
     write(this.#parts.title, titleOf(conversation))
     write(this.#parts.status, statusOf(conversation))
     this.#composer.draw()
-    this.#announce(this.#chat.getSnapshot())
-  }
-
-  #announce(state) {
-    // A new member's name comes a moment later.
-    if (state.members.some(({ name }) => !name)) return
-    const { ttl } = state.conversation
-    const before = this.#announced
-    const news = before && (before.conversation.ttl === ttl ? groupNews(before, state) : lifetime(ttl))
-    this.#announced = state
-    if (news) note(news, layer(this.closest('#frame')))
   }
 
   #details() { show('details', this.#chat) }
@@ -159,7 +156,7 @@ export class ChatView extends Follower {
 
 /** A page of messages, and the first unread one however far back that is. */
 async function loadToUnread(chat) {
-  if (chat.hasOlder && chat.messages.length < PAGE) await chat.loadOlder(PAGE)
+  if (chat.hasOlder && chat.timeline.length < PAGE) await chat.loadOlder(PAGE)
   if (hasEarlierUnread(chat)) await chat.jumpTo(chat.conversation.readSeq)
 }
 

@@ -4,6 +4,7 @@ import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
+import { markUnread, markedUnread } from './unread-marks.js'
 
 const HOUR = 3_600_000
 
@@ -12,9 +13,11 @@ export function conversationMenu(conversation, place, more = []) {
   const { id, muted, pinned, archived, unread } = conversation
   const list = roost.conversations()
   const hasList = !routeOf().isFixed
+  const isUnread = unread > 0 || markedUnread().includes(id)
   openMenu(conversation.title, [
     ...more,
-    unread > 0 && ['sent', t('Mark as read'), () => list.markRead(id)],
+    isUnread && ['sent', t('Mark as read'), () => markRead(list, id)],
+    !isUnread && hasList && ['unread', t('Mark as unread'), () => leaveUnread(id)],
     hasList && ['pin', pinned ? t('Unpin') : t('Pin to the top'), () => attempt(list.pin(id, !pinned))],
     !muted && ['sending', t('Mute for 8 hours'), () => attempt(list.mute(id, roost.now() + 8 * HOUR))],
     [muted ? 'bell' : 'muted', muted ? t('Unmute') : t('Mute'), () => attempt(list.mute(id, !muted))],
@@ -23,6 +26,17 @@ export function conversationMenu(conversation, place, more = []) {
     conversation.peer && !conversation.blocked && ['block', t('Block'), () => block(conversation.peer)],
     conversation.blocked && ['person', t('Unblock'), () => attempt(roost.unblock(conversation.peer.id))],
   ], place)
+}
+
+function markRead(list, id) {
+  list.markRead(id)
+  markUnread(id, false)
+}
+
+/** Opening a chat takes the mark away, so it must not stay open. */
+function leaveUnread(id) {
+  if (routeOf().open === id) routeOf().go(null)
+  markUnread(id, true)
 }
 
 async function clear(list, id) {

@@ -1,6 +1,7 @@
 import { indexedDBStore } from '../client.js'
 import { listen } from '../dom.js'
 import { keep, onDevice, own } from '../storage.js'
+import { forgetUnreadMarks } from './unread-marks.js'
 
 const KEY = own('roost-draft-')
 const OWNER = own('roost.drafts.owner')
@@ -81,5 +82,6 @@ export function addToDraft(conversationId, { text, replyTo, files, asFiles }) {
 export function forgetDrafts() {
   for (const key of Object.keys(onDevice)) if (key.startsWith(KEY)) onDevice.removeItem(key)
   extras.clear()
+  forgetUnreadMarks()
   return store.clear()
 }

@@ -5,7 +5,8 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
-import { lifetime } from '../text/summary.js'
+import { leads, lifetime, slowMode } from '../text/summary.js'
+import { when } from '../text/time.js'
 import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from './drafts.js'
 import { MentionList } from './mention-list.js'
 import { edit, learnPeople, peopleIn, send } from './outgoing.js'
@@ -22,7 +23,7 @@ export class MessageComposer extends Follower {
   #chat
 
   connectedCallback() {
-    const { input, cancel, emoji, attach, tray } = this.#parts
+    const { input, cancel, emoji, attach, record, tray } = this.#parts
     this.querySelector('form').addEventListener('submit', event => {
       event.preventDefault()
       this.#send()
@@ -32,6 +33,7 @@ export class MessageComposer extends Follower {
     cancel.addEventListener('click', () => this.#cancel())
     emoji.addEventListener('click', event => this.#pickEmoji(event))
     attach.addEventListener('click', event => tray.offer(placeOf(event)))
+    record.addEventListener('click', () => this.#record())
     tray.addEventListener('change', () => {
       keepDraft(this.#chat.id, { files: tray.files, asFiles: tray.asFiles })
       this.#grow()
@@ -42,6 +44,7 @@ export class MessageComposer extends Follower {
 
   /** A chat, or null for none. */
   show(chat, mayFocus) {
+    this.querySelector('roost-recorder')?.remove()
     this.#chat = chat
     this.#about.editing = null
     this.#mentions.close()
@@ -64,7 +67,7 @@ export class MessageComposer extends Follower {
   draw() {
     if (!this.#about.draw(this.#chat)) return this.#endAbout()
     if (!this.#chat) return
-    const { canSend, blocked, peer, ttl } = this.#chat.conversation
+    const { canSend, blocked, peer, ttl, slowSeconds } = this.#chat.conversation
     this.querySelector('form').hidden = !canSend
     this.#parts.closed.hidden = canSend
     this.#parts.unblock.hidden = !blocked
@@ -72,6 +75,8 @@ export class MessageComposer extends Follower {
     if (!canSend) write(this.#parts.why, whyClosed(this.#chat.conversation))
     this.#parts.lifetime.parentElement.hidden = !ttl
     write(this.#parts.lifetime, ttl ? lifetime(ttl) : '')
+    this.#parts.slow.parentElement.hidden = !slowSeconds || !canSend || leads(this.#chat.conversation)
+    write(this.#parts.slow, slowSeconds ? slowMode(slowSeconds) : '')
   }
 
   focus() { this.#parts.input.focus() }
@@ -111,7 +116,10 @@ export class MessageComposer extends Follower {
   /** The field is as high as its text: the stylesheet lays a copy of the text below it. */
   #grow() {
     this.#parts.grow.dataset.text = this.#parts.input.value
-    this.#parts.send.disabled = !this.#parts.input.value.trim() && !this.#files.length
+    const isEmpty = !this.#parts.input.value.trim() && !this.#files.length
+    this.#parts.send.disabled = isEmpty
+    this.#parts.send.hidden = isEmpty && !this.#about.editing
+    this.#parts.record.hidden = !this.#parts.send.hidden
   }
 
   /** An edit changes only the text. */
@@ -172,6 +180,17 @@ export class MessageComposer extends Follower {
     if (!isDone && chat === this.#chat && !this.#about.editing) this.edit(message, text)
   }
 
+  /** A recording becomes part of the draft first, and so is kept whatever ends it. */
+  #record() {
+    const [chat, me] = [this.#chat, roost.me.id]
+    show('recorder', this, (recording, isToBeSent) => {
+      if (roost.me?.id !== me) return
+      addToDraft(chat.id, { text: '', replyTo: null, files: [recording], asFiles: false })
+      this.restore()
+      if (isToBeSent && chat === this.#chat) this.#send()
+    })
+  }
+
   #pickEmoji(event) {
     show('emoji-picker', placeOf(event), emoji => {
       this.#parts.input.setRangeText(emoji, this.#parts.input.selectionStart, this.#parts.input.selectionEnd, 'end')
@@ -189,10 +208,14 @@ function takeOverDraft({ id, type, peer }) {
   dropDraft(placeholder)
 }
 
-function whyClosed({ blocked, peer, role, type }) {
+function whyClosed({ blocked, peer, role, type, silencedUntil }) {
   if (peer?.deleted) return t('This account has been deleted.')
   if (blocked) return t('You have blocked {name}.', { name: peer.name })
   if (!role) return t('You are not a member of this chat any more.')
+  if (silencedUntil === Infinity) return t('An admin has silenced you. You can still read.')
+  if (silencedUntil) {
+    return t('An admin has silenced you until {time}. You can still read.', { time: when(silencedUntil, roost.now()) })
+  }
   return type === 'channel' ? t('Only admins write here.') : t('You can read this chat, but not write in it.')
 }
 

@@ -16,7 +16,7 @@ export function listenTo(items, list) {
     const message = messageOf(event)
     const button = event.target.closest('button')
     const file = button?.closest('roost-file')?.file
-    if (!message) return
+    if (!message || button?.closest('roost-voice')) return
     if (file) show('file', file, list.chat, message)
     else if (button?.value) attempt(list.chat.react(message, button.value))
     else if (button?.classList.contains('quote')) attempt(list.jumpTo(message.replyTo.seq))
@@ -33,9 +33,10 @@ export function listenTo(items, list) {
   })
 
   items.addEventListener('keydown', event => {
-    const item = event.target.closest('roost-message')
+    const item = event.target.closest('roost-message, roost-event')
     if (['ArrowLeft', 'ArrowRight'].includes(event.key)) return moveInside(item, event)
     if (event.target !== item) return
+    if (!item.message) return arrowKeys(event, [...items.children])
     if (event.key === 'Enter') menu(event.target.message, event)
     else if (event.key === 'r' && !event.ctrlKey && !event.metaKey) list.tell('reply', event.target.message)
     else return arrowKeys(event, [...items.children])
@@ -47,11 +48,12 @@ const messageOf = event => event.target.closest('roost-message')?.message
 
 /** Without a mouse there is nothing to hover: a tap on the message opens its menu. */
 const isTap = ({ pointerType, target }) =>
-  pointerType === 'touch' && target.closest('.bubble') && !target.closest('a, button')
+  pointerType === 'touch' && target.closest('.bubble') && !target.closest('a, button, input')
 
 /** Left and right go through what is to press in a message. */
 function moveInside(item, event) {
-  const stops = [item, ...item.querySelectorAll('button')].filter(stop => stop.offsetParent)
+  const stops = [item, ...item.querySelectorAll('button, input')].filter(stop => stop.offsetParent)
   const isOnward = (event.key === 'ArrowRight') === (direction() === 'ltr')
+  event.preventDefault()
   stops[stops.indexOf(event.target) + (isOnward ? 1 : -1)]?.focus()
 }

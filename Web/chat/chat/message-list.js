@@ -1,3 +1,4 @@
+import './chat-event.js'
 import './chat-message.js'
 import { enterAt } from '../arrow-keys.js'
 import { Follower, arrange, element, icon, listen, write } from '../dom.js'
@@ -93,7 +94,7 @@ export class MessageList extends Follower {
     this.#missed = null
     const message = find()
     if (!message) return note(t('That message is not there any more.'))
-    this.#window.around(this.chat.messages, message.id)
+    this.#window.around(this.chat.timeline, message.id)
     this.#draw()
     const shown = this.#elementOf(message)
     this.#anchor.to(shown)
@@ -109,7 +110,7 @@ export class MessageList extends Follower {
     this.#missed = null
     this.#checkedSeq = newestSeq(chat)
     this.#readMark.maySkip = true
-    this.#window.latest(this.chat.messages)
+    this.#window.latest(this.chat.timeline)
     this.#draw()
     this.#anchor.toEnd()
     this.#moved()
@@ -140,7 +141,7 @@ export class MessageList extends Follower {
     if (!wasAtEnd || !this.chat.messages.some(({ id }) => id === this.#missed?.id)) return void (this.#missed = null)
     const top = this.#elementOf(this.#missed)?.getBoundingClientRect().top ?? -Infinity
     if (top >= this.#view.getBoundingClientRect().top && !this.chat.hasNewer) return
-    this.#window.around(this.chat.messages, this.#missed.id)
+    this.#window.around(this.chat.timeline, this.#missed.id)
     this.#arrange()
     // One that was in view already stops at the top, so that nothing that has been read is pushed out below.
     this.#anchor.to(this.#elementOf(this.#missed), this.#missed.seq <= this.chat.conversation.readSeq ? 1 : 0.9)
@@ -148,19 +149,20 @@ export class MessageList extends Follower {
   }
 
   #arrange() {
-    const { messages, conversation, hasOlder, hasNewer } = this.chat
-    const { start, end } = this.#window.of(messages, this.#anchor.atEnd)
+    const { timeline, conversation, hasOlder, hasNewer } = this.chat
+    const { start, end } = this.#window.of(timeline, this.#anchor.atEnd)
     const group = conversation.type !== 'direct' && conversation.type !== 'self'
     const names = message => this.#namesIn(message)
     const draw = (item, message, index) => item.show(message, {
       // What goes on above is not known yet: no day begins here until it is.
-      before: messages[start + index - 1] ?? (hasOlder ? message : null),
+      before: timeline[start + index - 1] ?? (hasOlder ? message : null),
       unread: message.id === this.#unread?.id, group, names,
     })
-    arrange(this.#items, messages.slice(start, end), () => document.createElement('roost-message'), draw)
+    const make = ({ kind }) => document.createElement(kind ? 'roost-event' : 'roost-message')
+    arrange(this.#items, timeline.slice(start, end), make, draw)
     enterAt(this.#items.lastElementChild, this.#items.children)
     write(this.#below, String(conversation.unread || ''))
-    this.#anchor.follows = end === messages.length && !hasNewer
+    this.#anchor.follows = end === timeline.length && !hasNewer
     this.#anchor.hold()
   }
 
@@ -181,20 +183,20 @@ export class MessageList extends Follower {
   /** Keeps a view's height of messages ready on either side. */
   #extend() {
     const { scrollTop, scrollHeight, clientHeight } = this.#view
-    const { messages, hasOlder, hasNewer } = this.chat
-    const { start, end } = this.#window.of(messages, this.#anchor.atEnd)
+    const { timeline, hasOlder, hasNewer } = this.chat
+    const { start, end } = this.#window.of(timeline, this.#anchor.atEnd)
     if (scrollTop < clientHeight) {
       if (start > 0) return this.#grow('older')
       if (hasOlder) return this.#load('loadOlder')
     }
     if (scrollHeight - scrollTop - clientHeight < clientHeight) {
-      if (end < messages.length) return this.#grow('newer')
+      if (end < timeline.length) return this.#grow('newer')
       if (hasNewer) return this.#load('loadNewer')
     }
   }
 
   #grow(direction) {
-    this.#window[direction](this.chat.messages)
+    this.#window[direction](this.chat.timeline)
     this.#schedule()
   }
 

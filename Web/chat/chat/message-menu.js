@@ -1,11 +1,13 @@
 import { ask } from '../ask.js'
+import { copyText } from '../clipboard.js'
 import { show } from '../dialogs/show.js'
-import { element, layer } from '../dom.js'
+import { element } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { openMenu } from '../menu.js'
-import { note } from '../notes.js'
+import { routeOf } from '../route.js'
 import { sameEmoji } from '../text/parse.js'
+import { kindOf, leads, mayRestrict } from '../text/summary.js'
 import { closeWith } from './close-with.js'
 
 const FAVOURITES = ['👍', '❤️', '😂', '😮', '😢', '🙏']
@@ -18,29 +20,37 @@ export function messageMenu(chat, message, place, actions) {
 
 function entries(chat, message, place, { reply, edit }) {
   const copy = message.text && ['copy', t('Copy text'), () => copyText(message.text)]
+  const voice = message.attachments.find(file => kindOf(file) === 'voice')
+  const download = voice && ['download', t('Download'), () => show('file', voice, chat, message)]
+  const discard = ['delete', t('Discard'), () => chat.discard(message)]
   if (message.state === 'failed') {
     return [
       message.error.code !== 'too_large' && ['send', t('Send again'), () => attempt(chat.retry(message))],
       message.text && chat.conversation.canSend && ['edit', t('Edit'), edit],
-      copy,
-      ['delete', t('Discard'), () => chat.discard(message)],
+      copy, download, discard,
     ]
   }
-  if (message.progress !== null) return [copy, ['close', t('Cancel upload'), () => chat.discard(message)]]
-  const { role, type } = chat.conversation
-  const leads = type !== 'direct' && (role === 'owner' || role === 'admin')
+  if (message.waiting) return [copy, download, discard]
+  if (message.progress !== null) return [copy, download, ['close', t('Cancel upload'), () => chat.discard(message)]]
+  const { role, type, silencedUntil } = chat.conversation
   const there = message.seq !== null && !message.deleted
+  // Of a large group only some members are known: for the others the server decides.
+  const sender = chat.members.find(({ id }) => id === message.sender.id) ?? { ...message.sender, role: 'member' }
   return [
-    there && reactions(chat, message, place),
+    there && !silencedUntil && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
-    copy,
+    there && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
+    copy, download,
     there && message.mine && message.type === 'text' && chat.conversation.canSend && ['edit', t('Edit'), edit],
-    there && ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
+    there && !silencedUntil &&
+      ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
     there && message.reactions.length > 0 && ['smile', t('Reactions'), () => show('reactions', chat, message)],
     there && message.mine && type !== 'self' && ['read', t('Read by'), () => show('receipts', chat, message)],
     there && !message.mine && ['report', t('Report'), () => show('report', message)],
+    !message.mine && mayRestrict(chat.conversation, sender) &&
+      ['block', t('Silence or ban'), () => show('restrict', chat, sender)],
     role && message.seq !== null &&
-      ['delete', t('Delete'), () => remove(chat, message, there && (message.mine || leads))],
+      ['delete', t('Delete'), () => remove(chat, message, there && (message.mine || leads(chat.conversation)))],
   ]
 }
 
@@ -61,28 +71,4 @@ async function remove(chat, message, mayDeleteForAll) {
   const choices = { ...(mayDeleteForAll && { [t('Delete for everyone')]: 'all' }), [t('Delete for me')]: 'me' }
   const answer = await ask(t('Delete this message?'), Object.keys(choices))
   if (answer) await attempt(chat.delete(message, { for: choices[answer] }))
-}
-
-/**
- * Copies a text, and says whether that has worked.
- * @param {string} text
- */
-async function copyText(text) {
-  const isCopied = await navigator.clipboard?.writeText(text).then(() => true, () => false) || copyAsSelection(text)
-  note(isCopied ? t('Copied') : t('This browser does not let the page copy. Select the text and copy it yourself.'))
-}
-
-/**
- * The only way on a page without TLS.
- * @param {string} text
- */
-function copyAsSelection(text) {
-  const focused = layer().getRootNode().activeElement
-  const field = element('textarea', { value: text, readOnly: true, className: 'unseen' })
-  layer().append(field)
-  field.select()
-  const isCopied = document.execCommand('copy')
-  field.remove()
-  if (focused instanceof HTMLElement) focused.focus({ preventScroll: true })
-  return isCopied
 }

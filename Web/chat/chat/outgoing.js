@@ -1,5 +1,5 @@
 import { ask } from '../ask.js'
-import { download } from '../attachments/message-file.js'
+import { download } from '../attachments/download.js'
 import { forSending } from '../attachments/photo.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'

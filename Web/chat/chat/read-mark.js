@@ -9,7 +9,7 @@ export const firstUnread = ({ messages, conversation }) =>
 
 /** Whether the unread messages may begin before those that are loaded. */
 export const hasEarlierUnread = chat =>
-  chat.hasOlder && chat.messages[0]?.seq > chat.conversation.readSeq + 1 && firstUnread(chat) !== undefined
+  chat.hasOlder && chat.timeline[0]?.seq > chat.conversation.readSeq + 1 && firstUnread(chat) !== undefined
 
 /** Tells the chat how far its messages were seen: on the screen, in a window that somebody uses. */
 export class ReadMark {
@@ -51,7 +51,7 @@ export class ReadMark {
     if (chat?.conversation.unread && !document.hidden) this.#timer = setTimeout(() => this.update(), LOOK_EVERY_MS)
     if (!chat || !this.isWatched) return
     const { top, bottom } = this.#view.getBoundingClientRect()
-    const sent = [...this.#items.children].filter(item => item.message.seq)
+    const sent = [...this.#items.children].filter(item => item.message?.seq)
     const begins = item => item.querySelector('.bubble').getBoundingClientRect().top
     const seen = sent.findLast(item => begins(item) + SEEN_PIXELS <= Math.min(bottom, innerHeight))
     if (!seen || seen.message.seq <= chat.conversation.readSeq) return

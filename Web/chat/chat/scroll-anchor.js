@@ -15,11 +15,16 @@ export class ScrollAnchor {
   #offset = 0
   /** Where `to` has scrolled. Unlike a place that the user scrolls to, it is not the end for being near it. */
   #placed = -1
+  /** Where `hold` has scrolled. */
+  #top = -1
 
   constructor(view, content) {
     this.#view = view
     this.#content = content
-    view.addEventListener('scroll', () => this.#take(), { passive: true })
+    view.addEventListener('scroll', () => {
+      // The event of its own scrolling to the end comes late, when the view may have shrunk.
+      if (!this.atEnd || !this.follows || view.scrollTop !== this.#top) this.#take()
+    }, { passive: true })
     const sizes = new ResizeObserver(() => this.hold())
     sizes.observe(view)
     sizes.observe(content)
@@ -33,6 +38,7 @@ export class ScrollAnchor {
     // If everything fits, no scroll event will tell that this is the end.
     if (this.#held && (!this.#held.isConnected || scrollHeight <= clientHeight)) this.#take()
     this.#view.scrollTop = this.atEnd ? scrollHeight : scrollTop + this.#distance(this.#held) - this.#offset
+    this.#top = this.#view.scrollTop
   }
 
   toEnd() {

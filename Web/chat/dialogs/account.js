@@ -6,14 +6,14 @@ import { note, noteAfterReload } from '../notes.js'
 import { askForPermission, isOn, subscribe, turnOff, unsubscribe } from '../notifications.js'
 import { roost } from '../roost.js'
 import { SHORTEST_PASSWORD } from '../sign-in.js'
-import { field, form, option } from './dialog.js'
-import { section, show as showSettings } from './settings.js'
+import { field, form, option, section } from './dialog.js'
+import { show as showDialog } from './show.js'
 
 /** @typedef {Record<string, string>} Values */
 
 /** The settings of the built-in chat. A page that has the element signs its users in, and notifies them, by itself. */
 export function show() {
-  showSettings(
+  showDialog('settings',
     section(t('Notifications'), notifications),
     section(t('Password'), password),
     section(t('Delete account'), deletion),
@@ -23,15 +23,13 @@ export function show() {
 /** The browser asks once, and keeps the answer. */
 function notifications() {
   const permission = isSecureContext && globalThis.Notification?.permission || 'denied'
-  const box = option(t('Notify me of new messages'), {
+  return option(t('Notify me of new messages'), {
     checked: isOn(), disabled: permission === 'denied',
     onchange: async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       if (target.checked) target.checked = await askForPermission()
       else await attempt(turnOff())
     },
-  })
-  if (permission === 'denied') box.append(element('small', {}, whyNoNotifications()))
-  return box
+  }, permission === 'denied' ? whyNoNotifications() : '')
 }
 
 function whyNoNotifications() {

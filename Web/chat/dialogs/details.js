@@ -2,13 +2,16 @@ import './people-picker.js'
 import { ask } from '../ask.js'
 import { arrange, element, icon, write } from '../dom.js'
 import { attempt } from '../errors.js'
+import { restrictions, rules } from '../groups/rules.js'
 import { t } from '../language.js'
 import { openMenu, placeOf } from '../menu.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { duration, handleOf, howMany } from '../text/summary.js'
+import { handleOf, howMany, leads, mayRestrict } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
-import { aboutPerson, field, form, openDialog, personRow, select } from './dialog.js'
+import { aboutPerson, durations, field, form, openDialog, personRow, section, select, wideButton } from './dialog.js'
+import { photoButton } from './photo-button.js'
+import { show as showDialog } from './show.js'
 
 const DAY = 86_400
 
@@ -18,11 +21,17 @@ const ROLES = { owner: t('Owner'), admin: t('Admin'), member: '' }
 export function show(chat) {
   const { type, title, role } = chat.conversation
   if (type === 'self' || type === 'direct') return showPerson(chat)
-  const leads = role === 'owner' || role === 'admin'
+  const restricted = section(t('Banned and silenced'), () => restrictions(chat))
+  // Its list is loaded anew when it is unfolded.
+  const restrict = member => showDialog('restrict', chat, member).then(() => { restricted.open = false })
   const count = element('h3')
   const members = element('ul', { ariaLabel: t('Members') })
   const dialog = openDialog(title,
-    ...(leads ? [rename(chat), disappearing(chat), addPeople(chat)] : []),
+    ...(leads(chat.conversation) ? [
+      rename(chat), wideButton('link', t('Invite with a link'), () => showDialog('invite-links', chat)),
+      addPeople(chat), section(t('Group settings'), () => element('div', {}, rules(chat), disappearing(chat))),
+      restricted,
+    ] : [facts(chat.conversation)]),
     count, members,
     element('button', { type: 'button', className: 'danger', hidden: !role, onclick: () => leave(chat) },
       t('Leave group')))
@@ -30,7 +39,7 @@ export function show(chat) {
     write(dialog.querySelector('h2'), chat.conversation.title)
     write(count, howMany(chat.conversation.memberCount))
     arrange(members, chat.members, () => element('li', { className: 'person' }), (row, member) => {
-      if (row.member !== member) row.replaceChildren(...aboutMember(chat, member, leads))
+      if (row.member !== member) row.replaceChildren(...aboutMember(chat, member, restrict))
       row.member = member
     })
   }
@@ -54,37 +63,47 @@ function onePerson(person) {
   return element('ul', {}, personRow(person, [handleOf(person), seen].filter(Boolean).join(' · ')))
 }
 
+/** What members should know before they write. */
+function facts({ visibility, history }) {
+  return element('small', {}, [
+    visibility === 'open' ? t('Anybody can find and join this group') : t('This group is private'),
+    history === 'all' ? t('New members see earlier messages') : t('New members do not see earlier messages'),
+  ].join(' · '))
+}
+
 function rename(chat) {
+  const photo = photoButton(() => chat.conversation, avatar => chat.setAvatar(avatar))
   const name = field(t('Name'), { name: 'name', value: chat.conversation.title, required: true, maxLength: 256 })
-  return form({ className: 'line' }, [name], t('Save'), values => attempt(chat.rename(values.name.trim())))
+  return form({ className: 'line' }, [photo, name], t('Save'), values => attempt(chat.rename(values.name.trim())))
 }
 
 function disappearing(chat) {
   // Other apps offer other times.
   const { ttl } = chat.conversation
-  const times = [DAY, 7 * DAY, 90 * DAY, ttl ?? DAY].map(seconds => [seconds, duration(seconds)])
-  const choices = { 0: t('Off'), ...Object.fromEntries(times) }
+  const choices = durations(t('Off'), [DAY, 7 * DAY, 90 * DAY, ttl ?? DAY])
   const change = seconds => attempt(chat.setTtl(Number(seconds) || null))
   return select(t('Disappearing messages'), choices, ttl ?? 0, change)
 }
 
 function addPeople(chat) {
   const picker = document.createElement('roost-people')
-  const section = element('details', {}, element('summary', {}, t('Add people')))
-  section.append(form({}, [picker], t('Add to the group'), async () => {
-    const done = await attempt(chat.addPeople([...picker.chosen.keys()]).then(() => true))
-    if (done) section.replaceWith(addPeople(chat))
+  const made = element('details', {}, element('summary', {}, t('Add people')))
+  made.append(form({}, [picker], t('Add to the group'), async () => {
+    const done = await attempt(chat.addPeople([...picker.chosen.keys()]).then(() => true), 'add')
+    if (done) made.replaceWith(addPeople(chat))
   }))
-  return section
+  return made
 }
 
-function aboutMember(chat, member, leads) {
+function aboutMember(chat, member, restrict) {
   const about = [handleOf(member), ROLES[member.role]].filter(Boolean).join(' · ')
-  if (!leads || member.id === roost.me.id || member.role === 'owner') return aboutPerson(member, about)
+  const isManaged = leads(chat.conversation) && member.id !== roost.me.id && member.role !== 'owner'
+  if (!isManaged) return aboutPerson(member, about)
   const [change, role] = member.role === 'admin' ? [t('Dismiss as admin'), 'member'] : [t('Make admin'), 'admin']
   const onclick = event => openMenu(member.name, [
     ['person', change, () => attempt(chat.setRole(member.id, role))],
     ['remove', t('Remove from the group'), () => remove(chat, member)],
+    mayRestrict(chat.conversation, member) && ['block', t('Silence or ban'), () => restrict(member)],
   ], placeOf(event))
   return aboutPerson(member, about, element('button', { type: 'button', className: 'icon', onclick },
     icon('more', t('Manage {name}', { name: member.name }))))

@@ -1,7 +1,7 @@
 import { element, icon } from '../dom.js'
 import { t } from '../language.js'
 import { routeOf } from '../route.js'
-import { nameOf } from '../text/summary.js'
+import { duration, nameOf } from '../text/summary.js'
 
 /** A page on top of the page. Escape, Back, the cross and a click beside it close it. */
 export function openDialog(title, ...content) {
@@ -42,12 +42,35 @@ export function form(properties, fields, label, submit) {
 export const field = (label, properties) =>
   element('label', {}, label, element('input', { dir: 'auto', ...properties }))
 
-export const option = (label, properties) =>
-  element('label', { className: 'option' }, element('input', { type: 'checkbox', ...properties }), label)
+export const searchField = (label, oninput) => element('input', {
+  type: 'search', placeholder: label, ariaLabel: label, autocomplete: 'off', dir: 'auto', oninput,
+})
+
+export const wideButton = (name, label, onclick) =>
+  element('button', { type: 'button', className: 'wide', onclick }, icon(name), label)
+
+export const option = (label, properties, detail = '') =>
+  element('label', { className: 'option' }, element('input', { type: 'checkbox', ...properties }), label,
+    element('small', { hidden: !detail }, detail))
+
+/** Choices for `select`, in seconds. `none` is the text for 0. */
+export const durations = (none, times) =>
+  ({ ...Object.fromEntries(times.map(seconds => [seconds, duration(seconds)])), 0: none })
 
 /** One of several; `choices` are the texts by their values. */
-export function select(label, choices, chosen, change) {
+export function select(label, choices, chosen, change = _value => {}) {
   const options = Object.entries(choices).map(([value, text]) =>
     element('option', { value, selected: value === String(chosen) }, text))
   return element('label', {}, label, element('select', { onchange: ({ target }) => change(target.value) }, ...options))
+}
+
+/** It asks the server only once it is unfolded. */
+export function section(title, content) {
+  const made = element('details', { name: 'settings' }, element('summary', {}, title))
+  made.addEventListener('toggle', async () => {
+    const shown = made.open && await content()
+    made.children[1]?.remove()
+    if (shown && made.open) made.append(shown)
+  })
+  return made
 }

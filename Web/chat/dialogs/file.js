@@ -1,4 +1,4 @@
-import { download } from '../attachments/message-file.js'
+import { download } from '../attachments/download.js'
 import { closeWith } from '../chat/close-with.js'
 import { element, icon, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
@@ -12,15 +12,16 @@ import { openDialog } from './dialog.js'
 const TAGS = { picture: 'img', video: 'video', audio: 'audio' }
 const SWIPE_PIXELS = 60
 
-/** Shows a picture, plays a video or a sound, and saves anything else. */
-export function show(file, chat, message) {
-  if (TAGS[kindOf(file)]) new Viewer(chat).show({ message, index: message.attachments.indexOf(file), file })
+/** Shows a picture, plays a video or a sound, and saves anything else. `among` gives the messages to go through. */
+export function show(file, chat, message, among) {
+  if (TAGS[kindOf(file)]) new Viewer(chat, among).show({ message, index: message.attachments.indexOf(file), file })
   else attempt(save(file))
 }
 
 /** Fills the screen with one file, and goes on to the other photos and videos of the messages that are loaded. */
 class Viewer {
   #chat
+  #among
   /** `{ message, index, file }`. A file gets its id only with the upload, so it is known by its place. */
   #shown
   #stop
@@ -30,7 +31,8 @@ class Viewer {
   #next = button('next', t('Next'), () => this.#step(1))
   #dialog = openDialog('', this.#previous, this.#stage, this.#next)
 
-  constructor(chat) {
+  constructor(chat, among) {
+    this.#among = among
     this.#chat = chat
     this.#dialog.className = 'viewer'
     this.#dialog.querySelector('h2').after(
@@ -65,7 +67,7 @@ class Viewer {
   }
 
   #neighbour(step) {
-    const all = this.#chat.messages
+    const all = (this.#among?.() ?? this.#chat.messages)
       .flatMap(message => message.attachments.map((file, index) => ({ message, index, file })))
       .filter(({ file }) => ['picture', 'video'].includes(kindOf(file)))
     const shown = this.#shown

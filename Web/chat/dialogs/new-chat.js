@@ -1,19 +1,21 @@
 import './people-picker.js'
 import { addressFor } from '../chat/unstarted-chat.js'
-import { element, icon } from '../dom.js'
+import { element } from '../dom.js'
 import { t } from '../language.js'
 import { routeOf } from '../route.js'
-import { openDialog } from './dialog.js'
-import { show as showNewGroup } from './new-group.js'
+import { openDialog, wideButton } from './dialog.js'
+import { show as showDialog } from './show.js'
 
 /** Finds somebody to write to. */
 export function show() {
   const picker = document.createElement('roost-people')
   picker.pick = person => routeOf(dialog).go(addressFor(person))
-  const group = element('button', { type: 'button', className: 'wide', onclick() {
+  const others = [
+    ['group', t('New group'), 'new-group'], ['globe', t('Open groups'), 'directory'], ['link', t('Invite'), 'invite'],
+  ].map(([icon, label, name]) => wideButton(icon, label, () => {
     dialog.close()
-    showNewGroup()
-  } }, icon('group'), t('New group'))
-  const dialog = openDialog(t('New chat'), group, picker)
+    showDialog(name)
+  }))
+  const dialog = openDialog(t('New chat'), element('div', { className: 'tiles' }, ...others), picker)
   picker.querySelector('input')?.focus()
 }

@@ -5,8 +5,8 @@ import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { field, form, openDialog, option } from './dialog.js'
 
-/** Makes a group, and opens it. */
-export function show() {
+/** Makes a group, opens it, and calls `next` with its chat. */
+export function show(next = _chat => {}) {
   const route = routeOf()
   const picker = document.createElement('roost-people')
   const name = field(t('Name'), { name: 'name', required: true, maxLength: 256, autocomplete: 'off' })
@@ -17,6 +17,7 @@ export function show() {
     const chat = await attempt(roost.createGroup({ name: values.name.trim(), people, type }))
     if (!chat) return
     route.go(chat.id)
+    next(chat)
   }))
   name.querySelector('input').focus()
 }

@@ -3,7 +3,7 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { handleOf } from '../text/summary.js'
-import { personRow } from './dialog.js'
+import { personRow, searchField } from './dialog.js'
 
 const PAUSE_MS = 200
 
@@ -13,8 +13,9 @@ export class PeoplePicker extends HTMLElement {
   /** @type {((person: import('/client.js').User) => void) | null} Gets who is clicked, instead of taking them in. */
   pick = null
   #chosenList = element('ul', { className: 'chosen', ariaLabel: t('Chosen people') })
-  #field = element('input', {
-    type: 'search', placeholder: t('Find people'), ariaLabel: t('Find people'), autocomplete: 'off', dir: 'auto',
+  #field = searchField(t('Find people'), () => {
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#find(), PAUSE_MS)
   })
   #found = element('ul', { ariaLabel: t('People found') })
   #remark = element('p', { className: 'empty', role: 'status' })
@@ -22,10 +23,6 @@ export class PeoplePicker extends HTMLElement {
 
   connectedCallback() {
     this.append(this.#chosenList, this.#field, element('div', {}, this.#found, this.#remark))
-    this.#field.addEventListener('input', () => {
-      clearTimeout(this.#timer)
-      this.#timer = setTimeout(() => this.#find(), PAUSE_MS)
-    })
     this.#field.addEventListener('keydown', event => {
       if (event.key !== 'Enter') return
       event.preventDefault()

@@ -6,7 +6,8 @@ import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { handleOf } from '../text/summary.js'
 import { day, lastSeen } from '../text/time.js'
-import { field, form, openDialog, option, personRow, select } from './dialog.js'
+import { field, form, openDialog, option, personRow, section, select } from './dialog.js'
+import { photoButton } from './photo-button.js'
 
 /** Everything about oneself. `more` goes at the end. */
 export function show(...more) {
@@ -14,22 +15,13 @@ export function show(...more) {
     profile(), section(t('Privacy'), privacy), section(t('Devices'), devices), ...more)
 }
 
-/** It asks the server only once it is unfolded. */
-export function section(title, content) {
-  const made = element('details', { name: 'settings' }, element('summary', {}, title))
-  made.addEventListener('toggle', async () => {
-    if (made.open) made.append(await content())
-    else made.lastElementChild.remove()
-  })
-  return made
-}
-
-/** The name that others see. */
+/** The photo and the name that others see. */
 function profile() {
   const { name } = roost.me
   const label = t('Your name ({username})', { username: handleOf(roost.me) })
   const input = field(label, { name: 'name', value: name, maxLength: 256, autocomplete: 'name' })
-  return form({ className: 'line' }, [input], t('Save'), async values => {
+  const photo = photoButton(() => roost.me, avatar => roost.updateProfile({ avatar }))
+  return form({ className: 'line' }, [photo, input], t('Save'), async values => {
     if (await attempt(roost.updateProfile({ name: values.name.trim() || null }))) note(t('Saved'))
   })
 }
@@ -37,14 +29,10 @@ function profile() {
 /** What others learn of one, and whom one does not want to hear. */
 async function privacy() {
   const [settings, blocked] = await Promise.all([attempt(roost.settings()), attempt(roost.blocked())])
-  const share = (label, key, detail) => {
-    const box = option(label, {
-      checked: settings && !settings[key], disabled: !settings,
-      onchange: ({ target }) => attempt(roost.updateSettings({ [key]: !target.checked })),
-    })
-    box.append(element('small', {}, detail))
-    return box
-  }
+  const share = (label, key, detail) => option(label, {
+    checked: settings && !settings[key], disabled: !settings,
+    onchange: ({ target }) => attempt(roost.updateSettings({ [key]: !target.checked })),
+  }, detail)
   const reachable = select(t('Who can start a chat with me'), {
     everyone: t('Everyone'), contacts: t('People I have written to'), nobody: t('Nobody'),
   }, settings?.reachableBy, reachableBy => attempt(roost.updateSettings({ reachableBy })))

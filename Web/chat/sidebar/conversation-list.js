@@ -2,6 +2,7 @@ import './conversation-row.js'
 import { arrowKeys, enterAt } from '../arrow-keys.js'
 import { Follower, arrange, element, write } from '../dom.js'
 import { conversationMenu } from '../chat/conversation-menu.js'
+import { followUnreadMarks, markedUnread } from '../chat/unread-marks.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
@@ -18,7 +19,8 @@ export class ConversationList extends Follower {
 
   connectedCallback() {
     this.prepend(this.#archive, this.#rows)
-    this.untilRemoved(roost.conversations().subscribe(() => this.draw()), routeOf(this).follow(() => this.draw()))
+    const draw = () => this.draw()
+    this.untilRemoved(roost.conversations().subscribe(draw), routeOf(this).follow(draw), ...followUnreadMarks(draw))
     this.addEventListener('scroll', () => this.#loadMore(), { passive: true })
     this.#rows.addEventListener('keydown', event => arrowKeys(event, this.#links))
     this.addEventListener('contextmenu', event => this.#menu(event))
@@ -37,8 +39,9 @@ export class ConversationList extends Follower {
     const archived = items.filter(conversation => conversation.archived)
     if (!archived.length) this.#archived = false
     const shown = this.#archived ? archived : items.filter(conversation => !conversation.archived)
+    const marked = new Set(markedUnread())
     arrange(this.#rows, shown, () => document.createElement('roost-conversation'),
-      (row, conversation) => row.show(conversation, conversation.id === route.open))
+      (row, conversation) => row.show(conversation, conversation.id === route.open, marked.has(conversation.id)))
     enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
     this.#archive.hidden = !archived.length
     write(this.#archive, this.#archived ? t('Back to all chats') : t('Archived ({count})', { count: archived.length }))

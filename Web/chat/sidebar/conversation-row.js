@@ -11,9 +11,11 @@ export class ConversationRow extends HTMLElement {
   #parts
   #shown
 
-  show(conversation, open) {
+  show(conversation, open, isMarked) {
     this.#parts ??= this.#build()
     this.link.ariaCurrent = open ? 'page' : null
+    this.#parts.marked.hidden = !isMarked || conversation.unread > 0
+    this.toggleAttribute('unread', isMarked || conversation.unread > 0)
     if (conversation === this.#shown) return
     this.#shown = conversation
 
@@ -32,7 +34,6 @@ export class ConversationRow extends HTMLElement {
     const count = conversation.unread
     unread.ariaLabel = conversation.mentions ? t('{count} unread, you are mentioned', { count })
       : t('{count} unread', { count })
-    this.toggleAttribute('unread', conversation.unread > 0)
     this.toggleAttribute('muted', conversation.muted)
   }
 

@@ -1,7 +1,11 @@
 import { hasLapsed } from '../chat/gone.js'
 import { roost } from '../roost.js'
 
-/** @typedef {import('/client.js').Found} Found */
+/**
+ * @typedef {import('/client.js').Found} Found
+ * @typedef {{ messages: Found[], cursor: unknown, incomplete?: true }} Page
+ * @typedef {(options: { limit: number, cursor: any }) => Promise<Page>} Ask
+ */
 
 const PAGE = 20
 const LARGEST_PAGE = 50
@@ -9,8 +13,8 @@ const MAX_HITS = 1000
 const EXPIRY_CHECK_MS = 1000
 
 /**
- * The messages that a search has found, page by page. What is deleted, cleared or expires meanwhile goes, and what is
- * edited keeps its place with its new words.
+ * The messages that a search or a filter has found, page by page. What is deleted, cleared or expires meanwhile goes,
+ * and what is edited keeps its place with its new words.
  */
 export class Hits {
   isAnswered = false
@@ -20,7 +24,7 @@ export class Hits {
   problem = null
   /** @type {Found[]} */
   #found = []
-  /** @type {string | null} */
+  /** @type {unknown} */
   #cursor = null
   /** @type {import('/client.js').Gone[]} What has gone since the server was asked: its answer may still have it. */
   #gone = []
@@ -35,14 +39,12 @@ export class Hits {
     }),
     roost.on('edited', edited => this.#edit(edited)),
   ]
-  #text
-  #conversationId
+  #ask
   #changed
 
-  /** @param {string} text @param {string | undefined} conversationId @param {() => void} changed */
-  constructor(text, conversationId, changed) {
-    this.#text = text
-    this.#conversationId = conversationId
+  /** @param {Ask} ask @param {() => void} changed */
+  constructor(ask, changed) {
+    this.#ask = ask
     this.#changed = changed
     this.loadMore()
   }
@@ -95,8 +97,7 @@ export class Hits {
     this.#isLoading = true
     try {
       do {
-        const options = { conversationId: this.#conversationId, limit: count, cursor: this.#cursor, partial: true }
-        const { messages, cursor, incomplete } = await roost.searchPage(this.#text, options)
+        const { messages, cursor, incomplete } = await this.#ask({ limit: count, cursor: this.#cursor })
         if (incomplete) this.isIncomplete = true
         this.#found = [...this.#found, ...messages.filter(message => !this.#isGone(message))]
         this.#cursor = cursor

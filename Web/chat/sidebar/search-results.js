@@ -78,7 +78,9 @@ export class SearchResults extends Follower {
     if (!text) return this.close()
     if (text === this.#text) return
     this.#hits?.close()
-    const hits = new Hits(text, this.#within?.id, () => this.#draw())
+    const conversationId = this.#within?.id
+    const ask = page => roost.searchPage(text, { ...page, conversationId, partial: true })
+    const hits = new Hits(ask, () => this.#draw())
     this.#text = text
     this.#hits = hits
     this.#people = null
@@ -145,7 +147,7 @@ const personRow = person => ({
   open: route => route.go(addressFor(person)),
 })
 
-function messageRow(message) {
+export function messageRow(message) {
   const chat = roost.conversations().get(message.conversationId)
   return {
     who: chat ?? message.sender,
@@ -156,11 +158,11 @@ function messageRow(message) {
   }
 }
 
-const emptyRow = () => element('li', {}, element('button', { type: 'button', className: 'result' },
+export const emptyRow = () => element('li', {}, element('button', { type: 'button', className: 'result' },
   element('roost-avatar'), element('strong', { className: 'clip', dir: 'auto' }), element('time'),
   element('span', { className: 'clip', dir: 'auto' })))
 
-function fill(button, { who, by, words, time = '', open }) {
+export function fill(button, { who, by, words, time = '', open }) {
   const [avatar, title, when, detail] = button.children
   button.onclick = () => open(routeOf(button), button.closest('#frame'))
   avatar.show(who)

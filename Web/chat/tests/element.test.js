@@ -182,6 +182,20 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     await page.see('roost-conversation', 'Team')
   })
 
+  test('invite links can lead to the page, which opens them', async () => {
+    await show(tokens.bob, { 'invite-page': '/chat?tab=1' })
+    await page.click('roost-conversation a', 'Team')
+    await page.click('[data-part=more]')
+    await page.click('.menu button', 'Invite with a link')
+    await page.click('dialog button', 'Create link')
+    const link = new URL(await page.until(() => $('.link-box input')?.value))
+    assert.equal(link.href.split('#')[0], `http://localhost:${shop.address().port}/chat?tab=1`)
+    await show(tokens.ann, {})
+    await page.see('#nothing-open')
+    await page.run(place => $('roost-chat').open(place), link.hash.slice(1))
+    await page.see('roost-view header', 'Team')
+  })
+
   test('the next user finds nothing of the last', async () => {
     await show(tokens.ann, { conversation: team.id })
     await page.type('textarea', 'a secret draft')
@@ -190,7 +204,22 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     assert.equal(await page.run(() => $('textarea').value), '')
   })
 
+  test('a dialog that could not be loaded opens at the next try', async () => {
+    const block = (...urls) => page.devTools('Network.setBlockedURLs', { urls })
+    await page.devTools('Network.enable')
+    await block('*/selection.js')
+    for (const look of [() => page.seeNote('No connection'), () => page.see('dialog', 'Nothing is pinned')]) {
+      await page.click('[data-part=more]')
+      await page.click('.menu button', 'Pinned messages')
+      await look()
+      await block()
+    }
+  })
+
   test('goes on when the node that served it is killed', async () => {
+    await page.reload()
+    await show(tokens.bob, { conversation: team.id })
+    await page.see('roost-view header', 'Team')
     await page.until(() => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/settings.js')))
     cluster.kill(0)
     await say('nothing is lost', team)

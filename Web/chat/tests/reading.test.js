@@ -126,7 +126,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await chat.send('psst')
     await scene.open(bob.me.name)
     await chat.setTtl(3600)
-    await page.seeNote('disappear after 1 hour')
+    await page.see('roost-event', 'disappear after 1 hour')
     await page.see('.lifetime', 'disappear after 1 hour')
     await chat.send('for an hour')
     await page.see('roost-message:has([aria-label=Disappears]:not([hidden]))', 'for an hour')

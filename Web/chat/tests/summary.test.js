@@ -1,22 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { speak } from '../language.js'
-import { duration, groupNews, nearMatch, summary } from '../text/summary.js'
+import { duration, nearMatch, summary } from '../text/summary.js'
 import { wordsOf } from './support/languages.js'
 
 speak('en', wordsOf('en'))
-
-const group = (title, names, memberCount = names.length) =>
-  ({ conversation: { type: 'group', title, memberCount }, members: names.map(name => ({ id: name, name })) })
-
-test('changes of a group are put in words', () => {
-  const [one, two] = [group('Tea', ['Ann']), group('Tea', ['Ann', 'Bob'])]
-  assert.equal(groupNews(one, one), '')
-  assert.equal(groupNews(one, two), 'Bob joined')
-  assert.equal(groupNews(two, one), 'Bob left')
-  assert.equal(groupNews(one, group('Trip', ['Ann'])), 'The group is now called Trip')
-  assert.equal(groupNews(group('Tea', ['Ann'], 2), two), '', 'more members were loaded')
-})
 
 test('a message in one line has no fence and no half of an emoji', () => {
   const line = text => summary({ type: 'text', text, attachments: [] })

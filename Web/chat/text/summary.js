@@ -12,13 +12,21 @@ export function summary(message) {
   const [count, kind] = [files.length, kindOf(files[0])]
   if (files.every(isPicture)) return `📷 ${text || (count > 1 ? t('{count} photos', { count }) : t('Photo'))}`
   if (count > 1) return `📎 ${text || t('{count} files', { count })}`
+  if (kind === 'voice') return `🎤 ${text || t('Voice message')}`
   return kind === 'video' ? `🎥 ${text || t('Video')}` : `${kind === 'audio' ? '🎵' : '📎'} ${text || files[0].name}`
 }
 
 export const isPicture = ({ type }) => /^image\/(png|jpeg|gif|webp|avif)$/.test(type)
 
-/** `picture`, `video`, `audio` or `file`. */
-export const kindOf = file => isPicture(file) ? 'picture' : /^(video|audio)(?=\/)/.exec(file.type)?.[0] ?? 'file'
+/** A voice note is downloaded before it plays, so a larger one counts as any other sound. */
+const MAX_VOICE_BYTES = 16e6
+
+/** `picture`, `voice`, `video`, `audio` or `file`. */
+export function kindOf(file) {
+  if (isPicture(file)) return 'picture'
+  const kind = /^(video|audio)(?=\/)/.exec(file.type)?.[0] ?? 'file'
+  return kind === 'audio' && file.waveform && file.duration && file.size <= MAX_VOICE_BYTES ? 'voice' : kind
+}
 
 const amount = (count, unit, options) => count.toLocaleString(locale, { style: 'unit', unit, ...options })
 
@@ -28,6 +36,13 @@ export const fileSize = bytes => bytes < 1e6 ? amount(Math.ceil(bytes / 1e3), 'k
 export const nameOf = person => person.deleted ? t('Deleted account') : person.name
 
 export const titleOf = ({ peer, title }) => peer?.deleted ? nameOf(peer) : title
+
+/** Whether the user is the owner or an admin of a group or channel. */
+export const leads = ({ type, role }) => ['group', 'channel'].includes(type) && ['owner', 'admin'].includes(role)
+
+/** Admins may silence and ban plain members, and the owner may do it to admins too. */
+export const mayRestrict = (conversation, { role }) =>
+  leads(conversation) && (role === 'member' || (role === 'admin' && conversation.role === 'owner'))
 
 /** Isolated, since the @ would stand behind a Latin name in an Arabic line. */
 export const handleOf = ({ username }) => `\u2068@${username}\u2069`
@@ -59,22 +74,10 @@ export function nearMatch(excerpt) {
 export const howMany = count => t('{count} members', { count })
 
 /** "Ann", "Ann and Bob", "Ann, Bob and 3 others". */
-function names(people) {
+export function names(people) {
   const shown = people.slice(0, 2).map(nameOf)
   const count = people.length - shown.length
   return new Intl.ListFormat(locale).format(count ? [...shown, t('{count} others', { count })] : shown)
-}
-
-/** Who joined or left between two states of a chat, or its new name. */
-export function groupNews(old, now) {
-  if (now.conversation.type !== 'group') return ''
-  const isComplete = [old, now].every(({ members, conversation }) => members.length === conversation.memberCount)
-  const only = (a, b) => a.members.filter(({ id }) => isComplete && !b.members.some(other => other.id === id))
-  const [joined, left] = [only(now, old), only(old, now)]
-  if (joined.length) return t('{names} joined', { names: names(joined), count: joined.length })
-  if (left.length) return t('{names} left', { names: names(left), count: left.length })
-  const { title } = now.conversation
-  return old.conversation.title === title ? '' : t('The group is now called {name}', { name: title })
 }
 
 const UNITS = { week: 604_800, day: 86_400, hour: 3600, minute: 60, second: 1 }
@@ -87,3 +90,6 @@ export function duration(seconds) {
 
 export const lifetime = ttl =>
   ttl ? t('New messages disappear after {time}', { time: duration(ttl) }) : t('New messages no longer disappear')
+
+export const slowMode = seconds =>
+  seconds ? t('Slow mode: {time} between messages', { time: duration(seconds) }) : t('Slow mode is off')

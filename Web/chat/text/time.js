@@ -3,10 +3,12 @@ import { language, locale, t } from '../language.js'
 const DAY = 86_400_000
 
 const clockFormat = inNumbers({ hour: 'numeric', minute: '2-digit' })
+const secondsFormat = inNumbers({ timeStyle: 'medium' })
 const shortFormat = inNumbers({ day: 'numeric', month: 'numeric', year: '2-digit' })
 const weekdayFormat = inWords({ weekday: 'long' })
 const dateFormat = inWords({ day: 'numeric', month: 'long' })
 const yearFormat = inWords({ day: 'numeric', month: 'long', year: 'numeric' })
+const momentFormat = inWords({ day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit' })
 const exactFormat = inWords({ dateStyle: 'full', timeStyle: 'medium' })
 
 /** The language is known only after this has been loaded. */
@@ -26,6 +28,15 @@ const daysAgo = (time, now) => Math.round((midnight(now) - midnight(time)) / DAY
 const midnight = time => new Date(time).setHours(0, 0, 0, 0)
 
 export const clock = time => clockFormat.format(time)
+
+export const toTheSecond = time => secondsFormat.format(time)
+
+/** A time, with its date unless that is today. */
+export const when = (time, now) => sameDay(time, now) ? clock(time) : momentFormat.format(time)
+
+/** The length of a recording: "1:07". */
+export const minutes = seconds => [seconds / 60, seconds % 60]
+  .map((part, index) => Math.floor(part).toLocaleString(locale, { minimumIntegerDigits: index + 1 })).join(':')
 
 export const exact = time => exactFormat.format(time)
 
@@ -50,9 +61,9 @@ export function brief(time, now) {
 
 /** When somebody was there last. */
 export function lastSeen(time, now) {
-  const minutes = Math.floor((now - time) / 60_000)
-  if (minutes < 1) return t('last seen just now')
-  if (minutes < 60) return t('last seen {count} min ago', { count: minutes })
+  const count = Math.floor((now - time) / 60_000)
+  if (count < 1) return t('last seen just now')
+  if (count < 60) return t('last seen {count} min ago', { count })
   const when = { day: day(time, now), time: clock(time) }
   return [t('last seen today at {time}', when), t('last seen yesterday at {time}', when)][daysAgo(time, now)]
     ?? t('last seen {day} at {time}', when)

@@ -65,6 +65,18 @@ export class Scene {
     return chat.messages.at(-1)
   }
 
+  /** Chooses something from the menu of the open chat. */
+  async choose(entry) {
+    await this.page.click('[data-part=more]')
+    await this.page.click('.menu button', entry)
+  }
+
+  /** Closes all dialogs. */
+  async closeDialogs() {
+    await this.page.run(() => $$('dialog').forEach(dialog => dialog.close()))
+    await this.page.until(() => !$('dialog') && history.state.depth === (location.hash ? 1 : 0))
+  }
+
   /** Chooses something from the menu of a message. */
   async press(text, entry) {
     const item = await this.page.see('roost-message', text)

@@ -1,0 +1,47 @@
+import { element, write } from '../dom.js'
+import { explain } from '../errors.js'
+import { groupRow } from '../groups/open-groups.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { openDialog, searchField } from './dialog.js'
+
+const PAUSE_MS = 200
+
+/** All open groups, the largest first, and a search by name. */
+export function show() {
+  /** @type {import('/client.js').Listing[]} */
+  let groups = []
+  /** @type {string | null} */
+  let cursor = null
+  let [timer, requests] = [0, 0]
+  const field = searchField(t('Find a group'), () => {
+    clearTimeout(timer)
+    more.hidden = true
+    timer = setTimeout(() => load(null), PAUSE_MS)
+  })
+  const list = element('ul')
+  const more = element('button', { type: 'button', className: 'link', hidden: true, onclick: () => load(cursor) },
+    t('Show more'))
+  const remark = element('p', { className: 'empty', role: 'status' })
+  openDialog(t('Open groups'), field, element('div', { className: 'found' }, list, more, remark))
+  load(null)
+
+  /** @param {string | null} from */
+  async function load(from) {
+    const [request, query] = [++requests, field.value.trim()]
+    try {
+      const page = await roost.directory({ query, cursor: from })
+      if (request !== requests) return
+      if (!from) list.replaceChildren(...groups = [])
+      // A group whose size has changed meanwhile can be on two pages.
+      const fresh = page.items.filter(({ id }) => !groups.some(group => group.id === id))
+      groups.push(...fresh)
+      list.append(...fresh.map(groupRow))
+      more.hidden = !(cursor = page.cursor)
+      const none = query ? t('Nothing found.') : t('There are no open groups yet. Admins can open theirs to everybody.')
+      write(remark, page.incomplete ? t('Some groups cannot be listed right now.') : groups.length ? '' : none)
+    } catch (error) {
+      if (request === requests) write(remark, explain(error))
+    }
+  }
+}

@@ -1,0 +1,43 @@
+import { element } from '../dom.js'
+import { explain } from '../errors.js'
+import { invitationTo, inviteIn } from '../groups/invitation.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { form, openDialog } from './dialog.js'
+
+/**
+ * Shows where an invite leads to somebody who is signed in, and joins if they want to.
+ * @param {import('../route.js').Route} route @param {string} code
+ */
+export function show(route, code) {
+  if (inviteIn(route.open) !== code) return
+  const content = element('div')
+  const problem = element('p', { className: 'error', role: 'alert' })
+  const dialog = openDialog(t('Invitation'), content, problem)
+  // Until then the link stays in the address, and so outlives a reload.
+  dialog.addEventListener('close', () => inviteIn(route.open) === code && route.go(null))
+  look()
+
+  async function look() {
+    try {
+      const group = await roost.previewInvite(code)
+      problem.replaceChildren()
+      if (!group) content.replaceChildren(t('This link is for creating an account, and you have one already.'))
+      else if (roost.conversations().get(group.id)?.role) enter(group)
+      else content.replaceChildren(form({}, [invitationTo(group)], t('Join'), join))
+    } catch (/** @type {any} */ error) {
+      fail(error)
+      content.replaceChildren(error.retryable ? form({}, [], t('Try again'), look) : '')
+    }
+  }
+
+  function join() { return roost.acceptInvite(code).then(enter, fail) }
+
+  /** @param {{ id: string }} group */
+  function enter({ id }) {
+    if (dialog.open) route.go(id)
+  }
+
+  /** @param {unknown} error */
+  function fail(error) { problem.replaceChildren(explain(error, 'join')) }
+}

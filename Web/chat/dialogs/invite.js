@@ -1,0 +1,31 @@
+import { placeholderOf, release } from '../chat/unstarted-chat.js'
+import { element } from '../dom.js'
+import { attempt } from '../errors.js'
+import { linkBox } from '../groups/link-box.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+import { howMany, leads } from '../text/summary.js'
+import { openDialog, personRow, wideButton } from './dialog.js'
+import { show as showDialog } from './show.js'
+
+/** Brings people in: into a group that one leads, or into a chat with oneself. */
+export function show() {
+  const rows = roost.conversations().items.filter(leads).map(({ id, title, avatar, memberCount }) =>
+    personRow({ id, name: title, avatar }, howMany(memberCount),
+      element('button', { type: 'button', onclick: () => attempt(inviteTo(id)) }, t('Invite'))))
+  openDialog(t('Invite people'),
+    element('h3', {}, t('To a group')), element('ul', {}, ...rows),
+    wideButton('group', t('New group'), () => showDialog('new-group', showLinks)),
+    element('h3', {}, t('To a chat with you')),
+    linkBox(placeholderOf(/** @type {import('/client.js').Me} */ (roost.me))))
+}
+
+/** @param {import('/client.js').Chat} chat */
+const showLinks = chat => showDialog('invite-links', chat)
+
+/** @param {string} id */
+async function inviteTo(id) {
+  const chat = await roost.open(id, { history: 0 })
+  await showLinks(chat)
+  release(chat)
+}

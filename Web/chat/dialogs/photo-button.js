@@ -1,0 +1,51 @@
+import { encode } from '../attachments/photo.js'
+import { element, icon } from '../dom.js'
+import { attempt } from '../errors.js'
+import { t } from '../language.js'
+import { openMenu, placeOf } from '../menu.js'
+
+const PIXELS = 256
+
+/**
+ * The photo of a person or a group, as the button that changes it.
+ * @param {() => { avatar: string | null }} who @param {(photo: Blob | null) => Promise<unknown>} save
+ * @returns {HTMLElement}
+ */
+export function photoButton(who, save) {
+  const avatar = element('roost-avatar')
+  const button = element('button', { type: 'button', className: 'plain photo', ariaHasPopup: 'menu' },
+    avatar, icon('camera', t('Change photo')))
+  /** @param {File | null} file */
+  const change = async file => {
+    button.ariaBusy = true
+    await attempt(Promise.resolve(file && square(file)).then(save), 'upload')
+    button.ariaBusy = false
+    avatar.show(who())
+  }
+  const choose = () => {
+    const input = element('input', { type: 'file', accept: 'image/*', onchange: () => change(input.files[0]) })
+    input.click()
+  }
+  button.onclick = (/** @type {MouseEvent} */ event) => openMenu(t('Change photo'), [
+    ['camera', t('Choose a photo'), choose], who().avatar && ['delete', t('Remove the photo'), () => change(null)],
+  ], placeOf(event))
+  avatar.show(who())
+  return button
+}
+
+/**
+ * The middle of a picture, small and without its metadata.
+ * @param {File} file
+ */
+async function square(file) {
+  const bitmap = await createImageBitmap(file).catch(() => {
+    throw new Error(t('This browser cannot read {file}. Choose a JPEG or PNG picture.', { file: file.name }))
+  })
+  const side = Math.min(bitmap.width, bitmap.height)
+  const canvas = element('canvas', { width: PIXELS, height: PIXELS })
+  const context = Object.assign(canvas.getContext('2d'), { fillStyle: 'white', imageSmoothingQuality: 'high' })
+  context.fillRect(0, 0, PIXELS, PIXELS)
+  context.drawImage(bitmap, (bitmap.width - side) / 2, (bitmap.height - side) / 2, side, side, 0, 0, PIXELS, PIXELS)
+  bitmap.close()
+  return new File([await encode(canvas, 'image/jpeg')], 'photo.jpg', { type: 'image/jpeg' })
+}

@@ -1,0 +1,37 @@
+import '../avatar.js'
+import { element } from '../dom.js'
+import { t } from '../language.js'
+import { HERE } from '../storage.js'
+
+/** @typedef {import('/client.js').Listing} Listing */
+
+/**
+ * The code in what follows the # of an invite link. Whatever has stuck to its end is left out.
+ * @param {string | null} place
+ */
+export const inviteIn = place => /^invite=([\w-]+)/.exec(place ?? '')?.[1]
+
+/**
+ * Who can get an account here. Empty if the node does not answer.
+ * @returns {Promise<{ passwords?: boolean, registration?: string }>}
+ */
+export function admission() {
+  const signal = /** @type {any} */ (AbortSignal).timeout(5000)
+  return fetch(`${HERE}api/auth`, { signal }).then(answer => answer.json()).catch(() => ({}))
+}
+
+/** @param {Listing} group */
+export const faceOf = group => ({ ...group, name: group.name ?? t('Group') })
+
+/**
+ * Where an invite leads.
+ * @param {Listing} group @returns {HTMLElement}
+ */
+export function invitationTo(group) {
+  const avatar = element('roost-avatar')
+  avatar.show(faceOf(group))
+  return element('div', { className: 'invitation' }, avatar,
+    element('small', {}, t('You are invited to')),
+    element('strong', { dir: 'auto' }, faceOf(group).name),
+    element('small', {}, t('{count} members', { count: group.memberCount })))
+}

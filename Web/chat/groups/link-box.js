@@ -1,0 +1,45 @@
+import { copyText } from '../clipboard.js'
+import { wideButton } from '../dialogs/dialog.js'
+import { element, layer } from '../dom.js'
+import { t } from '../language.js'
+import { HERE } from '../storage.js'
+import { admission } from './invitation.js'
+
+/** Scanners need so many empty modules around a code. */
+const MARGIN = 4
+
+/**
+ * A link into the chat, with its QR code and the ways to pass it on.
+ * @param {string} place what follows the # @returns {HTMLElement}
+ */
+export function linkBox(place) {
+  const page = layer().getRootNode().host.getAttribute('invite-page')
+  const url = Object.assign(new URL(page ?? HERE, location.href), { hash: place }).href
+  const picture = element('figure')
+  const field = element('input', {
+    value: url, readOnly: true, dir: 'ltr', ariaLabel: t('Link'), onfocus: () => field.select(),
+  })
+  const remark = element('small', { hidden: true }, t('Only people who have an account here can use this link.'))
+  qrCode(url).then(svg => picture.append(svg), () => picture.remove())
+  if (!page) admission().then(({ registration }) => { remark.hidden = registration !== 'closed' })
+  const share = wideButton('share', t('Share'), () => navigator.share({ url }).catch(() => {}))
+  share.hidden = !navigator.share
+  return element('div', { className: 'link-box' }, picture, field,
+    element('div', { className: 'actions' }, wideButton('copy', t('Copy link'), () => copyText(url)), share), remark)
+}
+
+/** @param {string} text */
+async function qrCode(text) {
+  const { QrCode } = /** @type {any} */ (await import('../vendor/qrcodegen.js')).qrcodegen
+  const code = QrCode.encodeText(text, QrCode.Ecc.MEDIUM)
+  let squares = ''
+  for (let y = 0; y < code.size; y++) {
+    for (let x = 0; x < code.size; x++) if (code.getModule(x, y)) squares += `M${x} ${y}h1v1h-1z`
+  }
+  const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
+  svg.setAttribute('viewBox', `${-MARGIN} ${-MARGIN} ${code.size + 2 * MARGIN} ${code.size + 2 * MARGIN}`)
+  svg.setAttribute('role', 'img')
+  svg.setAttribute('aria-label', t('The link as a QR code'))
+  svg.appendChild(document.createElementNS(svg.namespaceURI, 'path')).setAttribute('d', squares)
+  return svg
+}

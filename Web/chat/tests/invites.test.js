@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { Roost } from '../../../Clients/JavaScript/client.js'
+import { until } from '../../../Clients/JavaScript/test/support/clients.js'
+import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
+import { Proxy } from '../../../Clients/JavaScript/test/support/proxy.js'
+import { barriers, skip as noAxe } from './support/axe.js'
+import { Browser, Key } from './support/browser.js'
+import { Scene, skip } from './support/scene.js'
+
+const PASSWORD = 'correct horse battery'
+const WRONG = 'This link is wrong, has expired or is used up'
+
+describe('getting people in', { skip, timeout: 600_000 }, () => {
+  let scene, page, ann, bob, guest
+
+  before(async () => {
+    ;({ page, ann, bob } = scene = await Scene.start(22_980))
+    guest = await Browser.open('about:blank', 'ar')
+  })
+  after(() => Promise.all([scene?.stop(), guest?.close()]))
+
+  const follow = code => page.run(code => { location.hash = `invite=${code}` }, code)
+  const signUp = async (browser, name) => {
+    await browser.type('[name=username]', name)
+    await browser.type('[autocomplete=new-password]', PASSWORD + Key.Enter)
+  }
+
+  test('the first screen has the open groups, and the directory finds and joins one', async () => {
+    for (const name of ['Chess', 'Шахматы и чай']) {
+      await (await bob.createGroup({ name, people: [] })).setRules({ visibility: 'open' })
+    }
+    await page.reload()
+    await page.see('#nothing-open .person', 'Chess')
+    await page.click('#nothing-open button', 'New chat')
+    await page.click('dialog button', 'Open groups')
+    await page.type('dialog [type=search]', 'чай')
+    await page.click('dialog .person:only-child button', 'Join')
+    await page.see('roost-view header', 'Шахматы и чай')
+    await page.see('roost-event', `${ann.me.name} joined`)
+  })
+
+  test('a link is made with limits and a QR code that is loaded only then, and is revoked', async () => {
+    const chat = await ann.createGroup({ name: 'Mine', people: [] })
+    await scene.open('Mine')
+    await page.click('[data-part=about]')
+    await page.click('dialog button', 'Invite with a link')
+    await page.type('.limits label + label select', Key.ArrowDown)
+    assert.ok(await page.run(() => performance.getEntries().every(({ name }) => !name.includes('/vendor/'))))
+    await page.click('dialog button', 'Create link')
+    await page.see('.link-box figure:has(svg)')
+    await page.see('dialog .person', 'Uses: 0 of 1')
+    const [home, code] = (await page.run(() => $('.link-box input').value)).split('#invite=')
+    assert.equal(home, `${scene.cluster.urls[0]}/`)
+    assert.equal((await bob.previewInvite(code)).id, chat.id)
+    const [{ createdAt, expiresAt }] = await chat.invites.list()
+    assert.equal(Math.round((expiresAt - createdAt) / 86_400_000), 7)
+    if (!noAxe) assert.deepEqual(await barriers(page), [])
+    await page.click('dialog button', 'Revoke')
+    await page.click('.ask button', 'Revoke')
+    await page.seeNo('Uses: 0 of 1')
+    await scene.closeDialogs()
+    await follow(code)
+    await page.see('dialog .error', WRONG)
+    await scene.closeDialogs()
+  })
+
+  test('somebody who is signed in sees where a link leads, and is told of a ban', async () => {
+    const chat = await bob.createGroup({ name: 'Club', people: [] })
+    const { code } = await chat.invites.create()
+    await chat.ban(ann.me.id)
+    await follow(code)
+    await page.see('.invitation', 'Club')
+    await page.click('dialog button', 'Join')
+    await page.see('dialog .error', 'You are banned')
+    await chat.unban(ann.me.id)
+    await page.click('dialog button', 'Join')
+    await page.see('roost-view header', 'Club')
+    await page.until(id => location.hash === `#${id}`, chat.id)
+  })
+
+  test('a newcomer ends in the group although the node is killed after the sign-up, within 130 kB', async context => {
+    const chat = await bob.createGroup({ name: 'رحلة', people: [] })
+    await chat.setRules({ history: 'all' })
+    await chat.send('before you came')
+    const { link } = await chat.invites.create({ maxUses: 1 })
+    context.after(await guest.beforeEachPage(holdTheJoin))
+    await guest.visit(link)
+    await guest.see('.invitation', 'رحلة')
+    await signUp(guest, 'نور')
+    await guest.until(() => window.goOn)
+    scene.cluster.kill(0)
+    await guest.run(() => goOn())
+    await guest.see('roost-message', 'before you came')
+    await guest.type('textarea', `مرحبا${Key.Enter}`)
+    await until(chat, () => chat.messages.at(-1).text === 'مرحبا')
+    assert.equal(await guest.run(() => $('.unread:not([hidden])')), null)
+    // Arabic is the largest language.
+    await guest.run(async () => void await navigator.serviceWorker.ready)
+    const bytes = await guest.loadedBytes()
+    assert.ok(bytes < 130_000, `${bytes} bytes`)
+  })
+
+  test('a closed cluster, under a path, admits by a sign-up link and says why not by others', async context => {
+    const config = { partitions: 2, auth: { registration: 'closed' } }
+    const cluster = await Cluster.start(22_985, { nodes: 1, config })
+    const proxy = await Proxy.start(cluster.urls[0], '/chat')
+    const host = new Roost({ nodes: [`${proxy.url}/chat`] })
+    context.after(() => host.close().then(() => Promise.all([proxy.stop(), cluster.stop()])))
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"max_uses":2}' }
+    const { code } = await (await fetch(`${cluster.adminURLs[0]}/admin/invites`, request)).json()
+    await host.register('host', PASSWORD, { invite: code })
+    await host.connect()
+    const { link } = await (await host.createGroup({ name: 'Staff', people: [] })).invites.create()
+
+    await page.visit(link)
+    await page.see('sign-in', 'This link cannot create an account')
+    assert.equal(await page.run(() => $('[data-part=other]').offsetParent), null)
+    if (!noAxe) assert.deepEqual(await barriers(page), [])
+    await follow('x'.repeat(22))
+    await page.see('sign-in .error', WRONG)
+    await follow(code)
+    await signUp(page, 'newcomer')
+    await page.click('#nothing-open button', 'Invite')
+    await page.see('.link-box small', 'Only people who have an account')
+    assert.equal(await page.run(() => $('.link-box input').value), `${proxy.url}/chat/#@newcomer`)
+    await scene.closeDialogs()
+    await page.visit(link)
+    await page.click('dialog button', 'Join')
+    await page.see('roost-view header', 'Staff')
+  })
+})
+
+/** In the page: the first request to join waits for `goOn`. */
+function holdTheJoin() {
+  const { fetch } = window
+  window.fetch = async (url, options) => {
+    if (String(url).endsWith('/join') && !window.goOn) await new Promise(resolve => { window.goOn = resolve })
+    return fetch(url, options)
+  }
+}
