@@ -11,6 +11,19 @@ import Testing
         (device.session?.frames ?? []).compactMap { if case .signal(.typing(let frame)) = $0 { frame } else { nil } }
     }
 
+    @Test func aSilencedMemberIsNotSeenTyping() throws {
+        let world = try World(seed: 1)
+        let group = try world.conversation(.group, "ada", "bob", "cyd")
+        let ada = try world.device("ada", "phone") { $0.wantsSignals = true }
+        let (bob, cyd) = try (world.device("bob", "phone"), world.device("cyd", "phone"))
+        world.run(10_000)
+        let silence = RestrictCommand(conversation: group, actor: ada.user, users: [bob.user], .silence)
+        #expect(world.propose(Command(silence)) == .done)
+        for device in [bob, cyd] { device.session?.type(in: group) }
+        world.run(1_000)
+        #expect(typing(ada) == [TypingFrame(conversation: group, users: [cyd.user])])
+    }
+
     @Test(arguments: World.seeds(4)) func othersSeeWhoIsTyping(seed: UInt64) throws {
         let world = try World(seed: seed)
         let group = try world.conversation(.group, "ada", "bob")

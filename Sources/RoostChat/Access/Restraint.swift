@@ -51,6 +51,11 @@ extension PartitionState {
         output.changes.append(.delete(row))
     }
 
+    /// By the time of the last entry.
+    func isSilenced(_ user: UserID, in conversation: ConversationID) -> Bool {
+        position(of: conversation).map { conversations[$0].access[user].isSilenced(at: lastStamp) } ?? false
+    }
+
     /// Why a member may not send a message now.
     func holdUp(of sender: UserID, in conversation: ConversationState, at now: Int64) -> CommandResult? {
         guard !conversation.access.restraints.isEmpty else { return nil }

@@ -114,7 +114,8 @@ package struct LeaderStreams: Sendable {
     ) {
         let conversation = signal.conversation
         // A user who has blocked the other does not reveal what they are doing.
-        guard state.isMember(user, of: conversation), state.changesEnd(for: user, in: conversation) == .max
+        guard state.isMember(user, of: conversation), state.changesEnd(for: user, in: conversation) == .max,
+            !state.isSilenced(user, in: conversation)
         else { return }
         let isLarge = state.isLarge(conversation)
         let listeners = output.listeners(isLarge ? [] : state.receivers(of: conversation))
