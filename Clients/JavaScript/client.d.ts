@@ -81,6 +81,8 @@ export class Roost implements Live<RoostState> {
   readonly retryAt: number | null
   readonly pending: number
   readonly storageError: RoostError | null
+  /** The addresses of the nodes that are known, the current one first. */
+  readonly nodes: string[]
   readonly subscribe: (listener: (state: RoostState) => void) => () => void
   readonly getSnapshot: () => RoostState
 

@@ -1,3 +1,4 @@
+import { roost } from './roost.js'
 import { HERE } from './storage.js'
 
 /**
@@ -8,12 +9,24 @@ export async function keepPage() {
   if (!navigator.serviceWorker) return
   const isServed = navigator.serviceWorker.controller && await registration()
   await navigator.serviceWorker.register('worker.js')
+  const cache = await caches.open('roost')
+  keepNodes(cache)
   if (isServed) return
   // The first time the worker comes too late to have seen any of it.
   const loaded = performance.getEntriesByType('resource').map(({ name }) => name)
   const files = loaded.filter(url => url.startsWith(HERE) && !/(^|\/)(api|files)\//.test(url.slice(HERE.length)))
-  const cache = await caches.open('roost')
   await cache.addAll([location.pathname, ...new Set(files)])
+}
+
+/** The worker asks the other nodes for a file that it has no copy of. */
+function keepNodes(cache) {
+  let kept
+  const keep = () => {
+    const others = JSON.stringify(roost.nodes.filter(node => `${node}/` !== HERE))
+    if (others !== kept) cache.put('nodes', new Response(kept = others)).catch(() => {})
+  }
+  keep()
+  roost.subscribe(keep)
 }
 
 /** Of this page's worker, if that runs. Until then the browser may offer that of a cluster at a shorter path. */

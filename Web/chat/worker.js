@@ -1,4 +1,5 @@
 // Lets the page open without its node: always the newest from there, and the last copy where that fails or hangs.
+// What has no copy yet comes from another node.
 const CACHE = 'roost'
 const PAGE_PATIENCE_MS = 2000
 /** Longer, because giving up on one file mixes two versions of the page. */
@@ -27,20 +28,35 @@ async function newest(request) {
   const copy = await cache.match(key)
   if (isPage) hasFailed = false
   if (copy && hasFailed) return copy
+  const fallBack = () => {
+    hasFailed = true
+    return copy ?? fromAnotherNode(request, cache)
+  }
   const controller = new AbortController()
   const timer = copy && setTimeout(() => controller.abort(), isPage ? PAGE_PATIENCE_MS : FILE_PATIENCE_MS)
   try {
     const response = await fetch(request, { signal: controller.signal })
     // A proxy answers for a node that is down.
-    if (copy && response.status >= 500) throw new Error(`status ${response.status}`)
+    if (response.status >= 500) return await fallBack() ?? response
     if (response.ok) await keep(cache, key, response.clone())
     return response
   } catch (error) {
-    if (!copy) throw error
-    hasFailed = true
-    return copy
+    return await fallBack() ?? Promise.reject(error)
   } finally {
     clearTimeout(timer)
+  }
+}
+
+async function fromAnotherNode({ url }, cache) {
+  const path = url.slice(registration.scope.length)
+  for (const node of await (await cache.match('nodes'))?.json() ?? []) {
+    try {
+      const response = await fetch(`${node}/${path}`, { signal: AbortSignal.timeout(FILE_PATIENCE_MS) })
+      // A response of our own, or a module would import the others from that node.
+      if (response.ok) return new Response(await response.blob(), { headers: response.headers })
+    } catch {
+      // The next one may be up.
+    }
   }
 }
 

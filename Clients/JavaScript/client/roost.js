@@ -55,6 +55,7 @@ export class Roost extends Live {
   get retryAt() { return this.getSnapshot().retryAt }
   get pending() { return this.getSnapshot().pending }
   get storageError() { return this.getSnapshot().storageError }
+  get nodes() { return this.#core.nodes.all }
 
   now() { return this.#core.now() }
 

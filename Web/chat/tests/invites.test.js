@@ -101,6 +101,23 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     assert.ok(bytes < 130_000, `${bytes} bytes`)
   })
 
+  test('a first visit gets its dialogs from another node once its own is gone', async context => {
+    const proxy = await Proxy.start(scene.cluster.urls[0], '')
+    const visitor = await Browser.open('about:blank')
+    context.after(() => Promise.all([visitor.close(), proxy.stop()]))
+    const { code } = await (await bob.createGroup({ name: 'Choir', people: [] })).invites.create()
+    await visitor.visit(`${proxy.url}/#invite=${code}`)
+    await visitor.see('.invitation', 'Choir')
+    await signUp(visitor, 'visitor')
+    await visitor.see('roost-view header', 'Choir')
+    await visitor.until(() => navigator.serviceWorker.controller !== null)
+    await visitor.until(async () => (await (await caches.match('nodes'))?.json())?.length > 0)
+    proxy.stop()
+    await visitor.click('[data-part=more]')
+    await visitor.click('.menu button', 'Pinned messages')
+    await visitor.see('dialog', 'Nothing is pinned')
+  })
+
   test('a closed cluster, under a path, admits by a sign-up link and says why not by others', async context => {
     const config = { partitions: 2, auth: { registration: 'closed' } }
     const cluster = await Cluster.start(22_985, { nodes: 1, config })
