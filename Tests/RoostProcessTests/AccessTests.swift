@@ -195,6 +195,7 @@ private struct Club {
             try await call("GET", "files/\(photo)", by: bob, status: 404)
             try await call("PUT", path, #"{"avatar":"upload:\#(photo)"}"#, by: ada)
             try await call("GET", "files/\(photo)", by: bob, status: 302)
+            try await call("PUT", "me", #"{"avatar":"upload:\#(photo)"}"#, by: bob, status: 400)
             try await call("PUT", path, #"{"avatar":null}"#, by: ada)
             try await call("GET", "files/\(photo)", by: ada, status: 404)
         }

@@ -48,6 +48,23 @@ extension PartitionState {
         output.changes.append(.write(row))
     }
 
+    /// Call after a change of members.
+    mutating func adjustAccess(
+        to change: MembersChange, by actor: UserID, at position: Int, into output: inout ApplyOutput
+    ) {
+        // An admin who is removed or demoted must not keep a way in.
+        let deposed = Set(change.removed + change.roles.filter { $0.role == .member }.map(\.user)).subtracting([actor])
+        let id = conversations[position].id
+        for invite in invites(to: id) where invite.creator.map(deposed.contains) == true {
+            delete(invite, to: id, into: &output)
+        }
+        // No member could lift an owner's silence.
+        for heir in change.roles where heir.role == .owner {
+            write(Restraint(of: heir.user), at: position, into: &output)
+        }
+        relist(at: position, into: &output)
+    }
+
     /// Why somebody may not manage a group or channel; nil for its owner, an admin and an operator.
     func refusal(ofManaging id: ConversationID, by user: UserID) -> Rejection? {
         guard let position = position(of: id) else { return .noConversation(id) }

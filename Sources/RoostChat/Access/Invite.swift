@@ -12,6 +12,7 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     private static let maxLatest = 16
 
     package var id: InviteID
+    package var creator: UserID?
     package var createdAt: Int64
     package var expiresAt: Int64?
     package var maxUses: UInt32?
@@ -19,14 +20,18 @@ package struct Invite: Sendable, Equatable, WireRecord, BinaryCodable {
     /// Who signed up with it last. Their accounts are in other partitions, so they may have to try again.
     var latest: [UserID] = []
 
-    package init(id: InviteID, createdAt: Int64, expiresAt: Int64? = nil, maxUses: UInt32? = nil, uses: UInt32 = 0) {
-        (self.id, self.createdAt, self.expiresAt, self.maxUses, self.uses) = (id, createdAt, expiresAt, maxUses, uses)
+    package init(
+        id: InviteID, creator: UserID? = nil, createdAt: Int64, expiresAt: Int64? = nil, maxUses: UInt32? = nil,
+        uses: UInt32 = 0
+    ) {
+        (self.id, self.creator, self.createdAt) = (id, creator, createdAt)
+        (self.expiresAt, self.maxUses, self.uses) = (expiresAt, maxUses, uses)
     }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.id, $0.createdAt, $0.expiresAt, $0.maxUses, $0.uses, $0.latest) }) {
-            var invite = Self(id: $0, createdAt: $1, expiresAt: $2, maxUses: $3, uses: $4)
-            invite.latest = $5
+        FieldList({ ($0.id, $0.creator, $0.createdAt, $0.expiresAt, $0.maxUses, $0.uses, $0.latest) }) {
+            var invite = Self(id: $0, creator: $1, createdAt: $2, expiresAt: $3, maxUses: $4, uses: $5)
+            invite.latest = $6
             return invite
         }
     }

@@ -56,6 +56,12 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
         if rules != formerRules {
             state.write(RulesRow(conversation: conversation, rules: rules), at: position, into: &output)
         }
+        if changed.contains(.visibility), rules.visibility == .private {
+            // Strangers may have come in. Only writing to them from now on makes them contacts.
+            for user in state.conversations[position].members.forgetWriting() {
+                state.memberChanged(user, at: position, into: &output)
+            }
+        }
         if isRevised || changed != [.ttl] {
             let update = isRevised ? ConversationUpdate(changed: changed, ttl: row.ttl, rules: rules) : nil
             state.announce(

@@ -81,15 +81,17 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     }
 
     /// Who becomes owner, if the change leaves none. Readers never inherit a channel: it has no owner then, until an
-    /// operator promotes somebody.
+    /// operator promotes somebody. Members who were silenced come last.
     private func heir(after users: [UserID], in conversation: ConversationState) -> UserID? {
         let members = conversation.members
         let needsAdmin = isRevised && conversation.type == .channel
         switch action {
         case .remove, .demote:
-            guard users.contains(where: { members.role(of: $0) == .owner }),
-                let next = members.successor(without: Set(users))
-            else { return nil }
+            guard users.contains(where: { members.role(of: $0) == .owner }) else { return nil }
+            let passedOver = Set(users + conversation.access.restrictions.map(\.user))
+            guard let next = members.successor(without: passedOver) ?? members.successor(without: Set(users)) else {
+                return nil
+            }
             return needsAdmin && members.role(of: next) != .admin ? nil : next
         case .add, .promote:
             guard isByOperator, !members.hasOwner else { return nil }

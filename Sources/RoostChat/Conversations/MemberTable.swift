@@ -226,6 +226,13 @@ struct MemberTable: Sendable {
         return true
     }
 
+    /// Returns those who had written.
+    mutating func forgetWriting() -> [UserID] {
+        let writers = standings.filter(\.hasWritten).map(\.user)
+        for user in writers { if let position = current(user) { standings[position].hasWritten = false } }
+        return writers
+    }
+
     private mutating func insertCurrent(_ standing: Standing) {
         standings.insert(standing, at: standings.lowerBound { $0.user < standing.user })
     }

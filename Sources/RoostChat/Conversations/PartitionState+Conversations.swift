@@ -91,7 +91,7 @@ extension PartitionState {
             conversations[position].members.setRole(new.role, of: new.user)
             memberChanged(new.user, at: position, into: &output)
         }
-        relist(at: position, into: &output)
+        adjustAccess(to: change, by: actor, at: position, into: &output)
     }
 
     func memberChanged(_ user: UserID, at position: Int, into output: inout ApplyOutput) {

@@ -33,7 +33,9 @@ package enum AvatarOwner: Sendable, Equatable {
         case .user(let user):
             if state.account(user)?.isDeleted == true { return .gone }
             avatar = state.account(user)?.profile.avatar
-        case .conversation(let id): avatar = state.position(of: id).flatMap { state.conversations[$0].avatar }
+        case .conversation(let id):
+            guard state.memberCount(of: id) > 0 else { return .gone }
+            avatar = state.position(of: id).flatMap { state.conversations[$0].avatar }
         }
         return Self.file(named: avatar) == file ? .readable : .unsent
     }

@@ -6,6 +6,7 @@ internal import RoostProtocol
 extension ConversationLine {
     struct InviteItem: Codable {
         var id: String
+        var createdBy: String?
         var createdAt: Double?
         var expiresAt: Double?
         var maxUses: UInt32?
@@ -26,7 +27,7 @@ extension ConversationLine {
         }
         let items = access.invites.map {
             InviteItem(
-                id: $0.id.description, createdAt: Self.seconds($0.createdAt),
+                id: $0.id.description, createdBy: $0.creator?.description, createdAt: Self.seconds($0.createdAt),
                 expiresAt: $0.expiresAt.map(Self.seconds), maxUses: $0.maxUses, uses: $0.uses)
         }
         let restricted = access.restrictions.map {
@@ -46,7 +47,8 @@ extension ConversationLine {
             history: try choice(history ?? "joined", "history"), slowSeconds: slowSeconds ?? 0)
         access.invites = try (invites ?? []).map {
             try Invite(
-                id: uuid($0.id, "invites"), createdAt: time($0.createdAt, "created_at") ?? 0,
+                id: uuid($0.id, "invites"), creator: $0.createdBy.map { try userID($0, "created_by") },
+                createdAt: time($0.createdAt, "created_at") ?? 0,
                 expiresAt: time($0.expiresAt, "expires_at"), maxUses: $0.maxUses, uses: $0.uses ?? 0)
         }
         access.restrictions = try (restrictions ?? []).map {

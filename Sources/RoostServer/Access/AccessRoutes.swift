@@ -32,7 +32,9 @@ struct AccessRoutes: FeaturePart {
         let partitions = PartitionSet(count: node.configuration.partitions).all
         let read = DirectoryRead(named: text, for: user, after: after, limit: limit)
         let found = await node.gather(from: partitions) { _ in read }
-        if found.value.isEmpty { _ = try found.whole() }
+        if found.value.isEmpty, let failure = found.failure {
+            throw await node.problem(failure, needing: read.request.since)
+        }
         let page = found.value.flatMap(\.answer).sorted { $0.place < $1.place }.prefix(Int(limit))
         let isIncomplete = try request.isIncomplete(found.failure)
         return .object {

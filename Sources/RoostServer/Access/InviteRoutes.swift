@@ -38,7 +38,7 @@ struct InviteRoutes: FeaturePart {
         let (code, now) = (InviteCode(to: conversation), node.wall())
         let lifetime = try body.optional("expires_in", in: Self.lifetimes)
         let invite = Invite(
-            id: code.id, createdAt: now, expiresAt: lifetime.map { now + Int64($0) * 1_000_000 },
+            id: code.id, creator: user, createdAt: now, expiresAt: lifetime.map { now + Int64($0) * 1_000_000 },
             maxUses: try body.optional("max_uses", in: Self.uses))
         request.audit.set("invite=\(invite.id)")
         try await node.apply(

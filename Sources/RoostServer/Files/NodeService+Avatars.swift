@@ -18,8 +18,10 @@ extension NodeService {
             ended = uses.filter { AvatarOwner($0) == owner }
         }
         if let file {
-            guard try await ask(FileRead(file, for: user)).type.lowercased().hasPrefix("image/") else {
-                throw Problem.invalid("avatar must name an uploaded image")
+            let isImage = try await ask(FileRead(file, for: user)).type.lowercased().hasPrefix("image/")
+            // Somebody else's picture would become public, and outlive its message.
+            guard isImage, try await ask(FilesRead(among: [file])).first?.owner == user else {
+                throw Problem.invalid("avatar must name an image that you have uploaded")
             }
             try await apply(FileCommand(file, .use(owner.use)))
         }

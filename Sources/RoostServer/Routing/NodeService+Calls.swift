@@ -20,7 +20,18 @@ extension NodeService {
     func ask<Read: PartitionRead>(
         _ question: Read, of partition: PartitionID? = nil
     ) async throws(Problem) -> Read.Answer {
-        try await read(question, of: partition).mapError(Problem.init).get()
+        switch await read(question, of: partition) {
+        case .success(let answer): return answer
+        case .failure(let rejection): throw await problem(rejection, needing: question.request.since)
+        }
+    }
+
+    /// During an upgrade, what needs a newer version of the peer protocol is `unavailable` although all is well.
+    func problem(_ rejection: Rejection, needing version: UInt16) async -> Problem {
+        guard rejection == .unavailable, version > 1,
+            await view().ring.contains(where: { $0.state != .removed && $0.speaks < version })
+        else { return Problem(rejection) }
+        return .unavailable("nothing was done: this works only once every node of the cluster is upgraded")
     }
 
     /// Asks every partition, and returns the answers in partition order.
@@ -49,7 +60,10 @@ extension NodeService {
     @discardableResult
     func apply(_ command: Command, explaining: [Rejection: Problem] = [:]) async throws(Problem) -> CommandResult {
         let result = await propose(command)
-        if case .rejected(let rejection) = result { throw explaining[rejection] ?? Problem(rejection) }
+        if case .rejected(let rejection) = result {
+            if let problem = explaining[rejection] { throw problem }
+            throw await problem(rejection, needing: command.spoken(in: 1)?.since ?? command.since)
+        }
         if case .tooSoon(let wait) = result {
             throw .rateLimited(CommandResult.slowMode(wait), UInt64(wait) * 1_000_000)
         }

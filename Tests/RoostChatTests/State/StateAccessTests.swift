@@ -20,7 +20,8 @@ import Testing
     private mutating func invite(
         _ number: UInt64, by actor: UInt64 = 2, until: Int64? = nil, uses: UInt32? = nil, stamp: Int64 = 0
     ) -> CommandResult? {
-        let invite = Invite(id: code(number), createdAt: Int64(number), expiresAt: until, maxUses: uses)
+        let invite = Invite(
+            id: code(number), creator: user(actor), createdAt: Int64(number), expiresAt: until, maxUses: uses)
         return machine.apply(Command(ChangeInvitesCommand(of: club, by: user(actor), .create(invite))), stamp: stamp)
     }
 
@@ -68,6 +69,22 @@ import Testing
         #expect(machine.state.invites(to: club).count == Invite.maxOfConversation)
     }
 
+    @Test mutating func anAdminsInvitesEndUnlessTheyLeaveByThemselves() {
+        invite(1, by: 1)
+        invite(2, by: 2)
+        machine.change(club, .remove, [user(2)], by: user(1))
+        machine.change(club, .remove, [user(1)], by: user(1))
+        #expect(join(2, by: 2) == .rejected(.unknownInvite) && join(2, by: 1) == .done)
+    }
+
+    @Test mutating func aSilencedMemberInheritsLastAndCanThenWrite() {
+        restrict(.silence, 2, by: 1)
+        machine.change(club, .remove, [user(1)], by: user(1))
+        #expect(machine.role(user(3), in: club) == .owner)
+        machine.change(club, .remove, [user(3)], by: user(3))
+        #expect(machine.role(user(2), in: club) == .owner && machine.send(1, to: club, from: user(2))?.seq != nil)
+    }
+
     @Test mutating func aSignUpMayBeRepeated() {
         let invite = Invite(id: code(1), createdAt: 0, maxUses: 1)
         machine.apply(Command(ChangeInvitesCommand(of: nil, by: ChangeMembersCommand.theOperator, .create(invite))))
@@ -86,6 +103,11 @@ import Testing
         #expect(machine.last.changes.compactMap { $0.written(Listing.self)?.memberCount } == [4])
         machine.restart()
         #expect(machine.state.contacts(of: user(4), among: [user(1)]).isEmpty)
+        set(RulesChange(visibility: .private))
+        #expect(machine.state.contacts(of: user(4), among: [user(1)]).isEmpty)
+        machine.send(2, to: club, from: user(1))
+        #expect(machine.state.contacts(of: user(4), among: [user(1)]) == [user(1)])
+        set(RulesChange(visibility: .open))
         machine.change(club, .remove, (1...4).map(user), by: user(1))
         #expect(join(5) == .rejected(.unknownConversation), "everybody has left")
     }
