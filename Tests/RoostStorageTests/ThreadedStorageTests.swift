@@ -80,7 +80,9 @@ private final class GatedStore: NodeStore {
         throws(StoreError) -> UInt64?
     { nil }
     func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow] { [] }
-    func users(partition: PartitionID, named beginning: String, limit: Int) throws(StoreError) -> [UserID] { [] }
+    func users(partition: PartitionID, named beginning: String, disabled: Bool, limit: Int) throws(StoreError)
+        -> [UserID]
+    { [] }
     func knownMessage(
         partition: PartitionID, conversation: ConversationID, sender: UserID, id: MessageID
     ) -> MessageRow? { nil }
