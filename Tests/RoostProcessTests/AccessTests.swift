@@ -129,9 +129,12 @@ private struct Club {
         let session = try await cluster.live(bob, "desk", at: 1, options: .init(query: "&start=all"))
         #expect(session.frames("message").isEmpty)
         session.drop()
+        try await cluster.say(#""content":"hello""#, in: id, by: bob)
+        let receipts = try await call("GET", "~/messages/1/receipts", by: ada).json["receipts"].array
+        #expect(receipts.map { $0["username"].string } == ["ada"])
         let events = try await list("events=true&after=0", for: bob)
-        #expect(events.map { $0["kind"].string } == [nil, "members", "members", "conversation"])
-        #expect(events.last?["changed"] == .array([.string("ttl"), .string("history")]))
+        #expect(events.map { $0["kind"].string } == [nil, "members", "members", "conversation", nil])
+        #expect(events.dropLast().last?["changed"] == .array([.string("ttl"), .string("history")]))
         try await call("GET", "~/messages?events=true&files=true", by: bob, status: 400)
     }
 

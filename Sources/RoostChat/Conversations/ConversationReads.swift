@@ -149,15 +149,21 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
     package var after: UserID?
     package var limit: UInt32
-    package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32) {
-        (self.conversation, self.viewer, self.after, self.limit) = (conversation, viewer, after, limit)
+    /// Members to whom this message was not sent are given as having received and read nothing.
+    package var seq: UInt64?
+    package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32, seq: UInt64? = nil)
+    {
+        (self.conversation, self.viewer, self.after, self.limit, self.seq) = (conversation, viewer, after, limit, seq)
     }
 
     static var tag: UInt8 { 28 }
+    var neededVersion: UInt16 { seq == nil ? 1 : 2 }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: viewer) }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.conversation, $0.viewer, $0.after, $0.limit) }, Self.init)
+        FieldList({ ($0.conversation, $0.viewer, Widened($0.after, $0.seq), $0.limit) }) {
+            Self(of: $0, for: $1, after: $2.first, limit: $3, seq: $2.second)
+        }
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[MemberSnapshot]?> {
@@ -165,6 +171,12 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
             return replica.state.lastSeq(of: conversation) == nil ? .answer(nil) : .refuse(.notMember)
         }
         let limit = min(Int(limit), ReadLimits.members)
-        return .answer(replica.state.members(of: conversation, after: after, limit: limit, for: viewer))
+        var members = replica.state.members(of: conversation, after: after, limit: limit, for: viewer)
+        guard let seq else { return .answer(members) }
+        for place in members.indices {
+            let wasSent = replica.state.readableRanges(members[place].user, conversation).contains { $0.contains(seq) }
+            if !wasSent { (members[place].delivered, members[place].read) = (0, 0) }
+        }
+        return .answer(members)
     }
 }

@@ -26,11 +26,14 @@ extension NodeService {
         }
     }
 
+    /// Whether all nodes speak this version of the peer protocol.
+    func speaks(_ version: UInt16) async -> Bool {
+        await view().ring.allSatisfy { $0.state == .removed || $0.speaks >= version }
+    }
+
     /// During an upgrade, what needs a newer version of the peer protocol is `unavailable` although all is well.
     func problem(_ rejection: Rejection, needing version: UInt16) async -> Problem {
-        guard rejection == .unavailable, version > 1,
-            await view().ring.contains(where: { $0.state != .removed && $0.speaks < version })
-        else { return Problem(rejection) }
+        guard rejection == .unavailable, version > 1, await !speaks(version) else { return Problem(rejection) }
         return .unavailable("nothing was done: this works only once every node of the cluster is upgraded")
     }
 
