@@ -112,13 +112,14 @@ export class Views {
 
   /** @param {string} conversation @returns {Message[]} */
   #pendingMessages(conversation) {
-    const slowedUntil = this.state.conversations.get(conversation)?.slowed_until ?? 0
+    const { slowed_until: slowedUntil = 0, slow_seconds: pause = 0 } = this.state.conversations.get(conversation) ?? {}
+    let ahead = 0
     return [...this.state.pending.values()]
       .filter(({ operation }) => operation.op === 'send' && operation.conversation_id === conversation)
       .map(({ operation, error, progress = 0 }) => {
         const sender = this.people.get(this.state.me)
         const replyTo = this.#quote(this.#quoted(conversation, operation.reply_to))
-        const until = !error && slowedUntil > this.now() && slowedUntil
+        const until = !error && slowedUntil > this.now() && slowedUntil + 1_000 * pause * ahead++
         return this.#messages.get(operation, [sender, error, replyTo, progress, until], () => {
           const sent_at = (timeOf(operation.id) + this.state.clockOffset) / 1_000
           const record = asMessage(operation, this.state.me, { seq: 0, sent_at })
@@ -197,7 +198,8 @@ export class Views {
     const peer = record.type === 'direct' && others[0] ? this.person(others[0].user_id) : null
     const names = record.name || peer ? [] : others.slice(0, 5).map(member => this.people.get(member.user_id).name)
     const told = record.last_message && this.isThere(record.last_message) ? this.message(record.last_message) : null
-    const last = this.#pendingMessages(id).at(-1) ?? told
+    const isLatest = (/** @type {Message} */ { error, sentAt }) => !error || sentAt > (told?.sentAt ?? 0)
+    const last = this.#pendingMessages(id).filter(isLatest).at(-1) ?? told
     const typing = this.typing(id)
     const blocked = peer !== null && this.state.blocked.has(peer.id)
     return this.#conversations.get(record, [peer, last, blocked, ...names, '', ...typing], () => {

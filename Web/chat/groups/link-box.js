@@ -2,6 +2,7 @@ import { copyText } from '../clipboard.js'
 import { wideButton } from '../dialogs/dialog.js'
 import { element, layer } from '../dom.js'
 import { t } from '../language.js'
+import { roost } from '../roost.js'
 import { HERE } from '../storage.js'
 import { admission } from './invitation.js'
 
@@ -14,18 +15,31 @@ const MARGIN = 4
  */
 export function linkBox(place) {
   const page = layer().getRootNode().host.getAttribute('invite-page')
-  const url = Object.assign(new URL(page ?? HERE, location.href), { hash: place }).href
+  const box = element('div', { className: 'link-box' })
+  /** @param {string} start @param {boolean} [isClosed] */
+  const draw = (start, isClosed) => box.replaceChildren(
+    ...waysToPassOn(Object.assign(new URL(start, location.href), { hash: place }).href),
+    element('small', { hidden: !isClosed }, t('Only people who have an account here can use this link.')))
+  draw(page ?? HERE)
+  if (page) return box
+  admission().then(({ registration }) => {
+    // No answer: this page's node is down, and a link to it would lead nowhere.
+    if (registration !== 'open') draw(registration ? HERE : `${roost.nodes[0]}/`, registration === 'closed')
+  })
+  return box
+}
+
+/** @param {string} url */
+function waysToPassOn(url) {
   const picture = element('figure')
   const field = element('input', {
     value: url, readOnly: true, dir: 'ltr', ariaLabel: t('Link'), onfocus: () => field.select(),
   })
-  const remark = element('small', { hidden: true }, t('Only people who have an account here can use this link.'))
   qrCode(url).then(svg => picture.append(svg), () => picture.remove())
-  if (!page) admission().then(({ registration }) => { remark.hidden = registration !== 'closed' })
   const share = wideButton('share', t('Share'), () => navigator.share({ url }).catch(() => {}))
   share.hidden = !navigator.share
-  return element('div', { className: 'link-box' }, picture, field,
-    element('div', { className: 'actions' }, wideButton('copy', t('Copy link'), () => copyText(url)), share), remark)
+  const copy = wideButton('copy', t('Copy link'), () => copyText(url))
+  return [picture, field, element('div', { className: 'actions' }, copy, share)]
 }
 
 /** @param {string} text */

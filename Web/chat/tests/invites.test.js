@@ -101,7 +101,7 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     assert.ok(bytes < 130_000, `${bytes} bytes`)
   })
 
-  test('a first visit gets its dialogs from another node once its own is gone', async context => {
+  test('a first visit gets its dialogs and links from another node once its own is gone', async context => {
     const proxy = await Proxy.start(scene.cluster.urls[0], '')
     const visitor = await Browser.open('about:blank')
     context.after(() => Promise.all([visitor.close(), proxy.stop()]))
@@ -116,6 +116,10 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await visitor.click('[data-part=more]')
     await visitor.click('.menu button', 'Pinned messages')
     await visitor.see('dialog', 'Nothing is pinned')
+    await visitor.run(() => $('dialog').close())
+    await visitor.run(() => { location.hash = '' })
+    await visitor.click('#nothing-open button', 'Invite')
+    await visitor.until(node => $('.link-box input')?.value.startsWith(node), scene.cluster.urls[0])
   })
 
   test('a closed cluster, under a path, admits by a sign-up link and says why not by others', async context => {

@@ -182,13 +182,14 @@ export const closeReports = (conversation, seq) => ({
   carryOut: (admin) => admin.delete(`/admin/reports/${conversation}/${seq}`),
 })
 
-/** @param {string} conversation @param {number} seq @returns {Change} */
-export const deleteMessage = (conversation, seq) => ({
+/** @param {string} conversation @param {number} seq @param {string} text @returns {Change} */
+export const deleteMessage = (conversation, seq, text) => ({
   title: 'Delete this message for everybody?',
   button: 'Delete message',
   isGrave: true,
   done: 'The message is deleted.',
-  what: 'It disappears from all devices, with its files, and its reports are closed. This cannot be undone.',
+  what: `${text ? `“\u2068${text}\u2069”` : 'It'} disappears from all devices, with its files, and its reports are ` +
+    'closed. This cannot be undone.',
   carryOut: (admin) => admin.delete(`/admin/conversations/${conversation}/messages/${seq}`),
 })
 

@@ -58,7 +58,11 @@ export const reports = {
               button({ type: 'button', onclick: () => change(closeReports(conversation, seq)) }, 'Close…'),
               !message?.deleted &&
                 button(
-                  { type: 'button', class: 'grave', onclick: () => change(deleteMessage(conversation, seq)) },
+                  {
+                    type: 'button',
+                    class: 'grave',
+                    onclick: () => change(deleteMessage(conversation, seq, message ? excerpt(message, 80) : '')),
+                  },
                   'Delete…',
                 ),
             ),
@@ -91,8 +95,12 @@ function byMessage(reports) {
 function quote(message) {
   if (!message) return span({ class: 'word' }, 'Removed, or hidden by those who reported it')
   if (message.deleted) return span({ class: 'word' }, 'Deleted since')
-  const { id, content, attachments = [] } = message
+  return toMessage(message.id, bdi(excerpt(message, longest) || '(empty)'))
+}
+
+/** @param {NonNullable<Report['message']>} message @param {number} length */
+function excerpt({ content, attachments = [] }, length) {
   const files = attachments.map(({ name }) => `📎 ${name} `).join('')
   const text = files + (typeof content === 'string' ? content : JSON.stringify(content))
-  return toMessage(id, bdi(text.length > longest ? `${text.slice(0, longest)}…` : text || '(empty)'))
+  return text.length > length ? `${text.slice(0, length)}…` : text
 }
