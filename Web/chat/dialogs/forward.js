@@ -1,4 +1,5 @@
 import { closeWith } from '../chat/close-with.js'
+import { release } from '../chat/unstarted-chat.js'
 import { arrange, element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -6,7 +7,12 @@ import { roost } from '../roost.js'
 import { searchable } from '../text/names.js'
 import { openDialog, personRow, searchField } from './dialog.js'
 
-/** @typedef {import('/client.js').Conversation} Conversation */
+/**
+ * A conversation, or a person with whom there is none yet and whose id it then has.
+ * @typedef {{ id: string, title: string, avatar: string | null, peer: import('/client.js').User | null }} Target
+ */
+
+const PAUSE_MS = 200
 
 /**
  * Sends a copy of a message to other chats.
@@ -14,10 +20,18 @@ import { openDialog, personRow, searchField } from './dialog.js'
  */
 export function show(chat, message) {
   const chats = roost.conversations()
-  /** @type {Conversation[]} In the order in which they came: a row must not move away after a click. */
+  /** @type {Target[]} In the order in which they came: a row must not move away after a click. */
   const known = []
+  /** @type {Set<string>} The people whom the last search has found, perhaps by another name than the one shown. */
+  let matches = new Set()
   const done = new Set()
-  const field = searchField(t('Find a chat'), draw)
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer
+  const field = searchField(t('Find a chat'), () => {
+    clearTimeout(timer)
+    timer = setTimeout(findPeople, PAUSE_MS)
+    draw()
+  })
   const list = element('ul')
   const more = element('button', {
     type: 'button', className: 'link', onclick: () => attempt(chats.loadMore().then(draw)),
@@ -26,10 +40,26 @@ export function show(chat, message) {
   draw()
   closeWith(chat, message, openDialog(t('Forward'), field, element('div', { className: 'found' }, list, more, remark)))
 
+  /** @param {Target} target */
+  function learn(target) {
+    if (!known.some(({ id, peer }) => id === target.id || (peer && peer.id === target.peer?.id))) known.push(target)
+  }
+
+  async function findPeople() {
+    const name = field.value.trim()
+    const people = name ? await roost.findPeople(name).catch(() => []) : []
+    if (name !== field.value.trim()) return
+    matches = new Set(people.map(({ id }) => id))
+    const others = people.filter(({ id }) => id !== roost.me?.id)
+    for (const peer of others) learn({ id: peer.id, title: peer.name, avatar: null, peer })
+    draw()
+  }
+
   function draw() {
-    known.push(...chats.items.filter(({ id, canSend }) => canSend && !known.some(other => other.id === id)))
-    const found = known.filter(({ title }) => searchable(title).includes(searchable(field.value.trim())))
-    arrange(list, found, row, (/** @type {HTMLElement} */ item, /** @type {Conversation} */ { id }) => {
+    chats.items.filter(({ canSend }) => canSend).forEach(learn)
+    const wanted = searchable(field.value.trim())
+    const found = known.filter(({ title, peer }) => searchable(title).includes(wanted) || matches.has(peer?.id ?? ''))
+    arrange(list, found, row, (/** @type {HTMLElement} */ item, /** @type {Target} */ { id }) => {
       const button = /** @type {HTMLButtonElement} */ (item.lastChild)
       button.ariaDisabled = String(done.has(id))
       write(button, done.has(id) ? t('Forwarded') : t('Send'))
@@ -38,21 +68,29 @@ export function show(chat, message) {
     write(remark, found.length ? '' : t('Nothing found.'))
   }
 
-  /** @param {Conversation} conversation */
-  function row({ id, title, avatar, peer }) {
-    const button = element('button', { type: 'button', onclick: () => done.has(id) || forward(id) })
+  /** @param {Target} target */
+  function row(target) {
+    const { id, title, avatar, peer } = target
+    const button = element('button', { type: 'button', onclick: () => done.has(id) || forward(target) })
     return personRow(peer ?? { id, name: title, avatar }, '', button)
+  }
+
+  /** @param {Target} target */
+  async function forward(target) {
+    done.add(target.id)
+    draw()
+    if (await attempt(handOver(target), 'send')) return
+    done.delete(target.id)
+    draw()
   }
 
   /**
    * Like any message, it waits on this device until it is accepted.
-   * @param {string} id
+   * @param {Target} target
    */
-  async function forward(id) {
-    done.add(id)
-    draw()
-    if (await attempt(roost.forward(message, id), 'send')) return
-    done.delete(id)
-    draw()
+  async function handOver({ id, peer }) {
+    const started = id === peer?.id ? await roost.openDirect(id, { history: 0 }) : null
+    release(started)
+    return roost.forward(message, started?.id ?? id)
   }
 }

@@ -130,6 +130,18 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
     await page.see('roost-message:has(roost-file.loaded) .forwarded', 'Forwarded')
   })
 
+  test('a message is forwarded to somebody with whom there is no chat yet', async () => {
+    const dora = await scene.join('dora')
+    const chat = await scene.openGroup('News')
+    await chat.send('pass it on')
+    await scene.press('pass it on', 'Forward')
+    await page.type('dialog [type=search]', 'dora')
+    await page.see('dialog .person:only-child', 'dora')
+    await page.click('dialog .person:only-child button', 'Send')
+    await until(dora.conversations(), ({ items }) => items[0]?.lastMessage?.text === 'pass it on')
+    await scene.closeDialogs()
+  })
+
   test('a chat that is marked as unread stays so until it is opened', async () => {
     await scene.openGroup('Later')
     await scene.choose('Mark as unread')
