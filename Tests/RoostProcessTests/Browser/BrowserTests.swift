@@ -33,7 +33,7 @@ extension ProcessSuite {
                 try await alice.type("bob", into: "#search")
                 try await alice.click(".result", "bob")
                 try await alice.type("hello bob" + Page.enter, into: "textarea")
-                try await bob.click("conversation-row", "hello bob")
+                try await bob.click("roost-conversation", "hello bob")
                 try await alice.see(".mine [data-state=read]")
                 #expect(try await browser.complaints() == [])
 
@@ -42,14 +42,14 @@ extension ProcessSuite {
                 try await eventually("the page is kept") { try await bob.evaluate(isKept).bool == true }
                 try await cluster.kill(1)
                 try await alice.type("still there?" + Page.enter, into: "textarea")
-                try await bob.see("chat-message", "still there?")
+                try await bob.see("roost-message", "still there?")
                 try await bob.type("of course" + Page.enter, into: "textarea")
-                try await alice.see("chat-message", "of course")
+                try await alice.see("roost-message", "of course")
 
                 // Where it came from is down, and it opens all the same.
                 try await bob.reload()
                 try await alice.type("even now?" + Page.enter, into: "textarea")
-                try await bob.see("chat-message", "even now?")
+                try await bob.see("roost-message", "even now?")
                 try cluster.start(1)
                 try await cluster.ready([1])
             }
@@ -76,16 +76,16 @@ extension ProcessSuite {
                 let page = try await join("carol", in: browser, at: 2, size: .phone)
                 #expect(try await page.fits())
                 try await page.type("carol", into: "#search")
-                try await page.click(".result", "notes to yourself")
+                try await page.click(".result", "Notes to yourself")
                 try await page.type("milk, bread", into: "textarea")
                 try await page.click(".send")
                 try await page.see(".mine [data-state=sent]")
-                let isVisible = "return document.querySelector(arguments[0]).checkVisibility()"
+                let isVisible = "return all(arguments[0])[0].checkVisibility()"
                 #expect(try await page.evaluate(isVisible, "#sidebar").bool == false)
                 #expect(try await page.fits())
                 try await page.click(".back")
-                try await page.see("conversation-row", "milk, bread")
-                #expect(try await page.evaluate(isVisible, "main").bool == false)
+                try await page.see("roost-conversation", "milk, bread")
+                #expect(try await page.evaluate(isVisible, "roost-view").bool == false)
                 #expect(try await browser.complaints() == [])
             }
         }

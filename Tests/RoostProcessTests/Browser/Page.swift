@@ -10,6 +10,12 @@ struct Page: Sendable {
     /// As WebDriver names it.
     static let enter = "\u{E007}"
 
+    /// Every script can call it. It also looks into the chat's shadow root.
+    private static let finder = """
+        const all = selector => [document, document.querySelector('roost-chat')?.shadowRoot]
+            .flatMap(root => [...root?.querySelectorAll(selector) ?? []]);
+        """
+
     let browser: Browser
     let window: String
 
@@ -39,7 +45,7 @@ struct Page: Sendable {
             const [selector, text, done] = arguments
             const fits = element => element.checkVisibility() && element.innerText.includes(text)
             const look = () => {
-                const found = [...document.querySelectorAll(selector)].find(fits)
+                const found = all(selector).find(fits)
                 found ? done(found) : setTimeout(look, 50)
             }
             look()
@@ -71,7 +77,7 @@ struct Page: Sendable {
     private func run(_ script: String, _ arguments: [String], mode: String) async throws -> JSON {
         let list = arguments.map(JSON.quoted).joined(separator: ",")
         return try await command(
-            "POST", "/execute/\(mode)", #"{"script":\#(JSON.quoted(script)),"args":[\#(list)]}"#)
+            "POST", "/execute/\(mode)", #"{"script":\#(JSON.quoted(Self.finder + script)),"args":[\#(list)]}"#)
     }
 
     /// Each window gets its commands only while it is the current one.
