@@ -17,7 +17,8 @@ class DocumentsTest(unittest.TestCase):
         pages = list(self.package.rglob("*.md"))
         self.assertGreater(len(pages), 30)
         for page in pages:
-            for path, anchor in re.findall(r'(?:\]\(|src="|srcset=")([^)"#:\s]+)(?:#([\w-]+))?[)"]', page.read_text()):
+            prose = re.sub(r"(?ms)^```.*?^```", "", page.read_text())
+            for path, anchor in re.findall(r'(?:\]\(|src="|srcset=")([^)"#:\s]+)(?:#([\w-]+))?[)"]', prose):
                 with self.subTest(page=page.relative_to(self.package), link=path):
                     target = page.parent / path
                     self.assertTrue(target.exists())
