@@ -52,6 +52,19 @@ public struct Attachment: Sendable, Equatable, Decodable {
     }
 }
 
+extension Identifier where Kind == FileKind {
+    private static var avatarPrefix: String { "upload:" }
+
+    /// The `avatar` that names this file.
+    package var avatar: String { Self.avatarPrefix + description }
+
+    /// Nil for any other avatar.
+    package init?(avatar: String?) {
+        guard let avatar, avatar.utf8.starts(with: Self.avatarPrefix.utf8) else { return nil }
+        self.init(String(avatar.dropFirst(Self.avatarPrefix.count)))
+    }
+}
+
 extension Message {
     public var attachments: [Attachment] { details?.attachments ?? [] }
 }

@@ -20,12 +20,6 @@ package enum AvatarOwner: Sendable, Equatable {
         self = use.message.uuid == .zero ? .conversation(use.conversation) : .user(UserID(use.message.uuid))
     }
 
-    /// The file that an avatar of the form `upload:<file_id>` names.
-    package static func file(named avatar: String?) -> FileID? {
-        guard let avatar, avatar.utf8.starts(with: "upload:".utf8) else { return nil }
-        return FileID(String(avatar.dropFirst("upload:".count)))
-    }
-
     /// Every user who knows the id may read a file while it is an avatar.
     func standing(of file: FileID, in state: PartitionState) -> FileUsesRead.Standing {
         let avatar: String?
@@ -37,6 +31,6 @@ package enum AvatarOwner: Sendable, Equatable {
             guard state.memberCount(of: id) > 0 else { return .gone }
             avatar = state.position(of: id).flatMap { state.conversations[$0].avatar }
         }
-        return Self.file(named: avatar) == file ? .readable : .unsent
+        return FileID(avatar: avatar) == file ? .readable : .unsent
     }
 }

@@ -1,11 +1,9 @@
 internal import Foundation
 public import RoostModel
 
-private let uploadPrefix = "upload:"
-
 extension Attachment {
     /// The `avatar` that makes this image the photo of the user or of a conversation.
-    public var avatar: String { uploadPrefix + file.description }
+    public var avatar: String { file.avatar }
 }
 
 extension RoostClient {
@@ -39,7 +37,7 @@ extension RoostClient {
     ) async throws(RoostError) -> Attachment {
         let fields: [String: JSONValue?] = [
             "name": .string(name), "type": .string(type), "size": .integer(Int64(bytes.count)),
-            "width": width.map { .integer(Int64($0)) }, "height": height.map { .integer(Int64($0)) },
+            "width": width.map(JSONValue.count), "height": height.map(JSONValue.count),
             "preview": preview.map(JSONValue.string), "duration": duration.map(JSONValue.number),
             "waveform": waveform.map { .array($0.map(JSONValue.count)) },
         ]
@@ -59,9 +57,7 @@ extension RoostClient {
 
     /// The same for an `avatar` that is an uploaded photo. Nil for any other.
     public func url(ofAvatar avatar: String?, token: String) async throws(RoostError) -> String? {
-        guard let avatar, avatar.hasPrefix(uploadPrefix),
-            let file = FileID(String(avatar.dropFirst(uploadPrefix.count)))
-        else { return nil }
+        guard let file = FileID(avatar: avatar) else { return nil }
         return try await url(of: file, token: token)
     }
 

@@ -9,8 +9,8 @@ extension NodeService {
         avatar: String??, of owner: AvatarOwner, by user: UserID, _ change: () async throws -> Void
     ) async throws {
         guard let avatar else { return try await change() }
-        let file = AvatarOwner.file(named: avatar)
-        let former = AvatarOwner.file(named: try await self.avatar(of: owner))
+        let file = FileID(avatar: avatar)
+        let former = FileID(avatar: try await self.avatar(of: owner))
         guard file != former else { return try await change() }
         var ended: [FileUse] = []
         if let former {
