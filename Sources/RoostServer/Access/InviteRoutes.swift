@@ -32,9 +32,7 @@ struct InviteRoutes: FeaturePart {
     {
         let body = try request.json(mayBeEmpty: true)
         // A typo would silently make a link that never ends.
-        if let unknown = body.names.first(where: { !["expires_in", "max_uses"].contains($0) }) {
-            throw Problem.invalid("there is no field \(unknown)")
-        }
+        try body.refuseFields(except: ["expires_in", "max_uses"])
         let (code, now) = (InviteCode(to: conversation), node.wall())
         let lifetime = try body.optional("expires_in", in: Self.lifetimes)
         let invite = Invite(

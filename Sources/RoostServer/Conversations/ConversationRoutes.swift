@@ -28,9 +28,7 @@ struct ConversationRoutes: FeaturePart {
     private func create(_ request: Request) async throws -> Response {
         let body = try request.json()
         // A typo would silently create the wrong conversation.
-        if let unknown = body.names.first(where: { !["id", "type", "name", "user_ids"].contains($0) }) {
-            throw Problem.invalid("there is no field \(unknown)")
-        }
+        try body.refuseFields(except: ["id", "type", "name", "user_ids"])
         let type: ConversationType = try body.required("type")
         let name = try body.changedName() ?? nil
         let written: [String] = try body.optional("user_ids") ?? []

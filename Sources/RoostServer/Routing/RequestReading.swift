@@ -74,6 +74,12 @@ extension Request {
     }
 }
 
+extension JSONBody {
+    func refuseFields(except known: [String]) throws(Problem) {
+        if let unknown = names.first(where: { !known.contains($0) }) { throw .invalid("there is no field \(unknown)") }
+    }
+}
+
 /// Users as written in a list, by id or username; each once, sorted.
 func users(_ texts: [String], _ name: String, atMost limit: Int) throws(Problem) -> [UserID] {
     guard texts.count <= limit else { throw .invalid("\(name) may hold at most \(limit) users") }
