@@ -157,6 +157,7 @@ final class AccessWatch: FeatureWatch, @unchecked Sendable {
         insist(command) { watch, _, _ in watch.apply(commands.dropFirst(), then: next) }
     }
 
+    /// Unchecked: like the watch, it is touched by the simulation's one thread only.
     private final class Call: @unchecked Sendable {
         let command: () -> Command
         /// Nil once it has been called.
