@@ -11,6 +11,7 @@ final class Call {
     let maxResponseBytes: Int
     let isRepeatable: Bool
     let response: EventLoopPromise<HTTPClient.Response>
+    var onProgress: (@Sendable (Int) -> Void)?
     var connection: Connection?
     var hasEnded = false
 
@@ -71,9 +72,19 @@ final class Connection: ChannelInboundHandler {
         isReusable = false
         isRequestWritten = false
         channel.write(HTTPClientRequestPart.head(call.head), promise: nil)
-        if let body = call.body { channel.write(HTTPClientRequestPart.body(.byteBuffer(body)), promise: nil) }
+        if let body = call.body { write(body, telling: call.onProgress) }
         channel.writeAndFlush(HTTPClientRequestPart.end(nil)).assumeIsolated().whenSuccess {
             self.isRequestWritten = true
+        }
+    }
+
+    private func write(_ body: ByteBuffer, telling onProgress: (@Sendable (Int) -> Void)?) {
+        guard let onProgress else { return channel.write(HTTPClientRequestPart.body(.byteBuffer(body)), promise: nil) }
+        var rest = body
+        let step = max(65_536, body.readableBytes / 100)
+        while rest.readableBytes > 0, let part = rest.readSlice(length: min(step, rest.readableBytes)) {
+            let written = body.readableBytes - rest.readableBytes
+            channel.write(HTTPClientRequestPart.body(.byteBuffer(part))).whenSuccess { onProgress(written) }
         }
     }
 

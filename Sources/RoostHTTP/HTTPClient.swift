@@ -71,10 +71,12 @@ package struct HTTPClient: Sendable {
     ///   - timeout: from now to the last byte of the response.
     ///   - isRepeatable: if a kept connection ends before any byte of the answer, the request is sent once more, on a
     ///     new one (RFC 9112, section 9.3.1).
+    ///   - onProgress: is told how many bytes of the body the socket has taken.
     /// - Throws: `Failure`, `CancellationError`, or the error of the socket, TLS or the parser.
     package func send(
         _ method: HTTPMethod, _ url: String, headers: HTTPHeaders = [:], body: ByteBuffer? = nil,
-        timeout: TimeAmount, maxResponseBytes: Int, isRepeatable: Bool = true
+        timeout: TimeAmount, maxResponseBytes: Int, isRepeatable: Bool = true,
+        onProgress: (@Sendable (Int) -> Void)? = nil
     ) async throws -> Response {
         guard let url = HTTPURL(url) else { throw Failure.invalidURL }
         try Task.checkCancellation()
@@ -98,6 +100,7 @@ package struct HTTPClient: Sendable {
             let call = Call(
                 to: url.origin, by: route, head, body: body, maxResponseBytes: maxResponseBytes,
                 isRepeatable: isRepeatable, response: promise)
+            call.onProgress = onProgress
             pool.value.add(call, timeout: timeout)
         }
         let response = try await withTaskCancellationHandler {
