@@ -910,6 +910,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/recover.js"
+        };
+        return (struct web_file){"Web/chat/recover.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/roost.js"
         };
         return (struct web_file){"Web/chat/roost.js", bytes, sizeof bytes};

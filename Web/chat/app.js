@@ -5,10 +5,9 @@ import { write } from './dom.js'
 import { explain } from './errors.js'
 import { direction, loadLanguage, locale, t, translate } from './language.js'
 import { unsubscribe } from './notifications.js'
+import { recover, reloadOnceServed } from './recover.js'
 import { roost, useClient } from './roost.js'
 import { HERE } from './storage.js'
-
-const RETRY_MS = 1000
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
@@ -29,12 +28,6 @@ async function begin() {
   await import('./page.js')
 }
 
-/** The node has failed in the middle of the sign-in, and a browser asks for no module twice. */
-async function reloadOnceServed() {
-  if (await fetch('api/auth').then(({ ok }) => ok, () => false)) location.reload()
-  else setTimeout(reloadOnceServed, RETRY_MS)
-}
-
 useClient(new Roost({ nodes: [HERE], events: true }))
 signIn.addEventListener('signed-in', () => begin().catch(reloadOnceServed))
 // Whatever was on screen goes with the account.
@@ -43,5 +36,5 @@ loadLanguage().then(() => {
   Object.assign(document.documentElement, { lang: locale, dir: direction() })
   translate(document.body)
   roost.subscribe(({ storageError }) => write(waiting, storageError ? explain(storageError) : t('Connecting…')))
-  begin()
+  begin().catch(recover)
 })

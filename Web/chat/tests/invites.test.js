@@ -3,6 +3,7 @@ import { after, before, describe, test } from 'node:test'
 import { Roost } from '../../../Clients/JavaScript/client.js'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
+import { eventually } from '../../../Clients/JavaScript/test/support/devices.js'
 import { Proxy } from '../../../Clients/JavaScript/test/support/proxy.js'
 import { barriers, skip as noAxe } from './support/axe.js'
 import { Browser, Key } from './support/browser.js'
@@ -101,6 +102,25 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await guest.run(async () => void await navigator.serviceWorker.ready)
     const bytes = await guest.loadedBytes()
     assert.ok(bytes < 130_000, `${bytes} bytes`)
+  })
+
+  test('a first visit gets a script that failed by reloading once, and then says what to do', async context => {
+    const proxy = await Proxy.start(scene.cluster.urls[0], '')
+    const visitor = await Browser.open('about:blank')
+    context.after(() => Promise.all([visitor.close(), proxy.stop()]))
+    const visits = () => proxy.asked.filter(path => path === '/').length
+    proxy.fails = path => path === '/errors.js'
+    await visitor.visit(proxy.url)
+    await eventually(() => visits() === 2)
+    await visitor.until(() => $('#stuck')?.checkVisibility({ visibilityProperty: true }))
+    assert.equal(visits(), 2)
+
+    const { code } = await (await bob.createGroup({ name: 'Band', people: [] })).invites.create()
+    proxy.fails = path => path === '/errors.js' && visits() === 3
+    await visitor.visit('about:blank')
+    await visitor.visit(`${proxy.url}/#invite=${code}`)
+    await eventually(() => visits() === 4)
+    await visitor.see('.invitation', 'Band')
   })
 
   test('a first visit gets its dialogs and links from another node once its own is gone', async context => {

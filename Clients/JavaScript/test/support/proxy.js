@@ -6,6 +6,8 @@ import { connect } from 'node:net'
 export class Proxy {
   /** The path of each request that has come. */
   asked = []
+  /** For which paths it answers 502, as if the node were down. */
+  fails = _path => false
   #sockets = new Set()
   #server = createServer((request, response) => this.#pass(request, response))
     .on('upgrade', (request, socket) => this.#upgrade(request, socket))
@@ -32,6 +34,7 @@ export class Proxy {
 
   #pass(request, response) {
     const { method, headers } = request
+    if (this.fails(request.url)) return response.writeHead(502).end()
     const options = { host: '127.0.0.1', port: this.port, path: this.#stripped(request), method, headers, agent: false }
     request.pipe(forward(options, answer => answer.pipe(response.writeHead(answer.statusCode, answer.headers))))
       .on('error', () => response.destroy())
