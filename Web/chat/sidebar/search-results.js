@@ -6,7 +6,7 @@ import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { searchable } from '../text/names.js'
-import { handleOf, lastWords, nearMatch, speaker, summary } from '../text/summary.js'
+import { handleOf, lastWords, nearMatch, speaker, summary, withoutSigns } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { writeLine } from './conversation-row.js'
 import { Hits } from './hits.js'
@@ -152,7 +152,7 @@ export function messageRow(message) {
   return {
     who: chat ?? message.sender,
     by: speaker(chat?.type, message),
-    words: nearMatch(message.excerpt ?? [summary(message)]),
+    words: nearMatch(message.excerpt ? withoutSigns(message.excerpt) : [summary(message)]),
     time: brief(message.sentAt, roost.now()),
     open: (_, frame) => frame.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
   }

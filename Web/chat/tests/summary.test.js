@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { speak } from '../language.js'
-import { duration, nearMatch, summary } from '../text/summary.js'
+import { duration, nearMatch, summary, withoutSigns } from '../text/summary.js'
 import { wordsOf } from './support/languages.js'
 
 speak('en', wordsOf('en'))
@@ -15,6 +15,12 @@ test('a message in one line has no fence and no half of an emoji', () => {
 test('a duration is exact', () => {
   assert.deepEqual([5, 60, 5400, 86_400, 1_209_600].map(duration),
     ['5 seconds', '1 minute', '90 minutes', '1 day', '2 weeks'])
+})
+
+test('an excerpt loses the signs of its formatting, and keeps its matches', () => {
+  assert.deepEqual(withoutSigns(['an ~old ', 'appl', 'e~ and *', 'appl', '* `x`']), ['an old ', 'appl', 'e and ', 'appl', ' x'])
+  assert.deepEqual(withoutSigns(['これは*', '上海', '*です']), ['これは', '上海', 'です'])
+  assert.deepEqual(withoutSigns(['3~5 \uffffsnake_', 'case', '_name']), ['3~5 snake_', 'case', '_name'])
 })
 
 test('an excerpt begins shortly before its match', () => {

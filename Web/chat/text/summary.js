@@ -64,6 +64,13 @@ export const lastWords = ({ type, lastMessage }) =>
 
 const letters = new Intl.Segmenter(undefined, { granularity: 'grapheme' })
 
+/** No character, so it can stand where a match begins or ends. */
+const EDGE = '\uffff'
+
+/** An excerpt of a search without the signs of its formatting. */
+export const withoutSigns = excerpt =>
+  wordsOf(format(parse(excerpt.map(text => text.replaceAll(EDGE, '')).join(EDGE)))).trim().split(EDGE)
+
 /** An excerpt of a search with so little before its first match that the match fits into a narrow row. */
 export function nearMatch(excerpt) {
   const [before, ...rest] = excerpt.map(text => text.replace(/\s+/g, ' '))
