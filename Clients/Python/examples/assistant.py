@@ -1,9 +1,7 @@
 import asyncio
 import logging
 from collections.abc import AsyncIterator
-from itertools import dropwhile, groupby
 from os import environ
-from typing import Any
 
 from openai import AsyncOpenAI
 
@@ -14,14 +12,13 @@ MODEL = AsyncOpenAI(base_url=environ["OPENAI_BASE_URL"], api_key=environ.get("OP
 
 
 async def think(roost: Roost, question: Message) -> AsyncIterator[str]:
-    past = await roost.api.get(f"/conversations/{question.conversation_id}/messages", before=question.seq, size=20)
-    texts = (m for m in [*map(Message.of, reversed(past)), question] if m.text)
-    said = dropwhile(lambda m: m.sender_id == roost.user_id, texts)  # Many models insist that the user begins,
-    runs = groupby(said, lambda m: "assistant" if m.sender_id == roost.user_id else "user")  # and on taking turns.
-    turns: Any = [{"role": role, "content": "\n".join(m.text or "" for m in run)} for role, run in runs]
+    turns, end = await roost.dialogue(question), None
     async with await MODEL.create(model=environ["MODEL"], messages=turns, stream=True) as chunks:
-        async for chunk in chunks:
-            yield "".join(choice.delta.content or "" for choice in chunk.choices)
+        async for choice in (choice async for chunk in chunks for choice in chunk.choices):
+            end = choice.finish_reason or end
+            yield choice.delta.content or ""
+    if end in (None, "length", "content_filter"):
+        raise EOFError(f"the model's answer was cut off: finish_reason is {end}")
 
 
 async def main(password: str) -> None:

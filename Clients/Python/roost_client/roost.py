@@ -8,6 +8,7 @@ import time
 from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator
 from contextlib import asynccontextmanager, closing
 from dataclasses import asdict
+from itertools import dropwhile, groupby
 from pathlib import Path
 from typing import Any, TypedDict, Unpack
 
@@ -36,6 +37,7 @@ from .nodes import Nodes
 from .operations import Operations
 from .outbox import is_slow_mode
 from .people import People
+from .read_marks import ReadMarks
 from .records import Attachment, Message
 from .session import Session
 from .sign_in import Function, GetToken, Password, SignIn
@@ -130,6 +132,7 @@ class Roost:
         self._deliveries = Deliveries(self._handled, lambda: self._clock.at(_uptime()))
         self._endings = Endings(store, self.history, self._deliveries)
         self._growing = GrowingTexts()
+        self._marks = ReadMarks(store)
         since, newest = (float(text) if (text := store.get(name)) else None for name in ("since", "newest"))
         self._bookmark = Bookmark(start, is_known=store.get("cluster") is not None, since=since, newest=newest)
         self._watched: list[str] = []
@@ -248,6 +251,18 @@ class Roost:
         # Readers have the beginning of the earlier text, which these pieces would not continue.
         return await self._streams.write(begun, pieces, stoppable=True, is_shown=earlier is None)
 
+    async def dialogue(self, message: Message, size: int = 20) -> list[Any]:
+        """This message after up to `size` earlier ones, as the `messages` of a chat completion.
+
+        The user's own texts have the role `assistant`. Many models insist that `user` begins and that the two take
+        turns, so texts in a row are joined.
+        """
+        past = await self.api.get(f"/conversations/{message.conversation_id}/messages", before=message.seq, size=size)
+        texts = (each for each in [*map(Message.of, reversed(past)), message] if each.text)
+        said = dropwhile(lambda each: each.sender_id == self.user_id, texts)
+        runs = groupby(said, lambda each: "assistant" if each.sender_id == self.user_id else "user")
+        return [{"role": role, "content": "\n".join(each.text or "" for each in run)} for role, run in runs]
+
     async def forward(self, message: Message, conversation_id: str) -> Message:
         """Sends its content and files, marked as `forwarded`. No file is uploaded again."""
         if message.deleted:
@@ -307,8 +322,12 @@ class Roost:
     # Signals: told now or never, without an answer
 
     def mark_read(self, message: Message) -> None:
-        """The user has read everything up to this message."""
-        self._tell({"op": "read", "conversation_id": message.conversation_id, "seq": message.seq})
+        """The user has read everything up to this message.
+
+        The mark stays before an answer that is still being written, and catches up when that is marked too.
+        """
+        if seq := self._marks.after(message, self.user_id, self.now()):
+            self._tell({"op": "read", "conversation_id": message.conversation_id, "seq": seq})
 
     def typing(self, conversation_id: str, on: bool = True) -> None:
         """Repeat it every 4 s while the user is typing."""
@@ -363,6 +382,7 @@ class Roost:
             case "restored":
                 self._store.forget_handled()
                 self._deliveries.forget()
+                self._marks.seen.clear()
             case "welcome":
                 self._keep_bookmark()
                 self._store.set("cluster", frame.get("cluster_id", ""))

@@ -141,6 +141,10 @@ class Store:
         rows = self._database.execute(query, (conversation, seq)).fetchall()
         return json.loads(rows[0][0]) if rows else None
 
+    def awaited_up_to(self, conversation: str, seq: int) -> list[Frame]:
+        query = "SELECT message FROM awaited WHERE conversation = ? AND seq <= ?"
+        return [json.loads(message) for (message,) in self._database.execute(query, (conversation, seq))]
+
     def await_end(self, message: Frame) -> None:
         self._catch_up()
         conversation = message["conversation_id"]

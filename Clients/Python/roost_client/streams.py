@@ -65,6 +65,9 @@ class Streams:
         finally:
             reading.cancel()
             del self._open[writer]
+        if reading.cancelled():
+            # The source has waited for something that was cancelled, so its text is not whole.
+            writer.error = writer.error or asyncio.CancelledError()
         ended = await self._finish(message, writer)
         if writer.error:
             raise writer.error

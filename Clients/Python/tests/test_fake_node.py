@@ -2,6 +2,7 @@
 
 import asyncio
 import sqlite3
+from collections.abc import AsyncIterator
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -164,5 +165,46 @@ def test_events_leave_out_what_was_cleared() -> None:
             message = await anext(events)
             assert isinstance(message, Message)
             assert message.seq == 2
+
+    asyncio.run(test())
+
+
+@pytest.mark.parametrize("ends", [True, False])
+def test_the_read_mark_waits_before_an_answer_but_not_for_ever(ends: bool) -> None:
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token) as roost:
+            session, messages = await node.session(time=1000), roost.messages()
+            await session.message(1)
+            await session.message(2, content="", streaming=True)
+            await session.message(3)
+            await anext(messages)
+            roost.mark_read(await anext(messages))
+            assert (await session.hear("read"))["seq"] == 1
+            if ends:
+                end = {"kind": "edit", "target": 2, "content": "whole", "done": True, "sent_at": 1000}
+                await session.say("changed", n=4, seq=4, conversation_id="c", sender_id="bob", **end)
+            else:
+                await session.message(4, sent_at=1601)
+            roost.mark_read(await anext(messages))
+            assert (await session.hear("read"))["seq"] == (3 if ends else 4)
+
+    asyncio.run(test())
+
+
+def test_a_source_whose_own_work_is_cancelled_interrupts_its_answer() -> None:
+    async def pieces() -> AsyncIterator[str]:
+        yield "Half"
+        work = asyncio.Future[str]()
+        work.cancel()
+        yield await work
+
+    async def test() -> None:
+        async with fake_node() as node, connect(node.url, get_token=token) as roost:
+            session, streaming = await node.session(), asyncio.create_task(roost.stream("c", pieces()))
+            await session.accept()
+            end = await session.accept()
+            assert (end["content"], end.get("interrupted")) == ("Half", True)
+            with pytest.raises(asyncio.CancelledError):
+                await streaming
 
     asyncio.run(test())

@@ -133,6 +133,8 @@ class Model:
 
     def __init__(self) -> None:
         self.asked: asyncio.Queue[tuple[Any, asyncio.Queue[str | None]]] = asyncio.Queue()
+        self.reason: str | None = "stop"
+        """Why an answer ends. None: the response just stops."""
 
     async def complete(self, request: web.Request) -> web.StreamResponse:
         pieces = asyncio.Queue[str | None]()
@@ -142,7 +144,10 @@ class Model:
         await response.write(b': thinking\n\ndata: {"choices":[{"delta":{"role":"assistant","content":null}}]}\n\n')
         async for piece in source(pieces):
             await response.write(f"data: {json.dumps({'choices': [{'delta': {'content': piece}}]})}\n\n".encode())
-        await response.write(b'data: {"choices":[],"usage":{}}\n\ndata: [DONE]\n\n')
+        if self.reason:
+            last = {"choices": [{"delta": {}, "finish_reason": self.reason}]}
+            await response.write(f"data: {json.dumps(last)}\n\n".encode())
+            await response.write(b'data: {"choices":[],"usage":{}}\n\ndata: [DONE]\n\n')
         return response
 
 
@@ -170,12 +175,21 @@ def test_the_example_answers_with_context_and_finishes_what_a_crash_has_left(clu
                 _, pieces = await model.asked.get()
                 for piece in "Good ", "day", None:
                     pieces.put_nowait(piece)
-                assert (await anext(ann.messages())).text == "Good day"
+                answers = ann.messages()
+                answer = await anext(answers)
+                assert (answer.text, answer.interrupted) == ("Good day", False)
                 await ann.send(chat, "Again")
-                request, _ = await model.asked.get()
+                request, pieces = await model.asked.get()
                 turns = [(turn["role"], turn["content"]) for turn in request["messages"]]
                 assert turns == [("user", "Hi"), ("assistant", "Good day"), ("user", "Again")]
                 assert (request["model"], request["stream"]) == ("small", True)
+                for model.reason in None, "length":
+                    for piece in "Half", None:
+                        pieces.put_nowait(piece)
+                    answer = await anext(answers)
+                    assert (answer.text, answer.interrupted) == ("Half", True)
+                    await ann.send(chat, "Go on")
+                    _, pieces = await model.asked.get()
             finally:
                 bot.kill()
                 await bot.wait()
