@@ -488,7 +488,10 @@ export class Chat implements Live<ChatState> {
   /** Who has reacted to it, and with what. */
   reactions(message: Message): Promise<Reactor[]>
 
-  /** Up to this message, or all. Call it when the user sees them. */
+  /**
+   * Up to this message, or all. Call it when the user sees them, and again when they change: the mark stays before a
+   * message that is `streaming`, so that its end is unread and pushed if the user has gone by then.
+   */
   markRead(message?: Message): void
   /** Call it on each keystroke: others are told that one is typing, and when that has stopped. */
   keystroke(): void

@@ -3,14 +3,20 @@ internal import NIOCore
 internal import NIOPosix
 package import RoostHTTP
 public import RoostModel
+internal import Synchronization
 
 /// A client of a Roost cluster: accounts, conversations and history by HTTP, and `connect` for the live session.
 ///
 /// Any node answers any call; where one can't be reached, the next of the list is asked. Close it with `shutdown()`.
 public final class RoostClient: Sendable {
-    public let servers: [ServerAddress]
+    static let maxLearnt = 256
+
+    /// Those that it was given, then those that sessions with `learnsNodes` were told of.
+    public var servers: [ServerAddress] { transport.servers }
+    let givenCount: Int
     private let http: HTTPClient
-    let transport: HTTPTransport
+    private let current: Mutex<HTTPTransport>
+    var transport: HTTPTransport { current.withLock { $0 } }
     /// Nil if no server is secure.
     let tls: ClientTLS?
 
@@ -28,7 +34,7 @@ public final class RoostClient: Sendable {
             if !addresses.contains(address) { addresses.append(address) }
         }
         guard !addresses.isEmpty else { throw RoostError(.invalidField, "no server is given") }
-        self.servers = addresses
+        givenCount = addresses.count
         var tls = tls
         if tls == nil, addresses.contains(where: \.isSecure) { tls = try ClientTLS() }
         self.tls = tls
@@ -36,15 +42,26 @@ public final class RoostClient: Sendable {
         options.connectTimeout = .seconds(5)
         options.tls = tls?.context
         http = HTTPClient(on: MultiThreadedEventLoopGroup.singleton.next(), options: options)
-        transport = HTTPTransport(client: http, servers: addresses)
+        current = Mutex(HTTPTransport(client: http, servers: addresses))
     }
 
     /// For load tests, which choose the source address, threads and connections through `http`.
     package init(server: ServerAddress, http: HTTPClient) {
-        servers = [server]
+        givenCount = 1
         tls = nil
         self.http = http
-        transport = HTTPTransport(client: http, servers: servers)
+        current = Mutex(HTTPTransport(client: http, servers: [server]))
+    }
+
+    /// Only with a scheme that was given: nodes behind a proxy with TLS may name plain addresses, which get no token.
+    func learn(_ nodes: [String]) {
+        current.withLock { transport in
+            let schemes = Set(transport.servers.map(\.isSecure))
+            for node in nodes.compactMap(ServerAddress.init) where schemes.contains(node.isSecure) {
+                guard transport.servers.count < givenCount + Self.maxLearnt else { break }
+                if !transport.servers.contains(node) { transport.servers.append(node) }
+            }
+        }
     }
 
     /// Closes the HTTP connections. Sessions must be closed separately.

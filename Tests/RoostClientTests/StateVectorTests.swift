@@ -81,11 +81,12 @@ import Testing
                 if step["clock"] != nil { state.expire() }
                 if let frame = step["receive"] { try state.receive(frame: merged([:], frame)) }
                 if let told = step["told"] { state.receive(try group(told)) }
-                if let seq = step["read"]?.intValue { state.update(id) { $0.read(to: UInt64(seq)) } }
+                if let seq = step["read"]?.intValue { _ = state.see(id, upTo: UInt64(seq)) }
                 let (summary, messages) = (try #require(state.summary(of: id)), state.messages(in: id))
                 let last = summary.lastMessage.flatMap { $0.content == .null ? nil : $0.seq }
                 let seen: [String: JSONValue] = [
                     "unread": .integer(Int64(summary.unread)), "mentions": .integer(Int64(summary.mentions)),
+                    "read_seq": .integer(Int64(summary.readSeq)),
                     "cleared_to": .integer(Int64(summary.clearedTo)), "archived": .bool(summary.isArchived),
                     "shown": numbers(state.timelines[id]?.messages.filter { $0.content != nil }.map(\.seq) ?? []),
                     "texts": .array(messages.map(\.content)), "last": last.map { .integer(Int64($0)) } ?? .null,
@@ -110,7 +111,52 @@ import Testing
         #expect(state.messages(in: id).map(\.seq) == [nil] && state.pending.map(\.operation) == [send])
     }
 
+    @Test func progressCountsAllFilesOfAMessage() throws {
+        var state = try openChat()
+        let done = Attachment(file: FileID(id.uuid), name: "a", type: "text/plain", size: 2)
+        let send = OperationRecord(op: "send", conversation: id, attachments: [done])
+        let files = [OutgoingFile([1, 2, 3, 4], name: "b"), OutgoingFile([5, 6], name: "c")]
+        state.keep(PendingRecord(operation: send, place: 1, madeAt: 0, uploads: files))
+        #expect(state.messages(in: id).map(\.progress) == [0.25])
+        state.uploaded(2, of: send)
+        #expect(state.messages(in: id).map(\.progress) == [0.5])
+        state.refused(send.id, RoostError(.tooLarge, "no"))
+        #expect(state.messages(in: id).map(\.progress) == [nil])
+    }
+
     // MARK: Streamed answers
+
+    @Test(arguments: ["ends", "is cleared", "never ends"])
+    func aSessionsReadMarkWaitsBeforeAnAnswerThat(_ fate: String) {
+        var harness = MachineHarness()
+        harness.open()
+        func mark(_ seq: UInt64) -> [ClientFrame] {
+            while harness.take() != nil {}
+            harness.feed(.read(id, seq))
+            harness.now += 50
+            return harness.feed(.wake).compactMap { action in
+                guard case .write(let text) = action, let frame = try? ClientFrame(parsing: text, contentLimit: 0),
+                    case .read = frame
+                else { return nil }
+                return frame
+            }
+        }
+        var (answer, last) = (MachineHarness.message(2), MachineHarness.message(4))
+        (answer.sender, answer.details) = (ann, .init(stream: .open))
+        harness.feed(.received(.message(n: 1, answer)))
+        harness.message(2, seq: 3)
+        #expect(mark(3) == [.read(ClientRead(id, seq: 1))])
+        switch fate {
+        case "ends": (last.details, last.change) = (.init(stream: .done), .init(target: 2, author: ann, kind: .edit))
+        case "is cleared": harness.feed(.cleared(id, 2))
+        default:
+            guard case .welcome(var welcome) = MachineHarness.welcome else { break }
+            welcome.time = 601_000_000
+            harness.feed(.received(.welcome(welcome)))
+        }
+        harness.feed(.received(.message(n: 3, last)))
+        #expect(mark(2) == [.read(ClientRead(id, seq: 3))])
+    }
 
     private func streams(_ role: String) throws -> [(name: String, steps: [JSONValue])] {
         let cases = try SharedVectorTests.cases("streams").filter { $0["role"]?.stringValue == role }

@@ -96,10 +96,10 @@ final class TestConnection: Sendable {
         return nil
     }
 
-    func welcome(window: Int = 4, time: Int64? = nil) {
+    func welcome(window: Int = 4, time: Int64? = nil, nodes: [String] = []) {
         var frame = WelcomeFrame(
             session: SessionID(1), node: "test", user: UserID(.zero), device: DeviceID(validated: "d"), heartbeat: 30,
-            maxFrame: 65_536, window: window, nodes: [])
+            maxFrame: 65_536, window: window, nodes: nodes)
         frame.time = time
         write(frame.text)
     }

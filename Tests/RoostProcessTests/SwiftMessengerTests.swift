@@ -17,6 +17,7 @@ extension ProcessSuite {
                 do {
                     try await pair.chats()
                     try await pair.goesOfflineAndRestarts()
+                    try await pair.uploadsAndBlocks()
                     try await pair.stopsAndFails()
                     try await pair.runsTheReadme()
                     try await pair.streamsThroughADeath()
@@ -54,15 +55,16 @@ extension ProcessSuite {
     var ada: Messenger
     let bob: Messenger
     var hers: LiveChat
-    let his: LiveChat
+    var his: LiveChat
     private static let password = "battery staple"
 
     init(_ cluster: ProcessCluster) async throws {
         self.cluster = cluster
         servers = cluster.nodes.map { "http://127.0.0.1:\($0.clientPort)" }
+        // Bob is given only the node that dies.
         let (ada, bob) = (
             try await Messenger(servers: servers, store: cluster.directory + "/ada.db"),
-            try await Messenger(servers: servers, store: nil)
+            try await Messenger(servers: [servers[0]], store: nil)
         )
         for (messenger, name) in [(ada, "ada"), (bob, "bob")] {
             try await eventually("\(name) is signed in") {
@@ -115,7 +117,8 @@ extension ProcessSuite {
         try his.send("are you there?")
         try await eventually("his is accepted") { bob.pending == 0 }
 
-        ada = try await Messenger(servers: servers, store: cluster.directory + "/ada.db")
+        ada = try await Messenger(servers: [servers[1]], store: cluster.directory + "/ada.db")
+        #expect(ada.client.servers.count == servers.count)
         hers = try await ada.open(with: "bob")
         #expect(ada.status == .suspended && ada.pending == 2 && ada.me?.name == "ada")
         #expect(hers.messages.map(\.text) == ["hello", "in the tunnel", "a picture"])
@@ -126,6 +129,33 @@ extension ProcessSuite {
         }
         let file = try #require(try last(his).attachments.first)
         #expect(try await bob.client.download(file, token: bob.token()) == [1, 2, 3])
+    }
+
+    func uploadsAndBlocks() async throws {
+        his.close()
+        his = try await bob.open(with: "ada")
+        #expect(his.firstUnread?.text == "in the tunnel")
+
+        let bytes = [UInt8](repeating: 7, count: 150_000)
+        let counts = Mutex<[Int]>([])
+        _ = try await ada.client.upload(bytes, name: "a", token: ada.token()) { count in
+            counts.withLock { $0.append(count) }
+        }
+        #expect(counts.withLock { $0.suffix(3) } == [65_536, 131_072, 150_000])
+        try hers.send("", files: [OutgoingFile(bytes, name: "b")])
+        var steps: [Double] = []
+        for await progress in Observations({ self.hers.messages.last?.progress }) {
+            guard let progress else { break }
+            steps.append(progress)
+        }
+        #expect(steps.first == 0 && steps.contains { $0 > 0 })
+        try await eventually("it arrives") { try last(his).attachments.map(\.name) == ["b"] }
+
+        let peer = try #require(hers.conversation.peer)
+        try await ada.block(peer.id)
+        try await eventually("she cannot write") { hers.conversation.isBlocked && !hers.conversation.canSend }
+        try await ada.client.unblock(peer.id, token: ada.token())
+        try await eventually("she can again") { hers.conversation.canSend }
     }
 
     private func source() -> (
@@ -141,9 +171,17 @@ extension ProcessSuite {
         try await eventually("it grows for both") {
             try last(hers).text == "Once upon" && last(his).text == "Once upon"
         }
+        await hers.markRead()
+        try await eventually("she has read all but the answer") {
+            try await ada.client.conversation(hers.id, token: ada.token()).readSeq + 1 == last(hers).seq
+        }
+        #expect(ada.unread == 0)
         await hers.stop(try last(hers))
         #expect(try await answer.wasStopped)
         try await eventually("it is done") { try last(hers).stream == .done && last(hers).editedAt == nil }
+        #expect(ada.unread == 1)
+        await hers.markRead()
+        try await eventually("she has read it") { try last(his).delivery == .read && ada.unread == 0 }
 
         let (broken, breaker) = source()
         breaker.yield("Half")
@@ -187,9 +225,10 @@ extension ProcessSuite {
     func streamsThroughADeath() async throws {
         var options = SessionOptions()
         options.beginsWithFirstServer = true
+        let client = try RoostClient(servers: servers)
         func connect(_ name: String) async -> RoostSession {
             let identity = Identity.credentials(Credentials(username: name, password: Self.password))
-            return await bob.client.connect(identity, device: DeviceID(validated: "bot"), start: .now, options: options)
+            return await client.connect(identity, device: DeviceID(validated: "bot"), start: .now, options: options)
         }
         let (bot, listener) = (await connect("bob"), await connect("ada"))
         let (pieces, sink) = source()
@@ -212,6 +251,7 @@ extension ProcessSuite {
         #expect(his.messages.count { $0.text == "still here" } == 1)
         await bot.close()
         await listener.close()
+        await client.shutdown()
     }
 
     func signsOut() async throws {

@@ -23,7 +23,7 @@ export function callAttention(chat) {
 
 function notify(message, conversation) {
   if ((conversation.muted && !message.mentionsMe) || (document.hasFocus() && !document.hidden)) return
-  // Its beginning was seen, if it was streamed.
+  // It may have been read on another device meanwhile.
   if (message.seq <= conversation.readSeq) return
   // The system keeps a notification after the page is closed, when nothing could take its words away in time.
   const words = message.expiresAt ? t('Disappearing message') : summary(message)

@@ -1,6 +1,6 @@
 import { RoostError } from './errors.js'
 import { isEvent } from './timeline.js'
-import { MAX_COUNTED, needsRecount, stillCounted } from './unread.js'
+import { MAX_COUNTED, needsRecount, seeing, stillCounted } from './unread.js'
 
 /**
  * @typedef {import('./wire').ConversationRecord} ConversationRecord
@@ -69,11 +69,10 @@ export class Catalog {
    * @param {string} id @param {number} [seq] @param {number} [unread] how many come after it
    */
   markRead(id, seq, unread = 0) {
-    const known = this.#core.state.conversations.get(id)
-    const read = seq ?? known?.last_seq ?? 0
-    if (known?.left || (read <= (known?.read_seq ?? 0) && !known?.unread)) return
-    this.#core.learn([{ op: 'read', conversation_id: id, seq: read, unread }])
-    this.#core.tabs.ask('say', { op: 'read', conversation_id: id, seq: read })
+    const { state, tabs } = this.#core
+    const read = seeing(state, id, seq ?? state.conversations.get(id)?.last_seq ?? 0, unread)
+    if (read) this.#core.learn([read])
+    if (read?.seq) tabs.ask('say', { op: 'read', conversation_id: id, seq: read.seq })
   }
 
   /**

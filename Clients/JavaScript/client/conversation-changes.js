@@ -105,6 +105,7 @@ export function changed(conversation, change, me) {
     return isNews ? { ...next, name: change.name, avatar: change.avatar, ...rules } : next
   }
   if (next.last_message?.seq === target && target) next.last_message = withChange(next.last_message, change, me)
+  if (kind === 'edit' && target === next.held_by) next.held_by = 0
   if (kind === 'delete') return uncount(next, ({ seq }) => seq === target, isNews)
   return kind === 'edit' && mentions ? withMention(next, target, isMentioned({ mentions }, me), isNews) : next
 }

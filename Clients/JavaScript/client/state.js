@@ -101,7 +101,8 @@ export class State {
       case 'forgotten': this.pending.delete(frame.id); return
       case 'conversation': return this.#conversation(frame)
       case 'receipts': return this.#update(id, known => conversations.withMarks(known, frame.marks ?? [], this.me))
-      case 'read': return this.#update(id, known => conversations.read(known, frame.seq, frame.unread))
+      case 'read':
+        return this.#update(id, known => conversations.read({ ...known, ...frame.held }, frame.seq, frame.unread))
       case 'settings': return this.#update(id, known => ({ ...known, ...frame.settings }))
       case 'slowed': return this.#update(id, known => ({ ...known, slowed_until: frame.until }))
       case 'skipped': return this.#skipped(frame)
@@ -246,7 +247,7 @@ export class State {
     this.cursor = undefined
     for (const [id, known] of this.conversations) {
       const members = (known.members ?? []).map(member => ({ ...member, delivered_seq: 0, read_seq: 0 }))
-      const seqs = { last_seq: 0, read_seq: 0, cleared_to: 0, whole_to: 0 }
+      const seqs = { last_seq: 0, read_seq: 0, cleared_to: 0, whole_to: 0, held_by: 0, seen_to: 0 }
       const blank = { ...seqs, unread: 0, mentions: 0, counted: [], marks: {} }
       if (this.timelines.has(id)) this.conversations.set(id, { ...known, ...blank, members, last_message: undefined })
       else this.conversations.delete(id)

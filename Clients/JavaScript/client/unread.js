@@ -21,10 +21,31 @@ export const stillCounted = ({ counted = [] }) => counted.filter(({ gone }) => !
 
 /**
  * The read mark and the counts to show. Nodes take no read marks from former members, so their devices could agree on
- * nothing but that all is read.
+ * nothing but that all is read. What the user has seen does not count while an answer holds the mark back.
  * @param {Partial<ConversationRecord>} conversation @returns {Partial<ConversationRecord>}
  */
-export const reading = conversation => (conversation.left ? { read_seq: conversation.last_seq } : conversation)
+export function reading(conversation) {
+  const { left, last_seq, read_seq = 0, held_by = 0, seen_to = 0 } = conversation
+  if (left) return { read_seq: last_seq }
+  return held_by > read_seq ? countAfter(/** @type {ConversationRecord} */ (conversation), seen_to) : conversation
+}
+
+/**
+ * The frame for having seen the messages up to `wanted`, unless that changes nothing. The read mark stays before an
+ * answer that is still being written, because nodes push nothing that it has passed.
+ * @param {import('./state.js').State} state @param {string} id @param {number} wanted
+ * @param {number} [unread] how many come after it
+ */
+export function seeing({ conversations, timelines }, id, wanted, unread) {
+  const known = conversations.get(id)
+  const { read_seq = 0, held_by, seen_to = 0 } = known ?? {}
+  const seq = Math.max(wanted, seen_to)
+  const answer = [...timelines.get(id)?.messages ?? [], known?.last_message]
+    .find(each => each?.streaming && each.seq > read_seq && each.seq <= seq)?.seq
+  if (known?.left || (answer ? answer === held_by && seq === seen_to : seq <= read_seq && !known?.unread)) return
+  const fields = answer ? { seq: answer - 1, held: { held_by: answer, seen_to: seq } } : seq === wanted && { unread }
+  return { op: 'read', conversation_id: id, seq, ...fields }
+}
 
 /**
  * After a message has been seen.

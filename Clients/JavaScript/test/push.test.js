@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { PassThrough } from 'node:stream'
 import { after, before, suite, test } from 'node:test'
 import { enablePush } from '../client/push.js'
-import { signUp } from './support/clients.js'
+import { signUp, until } from './support/clients.js'
 import { Cluster, skip } from './support/cluster.js'
 import { PushService } from './support/push-service.js'
 
@@ -50,6 +51,25 @@ suite('push', { skip, timeout: 180_000 }, () => {
     ;(await desk.open(push.conversation.id)).markRead()
     const cleared = await service.next()
     assert.deepEqual([cleared.type, cleared.read, cleared.headers.topic], ['push.read', 1, push.headers.topic])
+  })
+
+  test('brings an answer whose beginning the user has read', async context => {
+    const [service, pieces] = [await PushService.start(), new PassThrough({ objectMode: true })]
+    const phone = await signUp(cluster.urls, 'bob')
+    context.after(() => phone.close())
+    await phone.enablePush(service)
+    await phone.connect()
+    const own = await alice.openDirect(phone.me.id)
+    const chat = await phone.open(own.id)
+    await own.send('Let me think.')
+    own.stream(pieces)
+    pieces.write('Good')
+    await until(chat, ({ messages }) => messages[1]?.text === 'Good')
+    chat.markRead()
+    await until(own, ({ messages }) => messages[0].state === 'read')
+    await phone.close()
+    pieces.end(' news')
+    assert.equal((await service.next()).message.content, 'Good news')
   })
 
   test('reaches the webhook although all nodes died while it was owed', async () => {

@@ -4,7 +4,7 @@ import { Bookmark } from '../client/bookmark.js'
 import { People } from '../client/people.js'
 import { sendable } from '../client/sendable.js'
 import { State } from '../client/state.js'
-import { needsRecount } from '../client/unread.js'
+import { needsRecount, seeing } from '../client/unread.js'
 import { Views } from '../client/views.js'
 import { vectors } from './support/vectors.js'
 
@@ -53,7 +53,7 @@ suite('vectors: conversations', () => {
         if (receive?.time) state.receive({ op: 'clock', offset: (receive.time - seconds) * 1_000 })
         if (receive) state.receive(receive)
         if (told) state.receive({ op: 'conversation', conversation: { ...blank, ...told } })
-        if (read) state.receive({ op: 'read', conversation_id: 'c', seq: read })
+        if (read) state.receive(seeing(state, 'c', read))
         if (clock) {
           seconds = clock
           state.receive({ op: 'expired', conversation_id: 'c' })
@@ -63,6 +63,7 @@ suite('vectors: conversations', () => {
           ...shown,
           fetch,
           cleared_to: clearedTo,
+          read_seq: shown.readSeq,
           last: lastMessage?.content ? lastMessage.seq : null,
           placeholders: views.timeline('c').filter(({ deleted }) => deleted).map(({ seq }) => seq),
           last_is_placeholder: Boolean(lastMessage?.deleted),

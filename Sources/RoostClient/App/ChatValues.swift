@@ -58,6 +58,9 @@ public struct ChatMessage: Identifiable, Equatable, Sendable {
     public let attachments: [Attachment]
     /// Its files that are not uploaded yet.
     public let uploading: [OutgoingFile]
+    /// From 0 to 1 while it is `sending` and has such files.
+    public let progress: Double?
+    public let mentions: [UserID]
     public let mentionsMe: Bool
     public let meta: JSONValue?
     /// The end of a streamed answer is no edit.
@@ -99,11 +102,18 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     public let unread: Int
     public let mentions: Int
     public let typing: [ChatUser]
-    public let isMuted: Bool
+    /// Nil unless it is muted.
+    public let mutedUntil: Date?
     public let isArchived: Bool
     public let isPinned: Bool
     /// Seconds after which its messages disappear.
     public let ttl: UInt32?
     public let rules: ConversationRules
+    /// The user has blocked the `peer`. It is known only once the messenger has been online.
+    public let isBlocked: Bool
+    /// Nil unless the user is silenced.
+    public let silencedUntil: Date?
     public let canSend: Bool
+
+    public var isMuted: Bool { mutedUntil != nil }
 }

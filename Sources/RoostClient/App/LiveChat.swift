@@ -14,6 +14,12 @@ public final class LiveChat: Identifiable {
     /// Only after `jump(to:)`.
     public private(set) var hasNewer = false
 
+    /// The first message that was unread when the chat was opened, for a line above it.
+    public var firstUnread: ChatMessage? {
+        messages.first { !$0.isMine && !$0.isDeleted && $0.seq ?? 0 > unread.after && $0.seq ?? 0 <= unread.upTo }
+    }
+
+    private let unread: (after: UInt64, upTo: UInt64)
     /// It holds this chat too, until `close`.
     let messenger: Messenger
     /// What is loaded has to be loaded again.
@@ -23,6 +29,7 @@ public final class LiveChat: Identifiable {
 
     init(_ conversation: ChatSummary, messenger: Messenger) {
         (id, self.conversation, self.messenger) = (conversation.id, conversation, messenger)
+        unread = (conversation.readSeq, messenger.state.conversations[conversation.id]?.lastSeq ?? 0)
     }
 
     func show(_ state: ChatState, summary: ChatSummary?) {
@@ -148,15 +155,9 @@ public final class LiveChat: Identifiable {
 
     // MARK: Signals
 
-    /// Up to this message, or all.
-    public func markRead(upTo message: ChatMessage? = nil) async {
-        guard let known = messenger.state.conversations[id], !known.hasLeft else { return }
-        let seq = message?.seq ?? known.lastSeq
-        guard seq > known.readSeq else { return }
-        let rest = messages.count { !$0.isMine && !$0.isDeleted && $0.seq ?? 0 > seq }
-        messenger.change { $0.update(id) { $0.read(to: seq, leaving: hasNewer && message != nil ? nil : rest) } }
-        await messenger.link.session?.markRead(id, upTo: seq)
-    }
+    /// Up to this message, or all. Call it whenever what the user sees changes: the mark stays before an answer that is
+    /// still being written, so that its end is unread unless this is called again.
+    public func markRead(upTo message: ChatMessage? = nil) async { await messenger.markRead(id, upTo: message?.seq) }
 
     /// Call it for each change of the draft, and others see that the user is typing.
     public func keystroke() async {

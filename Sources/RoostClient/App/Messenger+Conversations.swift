@@ -56,6 +56,24 @@ extension Messenger {
         if hasMoreConversations { _ = try await loadPage(link.cursor, isFurther: true) }
     }
 
+    /// As `LiveChat.markRead`, for a conversation that need not be open.
+    public func markRead(_ id: ConversationID, upTo seq: UInt64? = nil) async {
+        if let mark = change({ $0.see(id, upTo: seq) }) { await link.session?.markRead(id, upTo: mark) }
+    }
+
+    /// Their direct messages do not arrive any more, and they cannot add the user to groups.
+    public func block(_ user: UserID, _ isBlocked: Bool = true) async throws(RoostError) {
+        try await call { client, token throws(RoostError) in
+            try await isBlocked ? client.block(user, token: token) : client.unblock(user, token: token)
+        }
+        try await loadBlocked()
+    }
+
+    func loadBlocked() async throws(RoostError) {
+        let users: [PersonRecord] = try await get("blocks")
+        change { $0.blocked = Set(users.map(\.id)) }
+    }
+
     /// Calls a node. The answer is dropped if it is of no use any more.
     func call<Value>(_ body: (RoostClient, String) async throws(RoostError) -> Value) async throws(RoostError) -> Value
     {
@@ -127,6 +145,7 @@ extension Messenger {
             if cursor == nil || unseen.allSatisfy({ state.conversations[$0]?.hasLeft == true }) { break }
         }
         link.hasListed = true
+        try await loadBlocked()
         link.toFetch.formUnion(unseen.sorted().prefix(100))
         // To take unread messages out of the counts without a connection, one has to know when they disappear.
         for known in state.conversations.values where known.ttl != nil || known.lastMessage?.expiresAt != nil {

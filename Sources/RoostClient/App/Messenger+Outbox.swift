@@ -117,11 +117,7 @@ extension Messenger {
         while let record = next(hasFiles: true), let file = record.uploads.first {
             let id = record.operation.id
             do {
-                let attachment = try await call { client, token throws(RoostError) in
-                    try await client.upload(
-                        Array(file.data), name: file.name, type: file.type, width: file.width, height: file.height,
-                        preview: file.preview, duration: file.duration, waveform: file.waveform, token: token)
-                }
+                let attachment = try await upload(file, of: record.operation)
                 // It may have been discarded meanwhile.
                 guard var rest = state.pending.first(where: { $0.operation.id == id }) else { continue }
                 rest.uploads = Array(rest.uploads.dropFirst())
@@ -137,6 +133,23 @@ extension Messenger {
                 try await Task.sleep(
                     for: .milliseconds(backoff.next(atLeast: error.retryAfterMilliseconds, using: &random)))
             }
+        }
+    }
+
+    private func upload(_ file: OutgoingFile, of operation: OperationRecord) async throws(RoostError) -> Attachment {
+        let (counts, sink) = AsyncStream.makeStream(of: Int.self, bufferingPolicy: .bufferingNewest(1))
+        start(.progress, replacing: true) { messenger in
+            for await count in counts where !Task.isCancelled { messenger.change { $0.uploaded(count, of: operation) } }
+        }
+        defer {
+            jobs.removeValue(forKey: .progress)?.task.cancel()
+            change { $0.uploaded(0, of: operation) }
+        }
+        return try await call { client, token throws(RoostError) in
+            try await client.upload(
+                Array(file.data), name: file.name, type: file.type, width: file.width, height: file.height,
+                preview: file.preview, duration: file.duration, waveform: file.waveform, token: token
+            ) { sink.yield($0) }
         }
     }
 }

@@ -120,6 +120,7 @@ extension Messenger {
             options.maxInFlight = 64
             options.knownCluster = account.cluster
             options.hasJournal = true
+            options.learnsNodes = true
             let identity = Identity(token: token) { [weak self] _ throws(RoostError) in
                 guard let self else { throw RoostError(.closed, "the messenger is gone") }
                 return try await self.nextToken()
@@ -185,6 +186,7 @@ extension Messenger {
             if abs(offset - account.clockOffset) > 1 { account.clockOffset = offset }
         }
         account.cluster = batch.cluster ?? account.cluster
+        account.nodes = batch.nodes ?? account.nodes
         var refusal: RoostError?
         change { [account] state in
             if before.cluster != nil, before.cluster != account.cluster { state.restored() }
@@ -209,6 +211,9 @@ extension Messenger {
             // After a lost connection, others have lost theirs too.
             let delay: Duration? = link.hasListed ? .milliseconds(.random(in: 0...2_000)) : nil
             start(.refresh, after: delay, replacing: true) { try await $0.refresh() }
+        // It also comes when another device blocks or unblocks somebody.
+        case .conversation(let told) where told.type == "direct":
+            start(.blocks, replacing: true) { try await $0.loadBlocked() }
         case .presenceRefused(let users): link.unwatchable = Set(users)
         case .signal(.typing(let frame)):
             start(.typing(frame.conversation), after: .seconds(8), replacing: true) {

@@ -66,6 +66,7 @@ public final class Messenger {
             throw RoostError(.storage, "the store \(path ?? "in memory") can't be opened: \(error)")
         }
         account = contents.account
+        client.learn(contents.account.nodes ?? [])
         tokens = TokenSource(client: client, stored: contents.account, getToken: getToken)
         state = ChatState(me: contents.account.user ?? .everybody, stored: contents)
         if account.token != nil || getToken != nil { status = .suspended }
@@ -144,7 +145,7 @@ public final class Messenger {
     // MARK: Work in the background
 
     enum Job: Hashable {
-        case save, session, send, upload, refresh, people, expiry, watch
+        case save, session, send, upload, progress, refresh, people, blocks, expiry, watch
         case fetch(ConversationID), load(ConversationID), gap(ConversationID), typing(ConversationID)
 
         /// The others end with the session.

@@ -30,10 +30,11 @@ extension RoostClient {
     ///   - preview: up to 2,048 bytes that receivers can show until they have the file.
     ///   - duration: of a sound or a video, in seconds.
     ///   - waveform: 1 to 256 levels from 0 to 1,024.
+    ///   - onProgress: is told how many bytes are sent, on any thread. It begins again if another node takes over.
     public func upload(
         _ bytes: [UInt8], name: String, type: String = "application/octet-stream", width: UInt32? = nil,
         height: UInt32? = nil, preview: String? = nil, duration: Double? = nil, waveform: [UInt32]? = nil,
-        token: String
+        token: String, onProgress: (@Sendable (Int) -> Void)? = nil
     ) async throws(RoostError) -> Attachment {
         let fields: [String: JSONValue?] = [
             "name": .string(name), "type": .string(type), "size": .integer(Int64(bytes.count)),
@@ -42,7 +43,7 @@ extension RoostClient {
             "waveform": waveform.map { .array($0.map(JSONValue.count)) },
         ]
         let ticket: Upload = try await submit("POST", "/api/files", fields, token).decoded()
-        let answer = try await transport.forFile(of: bytes.count, type: type)
+        let answer = try await transport.forFile(of: bytes.count, type: type, onProgress: onProgress)
             .call("PUT", ticket.upload.target, body: bytes, repeatable: true)
         guard answer.isSuccess else { throw APICoding.error(of: answer) }
         return Attachment(

@@ -21,8 +21,9 @@ public struct APIResponse: Sendable {
 package struct HTTPTransport: Sendable {
     private var maxBody = 16 * 1_048_576
     private var contentType = "application/json"
+    private var onProgress: (@Sendable (Int) -> Void)?
     private let client: HTTPClient
-    package let servers: [ServerAddress]
+    package var servers: [ServerAddress]
     /// For one request to one server.
     private var timeout: TimeAmount
 
@@ -35,8 +36,9 @@ package struct HTTPTransport: Sendable {
     package var perServer: [HTTPTransport] { servers.map { HTTPTransport(client: client, servers: [$0]) } }
 
     /// With room and time for a file, at 16 KiB a second.
-    package func forFile(of size: Int, type: String) -> HTTPTransport {
+    package func forFile(of size: Int, type: String, onProgress: (@Sendable (Int) -> Void)? = nil) -> HTTPTransport {
         var transport = self
+        transport.onProgress = onProgress
         transport.maxBody = max(maxBody, size)
         transport.contentType = type
         transport.timeout += .seconds(Int64(size >> 14))
@@ -79,7 +81,7 @@ package struct HTTPTransport: Sendable {
     {
         let response = try await client.send(
             HTTPMethod(rawValue: method), url, headers: headers, body: body.map { ByteBuffer(bytes: $0) },
-            timeout: timeout, maxResponseBytes: maxBody, isRepeatable: repeatable)
+            timeout: timeout, maxResponseBytes: maxBody, isRepeatable: repeatable, onProgress: onProgress)
         let seconds = response.head.headers.retryAfterSeconds(now: Int(Date().timeIntervalSince1970))
         return APIResponse(
             status: response.status, body: Array(response.body.readableBytesView),

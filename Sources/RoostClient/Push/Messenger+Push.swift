@@ -3,4 +3,6 @@ extension Messenger {
     public func enablePush(at address: PushAddress) async throws(RoostError) {
         try await client.enablePush(on: device, at: address, token: token())
     }
+
+    public func disablePush() async throws(RoostError) { try await client.disablePush(on: device, token: token()) }
 }

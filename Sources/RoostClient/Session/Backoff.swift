@@ -40,7 +40,7 @@ package struct Backoff: Sendable {
 /// In which order a session goes through its servers: drawn at random, so that those who leave one node do not all go
 /// to the same other.
 struct ServerRotation: Sendable {
-    private let order: [Int]
+    private var order: [Int]
     private var place = 0
 
     init(count: Int, beginsWithFirst: Bool, using random: inout any RandomNumberGenerator & Sendable) {
@@ -50,6 +50,11 @@ struct ServerRotation: Sendable {
     }
 
     var current: Int { order[place] }
+
+    /// Those that were learnt come last, because they may have addresses that can't be reached from here.
+    mutating func grow(to count: Int, using random: inout any RandomNumberGenerator & Sendable) {
+        if count > order.count { order += Array(order.count..<count).shuffled(using: &random) }
+    }
 
     mutating func next() { place = (place + 1) % order.count }
 }

@@ -40,6 +40,8 @@ package struct ConnectionMachine: Sendable {
         case stored([ConversationID: UInt64])
         /// The network has changed, or the user is back.
         case hurry
+        /// The client has so many servers by now.
+        case servers(Int)
         case wake
         case stop
     }
@@ -170,7 +172,10 @@ package struct ConnectionMachine: Sendable {
         case .watch(let users):
             watched.set(users)
             if isOpen { watched.write(random: &random, into: &actions) }
-        case .read(let conversation, let seq): marks.read(conversation, seq, now: now)
+        case .servers(let count): servers.grow(to: count, using: &random)
+        case .read(let conversation, let seq):
+            marks.read(
+                conversation, seq, before: inbox.openAnswer(in: conversation, at: clock.time(now: now)), now: now)
         case .withdraw(let id): outbox.withdraw(id, into: &actions)
         case .stored(let seqs):
             inbox.stored(seqs)

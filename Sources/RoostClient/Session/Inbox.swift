@@ -67,6 +67,12 @@ struct Inbox: Sendable {
         return Set(contents.map { $0.change?.target ?? $0.seq }).sorted()
     }
 
+    /// The first streamed message of somebody else whose end the consumer still waits for.
+    func openAnswer(in conversation: ConversationID, at time: Int64?) -> UInt64? {
+        answers.open(in: conversation, at: time ?? 0)
+            .filter { gone.left(of: $0, at: time ?? .min)?.details?.stream == .open }.map(\.seq).min()
+    }
+
     mutating func connected(_ welcome: WelcomeFrame) {
         window = max(1, min(welcome.window, 65_536))
         defer { answers.me = welcome.user }

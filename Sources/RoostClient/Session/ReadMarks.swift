@@ -7,6 +7,8 @@ struct ReadMarks: Sendable {
     private let delay: UInt64
     private let maxConversations: Int
     private var waiting: [ConversationID: UInt64] = [:]
+    /// How far the user has read, where the mark had to stay behind.
+    private var seen: [ConversationID: UInt64] = [:]
     private(set) var due: UInt64?
 
     init(_ options: SessionOptions) {
@@ -14,7 +16,14 @@ struct ReadMarks: Sendable {
         maxConversations = options.maxConversations
     }
 
-    mutating func read(_ conversation: ConversationID, _ seq: UInt64, now: UInt64) {
+    /// The mark stays before an `answer` that is still being written, whose end must still count as news.
+    mutating func read(_ conversation: ConversationID, _ wanted: UInt64, before answer: UInt64?, now: UInt64) {
+        var seq = max(wanted, seen.removeValue(forKey: conversation) ?? 0)
+        if let answer, answer <= seq {
+            if seen.count < maxConversations { seen[conversation] = seq }
+            guard answer > 1 else { return }
+            seq = answer - 1
+        }
         let before = waiting[conversation]
         guard before != nil || waiting.count < maxConversations else { return }
         waiting[conversation] = max(before ?? 0, seq)

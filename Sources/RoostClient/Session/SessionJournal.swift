@@ -19,6 +19,7 @@ struct SessionJournal: Sendable {
         var resumePoint: SessionStart
         var cluster: String?
         var clusterTime: Int64?
+        var nodes: [String]?
     }
 
     /// With so many waiting, the connection is closed. Signals have no window, so nothing else would bound them.
@@ -29,9 +30,12 @@ struct SessionJournal: Sendable {
     /// The highest seqs among `items`, and among the batch that the consumer has.
     var received: [ConversationID: UInt64] = [:]
     var handed: [ConversationID: UInt64] = [:]
+    /// Of a welcome among `items`.
+    var nodes: [String]?
 
     mutating func add(_ frame: ByteBuffer, _ events: [ConnectionMachine.Event]) {
         switch events.last {
+        case .received(.welcome(let welcome))?: nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
         case .received(.presence(let news))?:
             items.append(.presence(UserPresence(user: news.user, status: news.status)))
         case .received(.message(_, let message))?:

@@ -30,6 +30,9 @@ public struct SessionOptions: Sendable, Equatable {
     /// Start with the first server in the list. By default a random one is chosen, to spread the load.
     public var beginsWithFirstServer = false
 
+    /// Also use the nodes that the cluster tells of, when those that the client was given cannot be reached.
+    public var learnsNodes = false
+
     var serverCount = 1
     var canLogIn = false
     /// The consumer takes a `SessionJournal` instead of messages.

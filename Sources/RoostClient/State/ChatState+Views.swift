@@ -34,20 +34,25 @@ extension ChatState {
         let role = record.hasLeft ? nil : members.first { $0.id == me }?.role ?? .member
         let mayPost = role != nil && (type != .channel || role != .member) && peer?.isDeleted != true
         let created = record.createdAt.flatMap { try? Date($0.prefix(19) + "Z", strategy: .iso8601) }
+        let counts = record.shownCounts
+        let isBlocked = peer.map { blocked.contains($0.id) } ?? false
+        let (mutedUntil, silencedUntil) = (future(record.mutedUntil), future(record.silencedUntil))
         return ChatSummary(
             id: id, type: type, title: record.name ?? names, avatar: record.avatar ?? peer?.avatar, peer: peer,
             members: members, memberCount: record.memberCount ?? 0, role: role, lastMessage: last,
             activeAt: last?.sentAt ?? created ?? .distantPast,
             // Nodes take no read marks from former members.
             readSeq: record.hasLeft ? record.lastSeq : record.readSeq, clearedTo: record.clearedTo,
-            unread: record.hasLeft ? 0 : record.unread ?? 0, mentions: record.hasLeft ? 0 : record.mentions ?? 0,
-            typing: (typing[id] ?? []).filter { $0 != me }.map(person), isMuted: record.mutedUntil ?? 0 > now,
+            unread: counts.unread, mentions: counts.mentions,
+            typing: (typing[id] ?? []).filter { $0 != me }.map(person), mutedUntil: mutedUntil,
             isArchived: record.archived == true, isPinned: record.pinned == true, ttl: record.ttl,
             rules: ConversationRules(
                 visibility: .init(name: record.visibility ?? "") ?? .private,
                 history: .init(name: record.history ?? "") ?? .joined, slowSeconds: record.slowSeconds ?? 0),
-            canSend: mayPost && record.silencedUntil ?? 0 <= now)
+            isBlocked: isBlocked, silencedUntil: silencedUntil, canSend: mayPost && !isBlocked && silencedUntil == nil)
     }
+
+    private func future(_ time: Double?) -> Date? { time.flatMap { $0 > now ? Date(timeIntervalSince1970: $0) : nil } }
 
     private static func role(of member: PersonRecord) -> MemberRole { MemberRole(name: member.role ?? "") ?? .member }
 
@@ -87,6 +92,12 @@ extension ChatState {
             ? .open : record.interrupted == true ? .interrupted : record.done == true ? .done : nil
         let grown = stream == .open ? growing[MessagePlace(record.conversation, record.seq)] : nil
         let timeline = timelines[record.conversation]
+        var progress: Double?
+        if !uploading.isEmpty, delivery == .sending {
+            let done = (record.attachments ?? []).reduce(0) { $0 + Double($1.size) }
+            let sent = upload.flatMap { $0.message == record.id ? Double($0.bytes) : nil } ?? 0
+            progress = (done + sent) / max(1, uploading.reduce(done) { $0 + Double($1.data.count) })
+        }
         let quote = record.replyTo.map { seq in
             let found = (timeline?[seq] ?? timeline?.quoted[seq] ?? nil).flatMap { isThere($0) ? $0 : nil }
             return ChatMessage.Quote(seq: seq, sender: found.map { person($0.sender) }, content: found?.content)
@@ -96,7 +107,9 @@ extension ChatState {
             seq: record.seq > 0 ? record.seq : nil, sender: person(record.sender), isMine: record.sender == me,
             delivery: delivery, sentAt: Date(timeIntervalSince1970: record.sentAt), type: record.type,
             content: grown.map(JSONValue.string) ?? record.content ?? .null, stream: stream, replyTo: quote,
-            attachments: record.attachments ?? [], uploading: uploading, mentionsMe: record.mentions.names(me),
+            attachments: record.attachments ?? [], uploading: uploading, progress: progress,
+            mentions: (record.mentions ?? []).compactMap { $0 == "all" ? .everybody : UserID($0) },
+            mentionsMe: record.mentions.names(me),
             meta: record.meta, editedAt: stream == nil ? record.editedAt.map(Date.init(timeIntervalSince1970:)) : nil,
             expiresAt: record.expiresAt.map(Date.init(timeIntervalSince1970:)), isDeleted: record.isDeleted,
             isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions)

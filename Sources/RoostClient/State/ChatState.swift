@@ -27,6 +27,12 @@ struct ChatState: Sendable {
     private(set) var people: [UserID: PersonRecord] = [:]
     var presence: [UserID: PresenceStatus] = [:]
     var typing: [ConversationID: [UserID]] = [:]
+    /// Whom the user has blocked, once a node has told it.
+    var blocked: Set<UserID> = [] {
+        didSet { if blocked != oldValue { effects.changed.formUnion(conversations.keys) } }
+    }
+    /// How much is sent of the file that is being uploaded.
+    private(set) var upload: (message: MessageID, bytes: Int)?
     private(set) var growing = GrowingTexts()
     /// The last ones: a page of history that was read before them may arrive after them.
     private var changes: [ChangeRecord] = []
@@ -173,6 +179,34 @@ struct ChatState: Sendable {
     }
 
     // MARK: What the user does
+
+    /// The user has seen the messages up to `seq`, or all. Returns the new read mark if it has moved. It stays before an
+    /// answer that is still being written, whose end must still count as news.
+    mutating func see(_ id: ConversationID, upTo seq: UInt64?) -> UInt64? {
+        guard let known = conversations[id], !known.hasLeft else { return nil }
+        let seen = max(seq ?? known.lastSeq, known.seenTo)
+        guard seen > known.readSeq else { return nil }
+        let loaded = timelines[id]?.messages ?? []
+        let unread = loaded.filter { $0.seq > known.readSeq } + [known.lastMessage].compactMap { $0 }
+        let answer = unread.first { $0.streaming == true && (known.readSeq + 1...seen).contains($0.seq) }?.seq
+        if let answer {
+            guard (answer, seen) != (known.heldBy, known.seenTo) else { return nil }
+            update(id) {
+                $0.read(to: answer - 1)
+                ($0.heldBy, $0.seenTo) = (answer, seen)
+            }
+            return answer - 1 > known.readSeq ? answer - 1 : nil
+        }
+        let rest = messages(in: id).count { !$0.isMine && !$0.isDeleted && $0.seq ?? 0 > seen }
+        let isKnown = seq == nil || timelines[id]?.hasNewer == false
+        update(id) { $0.read(to: seen, leaving: isKnown ? rest : nil) }
+        return seen
+    }
+
+    mutating func uploaded(_ bytes: Int, of operation: OperationRecord) {
+        upload = (operation.id, bytes)
+        effects.changed.insert(operation.conversation)
+    }
 
     /// Adds it, or replaces the one with its id.
     mutating func keep(_ record: PendingRecord) {

@@ -15,6 +15,13 @@ extension ConversationRecord {
 
     var stillCounted: [Counted] { counted?.filter { !$0.isGone } ?? [] }
 
+    /// What the user has seen of an answer that goes on, and behind it, is not shown as unread.
+    var shownCounts: (unread: Int, mentions: Int) {
+        var shown = self
+        if heldBy > readSeq { shown.countAfter(seenTo, rest: nil) }
+        return hasLeft ? (0, 0) : (shown.unread ?? 0, shown.mentions ?? 0)
+    }
+
     mutating func count(_ message: MessageRecord, me: UserID, isNews: Bool) {
         guard message.sender != me, !message.isDeleted, message.seq > max(readSeq, clearedTo),
             counted?.contains(where: { $0.seq == message.seq }) != true

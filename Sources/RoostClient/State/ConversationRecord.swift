@@ -46,12 +46,17 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var counted: [Counted]?
     /// Up to here every frame has arrived.
     @OrZero var wholeTo: UInt64 = 0
+    /// How far the user has read, where the read mark had to stay behind.
+    @OrZero var seenTo: UInt64 = 0
+    /// The answer that holds it back, until that ends.
+    @OrZero var heldBy: UInt64 = 0
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, unread, mentions
         case slowSeconds = "slow_seconds", createdAt = "created_at", memberCount = "member_count"
         case silencedUntil = "silenced_until", mutedUntil = "muted_until", lastMessage = "last_message"
         case lastSeq = "last_seq", readSeq = "read_seq", clearedTo = "cleared_to", counted, wholeTo = "whole_to"
+        case seenTo = "seen_to", heldBy = "held_by"
     }
 
     var hasLeft: Bool { left == true }
@@ -75,6 +80,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         let before = self
         self = told
         (readSeq, clearedTo, wholeTo) = (before.readSeq, before.clearedTo, before.wholeTo)
+        (seenTo, heldBy) = (before.seenTo, before.heldBy)
         lastSeq = max(told.lastSeq, before.lastSeq)
         if isBehind { lastMessage = before.lastMessage }
         if isOlder { (unread, mentions) = (before.unread, before.mentions) }
@@ -116,6 +122,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
             return
         }
         if lastMessage?.seq == target { lastMessage = lastMessage?.after(change, me: me) }
+        if change.kind == "edit", target == heldBy { heldBy = 0 }
         if change.kind == "delete" { uncount(isNews: isNews) { $0.seq == target } }
         if change.kind == "edit", change.mentions != nil { mention(target, change.mentions.names(me), isNews: isNews) }
     }

@@ -10,6 +10,8 @@ struct AccountRecord: Codable, Equatable, Sendable {
     /// When it was issued, by the cluster's time.
     var tokenAt: Double?
     var cluster: String?
+    /// Those of the last welcome.
+    var nodes: [String]?
     /// Up to when the device has everything.
     var since: Double?
     /// What to add to the device's clock to get the cluster's, in seconds.

@@ -4,6 +4,8 @@ internal import RoostModel
 struct AwaitedAnswers: Sendable {
     /// Of each table. Beyond it the oldest is forgotten.
     private static let limit = 4_096
+    /// In microseconds. The end may never come, for example while the sender is blocked.
+    private static let patience: Int64 = 600_000_000
 
     var me: UserID?
     private var awaited: [MessagePlace: Message] = [:]
@@ -13,6 +15,11 @@ struct AwaitedAnswers: Sendable {
     func awaits(_ message: Message) -> Bool {
         !awaited.isEmpty && message.details?.stream != .open
             && awaited[MessagePlace(message.conversation, message.seq)] != nil
+    }
+
+    /// Those of other users that may hold back the read mark.
+    func open(in conversation: ConversationID, at time: Int64) -> [Message] {
+        awaited.values.filter { $0.conversation == conversation && $0.sender != me && $0.sentAt > time - Self.patience }
     }
 
     /// What the consumer gets for an event. A message whose beginning an earlier run of the program has acknowledged

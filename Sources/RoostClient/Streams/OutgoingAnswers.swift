@@ -22,11 +22,13 @@ struct OutgoingAnswers: Sendable {
         var notBefore: UInt64 = 0
         /// No node takes pieces of it, unless one asks.
         var isRefused = false
+        /// A piece is due even without new text: by its offset, a node sees what it lacks.
+        var isAsked = false
         var halt: Halt?
         let mayBeStopped: Bool
 
         var due: UInt64? {
-            isRefused || halt != nil ? nil : max(notBefore, written < text.count ? 0 : writtenAt + silence)
+            isRefused || halt != nil ? nil : max(notBefore, isAsked || written < text.count ? 0 : writtenAt + silence)
         }
     }
 
@@ -68,7 +70,7 @@ struct OutgoingAnswers: Sendable {
             let text = String(decoding: answer.text[answer.written...], as: UTF8.self)
             let piece = TextPiece(seq: place.seq, offset: UInt32(clamping: answer.written), text: text)
             actions.append(.write(ClientSignal(.append(piece), in: place.conversation).text))
-            (answer.written, answer.writtenAt) = (answer.text.count, now)
+            (answer.written, answer.writtenAt, answer.isAsked) = (answer.text.count, now, false)
             if !text.isEmpty { answer.notBefore = now + Self.gathering }
             answers[place] = answer
         }
@@ -86,7 +88,7 @@ struct OutgoingAnswers: Sendable {
         while answer.written > 0, answer.written < answer.text.count, UTF8.isContinuation(answer.text[answer.written]) {
             answer.written -= 1
         }
-        answer.isRefused = false
+        (answer.isRefused, answer.isAsked) = (false, true)
         answers[place] = answer
     }
 
@@ -99,6 +101,7 @@ struct OutgoingAnswers: Sendable {
             return
         }
         answers[place]?.notBefore = now + UInt64(error.retryAfterMilliseconds ?? 250)
+        answers[place]?.isAsked = true
     }
 
     mutating func halt(_ place: MessagePlace, _ reason: Halt, into actions: inout [ConnectionMachine.Action]) {

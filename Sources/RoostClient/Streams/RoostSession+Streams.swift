@@ -60,6 +60,29 @@ extension RoostSession {
         signal(ClientSignal(.stop(seq: seq), in: conversation))
     }
 
+    /// The stream ends when the source is to be read no further.
+    private func beginAnswer(_ place: MessagePlace, mayBeStopped: Bool) -> AsyncStream<Void> {
+        let (stream, sink) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        if end == nil { halts[place] = sink } else { sink.finish() }
+        machine.answers.begin(place, mayBeStopped: mayBeStopped, now: now)
+        schedule()
+        return stream
+    }
+
+    private func append(_ text: String, to place: MessagePlace) throws(CancellationError) {
+        var actions: [ConnectionMachine.Action] = []
+        guard let piece = machine.answers.add(text, to: place, into: &actions) else { throw CancellationError() }
+        // A device is not told of its own pieces.
+        journal?.items.append(.frame(ClientSignal(.append(piece), in: place.conversation).text))
+        if machine.isOpen { machine.answers.pump(now: now, into: &actions) }
+        perform(actions)
+    }
+
+    private func endAnswer(_ place: MessagePlace) -> (text: String, halt: OutgoingAnswers.Halt?) {
+        halts[place] = nil
+        return machine.answers.end(place)
+    }
+
     /// Returns as much of the text as the cluster has taken.
     private func commit(_ text: String, to place: MessagePlace, as stage: StreamStage) async throws(RoostError)
         -> String

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
 import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
+import { eventually } from '../../../Clients/JavaScript/test/support/devices.js'
 import { Scene, skip } from './support/scene.js'
 
 describe('streamed answers', { skip, timeout: 600_000 }, () => {
@@ -67,6 +68,27 @@ describe('streamed answers', { skip, timeout: 600_000 }, () => {
     pieces.destroy(new Error('the model is gone'))
     await page.see('roost-message.interrupted', 'Interrupted')
     await page.see('roost-conversation', 'Half a (Interrupted)')
+  })
+
+  test('it is read when it ends on screen, and unread when it ends after the user has left', async () => {
+    const chat = await scene.openGroup('Reading')
+    const mark = () => page.run(async id => {
+      const { readSeq, unread } = (await import('/roost.js')).roost.conversations().get(id)
+      return [readSeq, unread]
+    }, chat.id)
+    const reaches = (...wanted) => eventually(async () => `${await mark()}` === `${wanted}`)
+    const first = begin(chat)
+    await first.write('Here')
+    const { seq } = chat.messages.at(-1)
+    await reaches(seq - 1, 0)
+    first.pieces.end()
+    await reaches(seq, 0)
+    const second = begin(chat)
+    await second.write('Gone')
+    await reaches(seq + 1, 0)
+    await scene.openGroup('Elsewhere')
+    second.pieces.end()
+    await reaches(seq + 1, 1)
   })
 
   test('a notification comes only at the end', async () => {

@@ -1,0 +1,72 @@
+internal import NIOCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// Opens a socket, and tells the machine what happens to it.
+extension RoostSession {
+    func dial(_ server: ServerAddress) {
+        guard let token else {
+            feed(.dialFailed(.refused(status: 401, body: "", retryAfterSeconds: nil)))
+            return
+        }
+        doubted = Set(machine.inbox.waitingConversations)
+        let query = "device_id=\(device)&start=\(machine.start.query)&features=changes,signals,streams"
+        let target = "/api/ws/\(token.userID)?\(query)"
+        // A cluster may allow 2 MiB of content. A message that did not fit would end each session.
+        let request = DialRequest(
+            server: server, tls: client.tls, target: target, protocols: "roost.v1, \(token.token)",
+            maxMessage: 4 * 1_048_576, timeout: dialTimeout)
+        let connection = SessionConnection(session: self)
+        self.connection = connection
+        WebSocketDialer.dial(request, on: eventLoop, delegate: connection).whenComplete { result in
+            self.assumeIsolated { $0.dialled(connection, result) }
+        }
+    }
+
+    private func dialled(_ connection: SessionConnection, _ result: Result<any Channel, any Error>) {
+        guard self.connection === connection else {
+            // Given up meanwhile.
+            if case .success(let channel) = result { channel.close(promise: nil) }
+            return
+        }
+        switch result {
+        case .success(let channel):
+            connection.channel = channel
+            feed(.connected)
+            connection.deliverEarly()
+        case .failure(let error):
+            self.connection = nil
+            feed(.dialFailed(error as? DialError ?? .unreachable("\(error)")))
+        }
+    }
+
+    func received(_ frames: [ByteBuffer], from connection: SessionConnection) {
+        guard self.connection === connection else { return }
+        let time = now
+        var actions: [ConnectionMachine.Action] = []
+        machine.receive(.heard, now: time, into: &actions)
+        for frame in frames {
+            frameObserver?(frame)
+            let cluster = machine.inbox.clusterID
+            let events = ConnectionMachine.Event.all(in: frame)
+            if case .received(.welcome(let welcome))? = events.last { learn(welcome.nodes) }
+            for event in events { machine.receive(event, now: time, into: &actions) }
+            guard journal != nil else { continue }
+            if cluster != nil, cluster != machine.inbox.clusterID { journal?.forgetSeqs() }
+            journal?.add(frame, events)
+            // Answers and notices keep their place among the frames.
+            perform(actions)
+            actions = []
+        }
+        perform(actions)
+        guard journal?.isFull == true else { return }
+        connection.abandon(code: 1000, reason: "")
+        closed(connection, code: nil, reason: "the consumer is too far behind")
+    }
+
+    func closed(_ connection: SessionConnection, code: UInt16?, reason: String) {
+        guard self.connection === connection else { return }
+        self.connection = nil
+        feed(.closed(code: code, reason: reason))
+    }
+}
