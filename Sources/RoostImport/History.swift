@@ -26,6 +26,8 @@ package final class History {
         package var account: String?
         package var messages = 0
         var hasID: Bool
+        /// Those that `--user` may call them by. Empty while only a mention has named them.
+        var names: [String] = []
     }
 
     package let product: Product
@@ -35,8 +37,7 @@ package final class History {
     let options: Options
     let archive: any Archive
     let spool = Spool()
-    private let accounts: [String: String]
-    private var usedAccounts: Set<String> = []
+    private var accounts: [String: String]
     private var indexes: [String: Int] = [:]
     private var remarks: [String: (count: Int, places: [String])] = [:]
     private var count = 0
@@ -47,12 +48,20 @@ package final class History {
     {
         (self.archive, self.product, self.options, self.progress) = (archive, product, options, progress)
         accounts = Dictionary(options.accounts.map { ($0.key.visible, $0.value) }, uniquingKeysWith: min)
+        try read()
+        // Whoever is mentioned before the export tells their name has got a placeholder. Now their id is known.
+        let byKey = try checkAccounts()
+        guard people.contains(where: { $0.account != byKey[$0.key] }) else { return }
+        (accounts, people, chats, indexes, remarks, fileCount, count) = (byKey, [], [], [:], [:], 0, 0)
+        try read()
+    }
+
+    private func read() throws {
         switch product {
         case .whatsapp: try WhatsAppChat.read(into: self)
         case .telegram: try TelegramExport(history: self).read()
         case .slack: try SlackExport(history: self).read()
         }
-        try checkAccounts()
     }
 
     package var messageCount: Int { chats.reduce(0) { $0 + $1.count } }
@@ -72,36 +81,44 @@ package final class History {
     // MARK: People
 
     /// Their index in `people`.
-    func person(id: String?, name: String?, aliases: [String] = []) -> Int {
+    /// - Parameter label: what a mention calls them, which its writer may have chosen.
+    func person(id: String?, name: String?, aliases: [String] = [], label: String? = nil) -> Int {
         let key = id ?? name?.visible ?? "unknown"
+        let names = { (name.map { [$0] + aliases } ?? []).map(\.visible) }
         if let index = indexes[key] {
-            // A mention may come before anything that tells the name.
-            if let name, people[index].name == key, people[index].account == nil, id != nil {
-                people[index].name = name.visible
+            if let name, people[index].names.isEmpty {
+                (people[index].name, people[index].names) = (name.visible, names())
             }
             return index
         }
-        let name = name?.visible ?? key
-        let match = ([key, name] + aliases).first { accounts[$0] != nil }
-        if let match, !usedAccounts.insert(match).inserted { twice.append(match) }
+        var person = Person(key: key, name: (name ?? label)?.visible ?? key, hasID: id != nil, names: names())
+        person.account = match(for: person).flatMap { accounts[$0] }
         indexes[key] = people.count
-        people.append(Person(key: key, name: name, account: match.flatMap { accounts[$0] }, hasID: id != nil))
+        people.append(person)
         return people.count - 1
     }
 
-    /// Names in `--user` that fit several people.
-    private var twice: [String] = []
+    private func match(for person: Person) -> String? { ([person.key] + person.names).first { accounts[$0] != nil } }
 
-    private func checkAccounts() throws {
-        if let name = twice.first {
-            let ids = people.filter { $0.account == accounts[name] }.map(\.key)
-            throw InputFlaw(
-                "several people are called \(JSON.quoted(name)): give --user one of their ids instead, "
-                    + ids.joined(separator: " or "))
+    /// Returns the chosen accounts by people's keys.
+    private func checkAccounts() throws -> [String: String] {
+        var byKey: [String: String] = [:]
+        for (name, account) in accounts.sorted(by: { $0.key < $1.key }) {
+            let keys = people.filter { match(for: $0) == name }.map(\.key)
+            guard let key = keys.first else {
+                let names = people.filter { !$0.names.isEmpty }.prefix(30).map { JSON.quoted($0.name) }
+                throw InputFlaw(
+                    "--user names \(JSON.quoted(name)), who is not in the export. It has \(names.joined(separator: ", "))"
+                )
+            }
+            guard keys.count == 1 else {
+                throw InputFlaw(
+                    "several people are called \(JSON.quoted(name)): give --user one of their ids instead, "
+                        + keys.joined(separator: " or "))
+            }
+            byKey[key] = account
         }
-        guard let name = accounts.keys.filter({ !usedAccounts.contains($0) }).min() else { return }
-        let names = people.prefix(30).map { JSON.quoted($0.name) }.joined(separator: ", ")
-        throw InputFlaw("--user names \(JSON.quoted(name)), who is not in the export. It has \(names)")
+        return byKey
     }
 
     /// The chosen account, or a placeholder. A name means the same person only within one export's chat.

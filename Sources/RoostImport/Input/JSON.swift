@@ -91,7 +91,16 @@ final class JSONReader {
         case "\"": return .string(try string())
         case "{":
             var found: [String: JSON] = [:]
-            try fields { found[$0] = try part() }
+            try fields { key in
+                // Telegram Desktop 4.1 writes a path there without quotes.
+                guard key == "document_id", let first = try peek(), first == "(" || first.properties.isAlphabetic,
+                    first != "n"
+                else {
+                    return found[key] = try part()
+                }
+                var path: [UInt8] = []
+                try source.take(upTo: 0x2c, or: 0x7d, into: &path)
+            }
             return .object(found)
         case "[":
             var found: [JSON] = []

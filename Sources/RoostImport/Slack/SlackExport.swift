@@ -71,8 +71,8 @@ final class SlackExport {
         if let id, users[id] == nil, !names.isEmpty { users[id] = (names.first, names) }
     }
 
-    func person(_ id: String, name: String? = nil) -> Int {
-        history.person(id: id, name: users[id]?.name ?? name, aliases: users[id]?.aliases ?? [])
+    func person(_ id: String, name: String? = nil, label: String? = nil) -> Int {
+        history.person(id: id, name: users[id]?.name ?? name, aliases: users[id]?.aliases ?? [], label: label)
     }
 
     private func readChat(_ head: JSON, _ kind: Chat.Kind, days: [String]) throws {

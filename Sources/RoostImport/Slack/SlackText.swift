@@ -76,7 +76,7 @@ extension SlackExport {
         let label = rest.isEmpty ? nil : rest
         switch target.first {
         case "@" where !id.isEmpty:
-            let person = person(id, name: label)
+            let person = person(id, label: label)
             draft.mentions.append(person)
             return "@" + history.people[person].mention
         case "#": return "#" + (channelNames[id] ?? label ?? id)

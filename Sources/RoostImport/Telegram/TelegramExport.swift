@@ -78,8 +78,8 @@ struct TelegramExport {
     }
 
     /// Old exports have a bare number where new ones have `user123`.
-    private func person(_ id: JSON, _ name: String?) -> Int {
-        history.person(id: id.text.map { id.integer == nil ? $0 : "user\($0)" }, name: name)
+    private func person(_ id: JSON, _ name: String?, label: String? = nil) -> Int {
+        history.person(id: id.text.map { id.integer == nil ? $0 : "user\($0)" }, name: name, label: label)
     }
 
     // MARK: One entry
@@ -143,7 +143,7 @@ struct TelegramExport {
             case "blockquote": return Markup.quoted(text)
             case "text_link": return Markup.link(piece["href"].text ?? text, label: text)
             case "mention_name" where piece["user_id"] != .null:
-                let person = person(piece["user_id"], text)
+                let person = person(piece["user_id"], nil, label: text)
                 draft.mentions.append(person)
                 return "@" + history.people[person].mention
             default: return text
@@ -169,9 +169,13 @@ struct TelegramExport {
                 entry["file_name"].text ?? (name.hasPrefix("(") ? entry["media_type"].text ?? field : name.lastPart)
             lines.append(entry["sticker_emoji"].text ?? "📎 \(shown)")
         }
-        if let question = entry["poll"]["question"].text {
-            lines.append("📊 \(question)")
-            lines += entry["poll"]["answers"].items.map { "- \($0["text"].text ?? "") (\($0["voters"].text ?? "0"))" }
+        for (sign, list, title) in [("📊", entry["poll"], "question"), ("☑️", entry["todo_list"], "title")]
+        where list != .null {
+            lines.append("\(sign) " + text(of: list[title], in: &draft))
+            for answer in list["answers"].items {
+                lines.append(
+                    "- " + text(of: answer["text"], in: &draft) + (answer["voters"].text.map { " (\($0))" } ?? ""))
+            }
         }
         let (place, contact) = (entry["location_information"], entry["contact_information"])
         func listed(_ sign: String, _ values: JSON...) -> String {

@@ -8,23 +8,26 @@ struct DateSpelling {
         var name: String
         var invalid = 0
         var firstInvalid: Int?
-        var descents = 0
+        /// How often its dates fall, or change only in the year: people seldom fall silent for exactly so long.
+        var oddities = 0
         var last: Int?
         /// Of all its dates. Two readings with the same are as good as one.
         var hash = 0
 
-        var cost: Int { invalid + descents }
+        var cost: Int { DateSpelling.proof * invalid + oddities }
     }
+
+    /// So many oddities count as much as a date that does not exist.
+    private static let proof = 3
 
     private let file: String
     private let given: History.DateOrder?
     private let today: Int
-    private var readings = ["dmy", "mdy", "ymd", "ydm", "myd", "dym"].map { Reading(name: $0) }
+    private var readings = ["dmy", "mdy", "ymd", "ydm", "myd"].map { Reading(name: $0) }
     private var order = ""
     private var first: (line: Int, stamp: Stamp)?
     private var count = 0
     private var previous: (date: [Int], days: [Int?], phrase: String) = ([], [], "")
-    private var yearMayLead = false
     private var hasLateHour = false
     /// The words beside the time, with the first line that has them.
     private var phrases: [String: (line: Int, period: DayPeriod?, isNeutral: Bool)] = [:]
@@ -47,8 +50,7 @@ struct DateSpelling {
             turns[[previous.phrase, phrase], default: 0] += 1
         }
         let days = date == previous.date ? previous.days : readings.map { day(of: stamp, in: $0.name) }
-        // People seldom fall silent for exactly a year.
-        if date.prefix(2) == previous.date.prefix(2), date != previous.date { yearMayLead = true }
+        let changed = previous.date.indices.filter { date[$0] != previous.date[$0] }
         previous = (date, days, phrase)
         for (index, day) in days.enumerated() {
             guard let day else {
@@ -56,7 +58,8 @@ struct DateSpelling {
                 readings[index].firstInvalid = readings[index].firstInvalid ?? line
                 continue
             }
-            if day < readings[index].last ?? day { readings[index].descents += 1 }
+            let isAnniversary = changed.count == 1 && Array(readings[index].name)[changed[0]] == "y"
+            if isAnniversary || day < readings[index].last ?? day { readings[index].oddities += 1 }
             readings[index].last = day
             readings[index].hash = readings[index].hash &* 1_000_003 &+ day
         }
@@ -73,10 +76,16 @@ struct DateSpelling {
         let date = stamp.date.map(\.value)
         if date != previous.date || previous.days.count != 1 { previous = (date, [day(of: stamp, in: order)], "") }
         let hour = phrases[stamp.phrase]?.period?.hour(stamp.hour) ?? stamp.hour
-        guard hour <= 24, stamp.hour <= 24, stamp.seconds >= 0 else { throw flaw(line, "there is no such time of day") }
+        guard hour <= 24, stamp.hour <= 24, stamp.seconds >= 0 else {
+            throw wrong(line, "there is no such time of day")
+        }
         if let day = previous.days[0] { return Int64(day * 86_400 + hour % 24 * 3_600 + stamp.seconds) }
         if readings.contains(where: { day(of: stamp, in: $0.name) != nil }) { return nil }
-        throw flaw(line, "its date does not exist, or is in the future")
+        throw wrong(line, "its date does not exist, or is in the future")
+    }
+
+    private func wrong(_ line: Int, _ text: String) -> InputFlaw {
+        flaw(line, text + ": correct it, or put > before the line if it is part of the message above")
     }
 
     private func flaw(_ line: Int, _ text: String) -> InputFlaw { InputFlaw("\(file), line \(line): \(text)") }
@@ -84,24 +93,25 @@ struct DateSpelling {
     // MARK: Deciding
 
     private mutating func decideOrder(line: Int, stamp: Stamp) throws {
-        let isEastAsian = stamp.dateWords.joined().unicodeScalars.contains { $0.value >= 0x3000 }
-        func isUsual(_ name: String) -> Bool {
-            switch name {
-            case "ymd": stamp.date[0].digits > 2 || yearMayLead || isEastAsian
-            case "ydm": false
-            default: true
-            }
+        let yearLeads = stamp.date[0].digits > 2 || stamp.dateWords.contains(where: ["年", "년", "오전", "오후"].contains)
+        func isUsual(_ reading: Reading) -> Bool {
+            reading.name == "ymd" ? yearLeads || stamp.yearMayLead : reading.name != "ydm" && !yearLeads
         }
         let possible = readings.filter { $0.firstInvalid != line }
-        let least = possible.map(\.cost).min()
-        var best = possible.filter { $0.cost == least }
-        if best.contains(where: { isUsual($0.name) }) { best.removeAll { !isUsual($0.name) } }
+        let least = possible.filter(isUsual).map(\.cost).min() ?? .max
+        var best = possible.filter { isUsual($0) && $0.cost == least }
+        // An order that no phone spells like this needs proof. A hint only opens the question.
+        let odd = possible.filter { $0.cost < least }
+        if let lowest = odd.map(\.cost).min() {
+            best = lowest <= least - Self.proof ? odd.filter { $0.cost == lowest } : best + odd
+            if best.count > 1 { best.removeAll { $0.name == "ydm" } }
+        }
         if let given { best = readings.filter { $0.name == given.rawValue } }
         guard let chosen = best.first else { throw flaw(line, "its date does not exist, or is in the future") }
         guard best.allSatisfy({ $0.hash == chosen.hash }) else {
             let options = best.map { "--dates \($0.name)" }.joined(separator: " or ")
             let written = stamp.date.map { "\($0.value)" }.joined(separator: "/")
-            throw flaw(line, "the file does not tell day from month in dates such as \(written): add \(options)")
+            throw flaw(line, "the file does not tell day, month and year apart in \(written): add \(options)")
         }
         if let wrong = chosen.firstInvalid, wrong == line || chosen.invalid * 4 > count {
             throw flaw(wrong, "read as \(chosen.name), its date does not exist or is in the future: check --dates")
@@ -139,7 +149,7 @@ struct DateSpelling {
         }
         let (day, month, year) = (field(0x64), field(0x6d), field(0x79))
         guard day.digits <= 2, month.digits <= 2, (1...31).contains(day.value), (1...13).contains(month.value),
-            year.digits > 2 || !["ydm", "myd", "dym"].contains(order)
+            year.digits > 2 || !["ydm", "myd"].contains(order)
         else { return nil }
         func has(_ eras: String...) -> Bool { stamp.dateWords.contains(where: eras.contains) }
         let (calendar, number): (Calendar.Identifier, Int) =

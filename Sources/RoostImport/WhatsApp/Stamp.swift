@@ -1,3 +1,5 @@
+internal import Foundation
+
 /// The date and time at the beginning of a line, cut into numbers and words but not yet understood. Nothing here knows
 /// a language: a stamp is five or six numbers, with whatever the phone puts between them.
 struct Stamp {
@@ -18,6 +20,7 @@ struct Stamp {
     var words: [[String]]
     /// Those at the date's numbers, which may name an era.
     var dateWords: [String]
+    private var written: Substring = ""
     /// What follows the stamp.
     var rest: Substring
 
@@ -75,6 +78,7 @@ struct Stamp {
         }
         guard let end else { return nil }
         self.init(numbers, gaps, closedBy: end.1, rest: Substring(scalars[end.0...]))
+        written = Substring(scalars[..<end.0])
     }
 
     private init?(_ numbers: [(value: Int, digits: Int)], _ gaps: [Gap], closedBy closer: String, rest: Substring) {
@@ -85,7 +89,7 @@ struct Stamp {
                 && gaps[count + 1].signs != ":" && !gaps[count + 1].signs.isEmpty
         let (time, day) = isTimeFirst ? (0, count) : (3, 0)
         let clock = numbers[time..<time + count]
-        guard clock.allSatisfy({ $0.digits <= 2 }), numbers[time + 1].digits == 2,
+        guard clock.allSatisfy({ $0.digits <= 2 }), numbers[time + 1].digits == 2 || gaps[time + 1].signs == ":",
             gaps[0].signs.allSatisfy({ $0 == "." })
         else { return nil }
         date = Array(numbers[day..<day + 3])
@@ -120,6 +124,19 @@ struct Stamp {
             }
         }
         return nil
+    }
+
+    /// Whether it is spelled as in a language that may begin with a year of two digits. By Unicode's CLDR those are
+    /// Korean (`23. 3. 25.`), Basque (`23/3/25 (15:04)`), Nepali, and on older phones Chinese, Japanese and Canadian
+    /// French (`23-03-25 15 h 04`).
+    var yearMayLead: Bool {
+        func eastAsian(in text: Substring) -> Int { text.unicodeScalars.count { (0x3040...0xd7a3).contains($0.value) } }
+        let text = String(written).visible
+        let isNepali = text.contains { ("०"..."९").contains($0) } && ["", "पूर्वाह्न", "अपराह्न"].contains(phrase)
+        // A chat begins with a notice in the phone's language.
+        return isNepali || eastAsian(in: written) > 0 || eastAsian(in: rest) >= 12 || text.contains("(")
+            || text.contains(" h ")
+            || text.components(separatedBy: ". ").prefix(3).allSatisfy { Int($0.drop { $0 == "[" }) != nil }
     }
 
     /// Its words beside the time, in one text.

@@ -5,26 +5,28 @@ internal import RoostModel
 struct WhatsAppChat {
     private struct Entry {
         var line: Int
-        var local: Int64
+        var local: Int64 = 0
         var sender: String?
+        /// Without a sender, the whole line.
         var text: String
-        /// iOS begins the lines of media with a direction mark.
-        var isMarked: Bool
+        var isMessage: Bool
     }
 
-    /// A stamp that goes back further than this begins a line of a pasted chat, not a message that arrived late.
-    private static let maxDelay: Int64 = 86_400
-    /// The same for a name that has not written before. It allows for the end of summer time.
-    private static let maxDelayOfStranger: Int64 = 3_600
+    private static let day: Int64 = 86_400
+    private static let kept = "dated lines that look pasted, kept in the message above"
 
     private let history: History
     private let path: String
+    /// Only `--user` can tell that a colon is part of a name.
+    private let namesWithColon: [String]
     private var shape = ""
     private var chat = Chat()
     private var senders: [String: Int] = [:]
     private var lastTime: Int64 = 0
-    /// How many messages each sender has at each of the latest stamps.
-    private var counts: [Int64: [Int: Int]] = [:]
+    private var regulars: Set<String>?
+    /// How many messages there are, by stamp and sender.
+    private var counts: [Int64: Int32] = [:]
+    private var attached: Set<String> = []
     private var digest = UUID128.zero
 
     static func read(into history: History) throws {
@@ -32,7 +34,10 @@ struct WhatsAppChat {
         try reader.read()
     }
 
-    private init(history: History, path: String) { (self.history, self.path) = (history, path) }
+    private init(history: History, path: String) {
+        (self.history, self.path) = (history, path)
+        namesWithColon = history.options.accounts.keys.map(\.visible).filter { $0.contains(":") }
+    }
 
     /// Other texts may be attachments, and then the chat names them.
     private static func text(in archive: any Archive) throws -> String {
@@ -62,7 +67,8 @@ struct WhatsAppChat {
     private mutating func read() throws {
         var spelling = try findSpelling()
         var source = try history.archive.read(path)
-        var (entry, latest, pasted): (Entry?, Int64, [Int]) = (nil, 0, [])
+        // An entry, and if it is a message, the lines without a sender that have followed it.
+        var (open, pasted): ([Entry], [Int]) = ([], [])
         func checkPasted(most: Int) throws {
             guard pasted.count > most else { return }
             throw InputFlaw(
@@ -71,34 +77,107 @@ struct WhatsAppChat {
         }
         while let (line, text) = try source.nextLine() {
             if let stamp = Stamp(text) {
-                if stamp.shape == shape, let local = try spelling.localTime(of: stamp, line: line) {
-                    let (sender, body) = Self.split(stamp.rest)
-                    let isKnown = sender.map { senders[$0] != nil || $0 == entry?.sender } ?? true
-                    if local >= latest - (isKnown ? Self.maxDelay : Self.maxDelayOfStranger) {
-                        if let entry { try take(entry) }
-                        let isMarked = text.unicodeScalars.first == "\u{200e}"
-                        let next = Entry(line: line, local: local, sender: sender, text: body, isMarked: isMarked)
-                        // A notice may have the time of the export, and nothing is pasted into one.
-                        (entry, latest, pasted) = (next, sender.map { isNotice(next, of: $0) } == false ? local : 0, [])
+                var next = entry(text, stamp, line: line)
+                let above = open.first.flatMap { $0.isMessage ? $0 : nil }
+                var local: Int64?
+                do { local = stamp.shape == shape ? try spelling.localTime(of: stamp, line: line) : nil } catch {
+                    guard next.sender == nil, above != nil else { throw error }
+                }
+                if let local {
+                    next.local = local
+                    // A notice may have the time of the export, and nothing is pasted into one.
+                    guard let above, open.count == 1, try isPasted(next, into: above, !pasted.isEmpty, spelling) else {
+                        if next.sender != nil || above == nil || open.count > 100 { try close(&open, before: next) }
+                        open.append(next)
+                        pasted = []
                         continue
                     }
-                    pasted.append(line)
+                    if next.sender != nil { pasted.append(line) }
                     try checkPasted(most: 2_000)
                 }
-                history.note("dated lines that look pasted, kept in the message above", at: "line \(line)")
+                if stamp.shape == shape || next.sender != nil { history.note(Self.kept, at: "line \(line)") }
             }
-            entry?.text += "\n" + text
-            guard entry?.text.utf8.count ?? 0 <= ByteSource.maxLineBytes else {
+            guard !open.isEmpty else { continue }
+            open[open.count - 1].text += "\n" + text
+            // A notice has one line.
+            if open[open.count - 1].sender != nil, !open[0].isMessage, !text.visible.isEmpty {
+                open[0].isMessage = true
+            }
+            guard open[open.count - 1].text.utf8.count <= ByteSource.maxLineBytes else {
                 throw source.flaw("the message is too long")
             }
         }
         // Without a later message, nothing shows that the chat's own times go on.
         try checkPasted(most: 20)
-        if let entry { try take(entry) }
+        try close(&open, before: nil)
+        for file in history.archive.paths.sorted()
+        where file != path && !attached.contains(file) && history.archive.size(of: file) != nil {
+            history.note("files that no message names, left out", at: file)
+        }
         chat.id = Chat.id(.whatsapp, digest.description)
         chat.name = history.options.name ?? title
         history.add(exchange(&chat, with: Chat()))
     }
+
+    private func entry(_ text: String, _ stamp: Stamp, line: Int) -> Entry {
+        let (sender, body) = split(stamp.rest)
+        let isMarked = ["\u{200e}", "\u{200f}"].contains(text.unicodeScalars.first)
+        let isMessage = sender.map { !isNotice(body, of: $0, isMarked: isMarked, isFirst: line == 1) } ?? false
+        return Entry(line: line, sender: sender, text: sender == nil ? text : body, isMessage: isMessage)
+    }
+
+    private mutating func close(_ open: inout [Entry], before next: Entry?) throws {
+        // A timetable in a message looks like notices. But those have one line each, and no message announces them.
+        var end = open.lastIndex { $0.sender == nil && $0.text.trimmed.contains("\n") } ?? 0
+        if open.count > 1, let next, next.local < open[1].local, open[0].text.trimmed.hasSuffix(":") {
+            end = open.count - 1
+        }
+        for _ in 0..<end {
+            let entry = open.remove(at: 1)
+            open[0].text += "\n" + entry.text
+            history.note(Self.kept, at: "line \(entry.line)")
+        }
+        for entry in open { try take(entry) }
+        open = []
+    }
+
+    // MARK: Late or pasted
+
+    /// Phones do write messages days out of order, and copy them in another spelling than they export them. So a line
+    /// that is older than the message above is a message, unless something else shows that it is pasted.
+    private mutating func isPasted(_ entry: Entry, into above: Entry, _ hasBegun: Bool, _ spelling: DateSpelling) throws
+        -> Bool
+    {
+        let age = above.local - entry.local
+        // It allows for the end of summer time.
+        guard age > Self.day / 24, let name = entry.sender else { return age > Self.day }
+        if senders[name] == nil, name != above.sender {
+            regulars = try regulars ?? findRegulars(spelling)
+            guard regulars?.contains(name) == true else { return true }
+        }
+        guard age > Self.day else { return false }
+        let isQuoted = senders[name].map { counts[entry.local << 24 + Int64($0)] != nil } ?? false
+        if hasBegun || isQuoted || above.text.trimmed.hasSuffix(":") || Stamp(above.text) != nil { return true }
+        history.note("messages that are days out of order, moved to their time", at: "line \(entry.line)")
+        return false
+    }
+
+    /// All who write somewhere in the file at a time that fits there.
+    private func findRegulars(_ spelling: DateSpelling) throws -> Set<String> {
+        var (source, spelling, latest, names) = (try history.archive.read(path), spelling, Int64(0), Set<String>())
+        while let (line, text) = try source.nextLine() {
+            guard let stamp = Stamp(text), stamp.shape == shape,
+                let local = try? spelling.localTime(of: stamp, line: line), local >= latest
+            else { continue }
+            let entry = entry(text, stamp, line: line)
+            guard entry.isMessage, let name = entry.sender else { continue }
+            names.insert(name)
+            latest = local
+        }
+        return names
+    }
+
+    // MARK: Stamps and names
 
     /// The first line gives the shape of a stamp, and all stamps of that shape give its meaning.
     private mutating func findSpelling() throws -> DateSpelling {
@@ -129,7 +208,7 @@ struct WhatsAppChat {
     }
 
     /// A notice has no sender. One that quotes a name may have a colon all the same.
-    private static func split(_ rest: Substring) -> (sender: String?, text: String) {
+    private func split(_ rest: Substring) -> (sender: String?, text: String) {
         let scalars = rest.unicodeScalars
         func isColon(_ index: String.Index) -> Bool { scalars[index] == ":" || scalars[index] == "：" }
         func isSpaced(_ index: String.Index) -> Bool {
@@ -139,7 +218,9 @@ struct WhatsAppChat {
             scalars[index...].dropFirst().first.map { $0 == "/" || ("0"..."9").contains($0) } ?? false
         }
         let colons = scalars.indices.prefix(100).filter(isColon)
-        guard let colon = colons.first(where: isSpaced) ?? colons.first(where: { !isInside($0) }) else {
+        let given =
+            namesWithColon.isEmpty ? nil : colons.last { namesWithColon.contains(String(scalars[..<$0]).visible) }
+        guard let colon = given ?? colons.first(where: isSpaced) ?? colons.first(where: { !isInside($0) }) else {
             return (nil, String(rest))
         }
         let name = String(scalars[..<colon]).visible
@@ -153,16 +234,18 @@ struct WhatsAppChat {
 
     private mutating func take(_ entry: Entry) throws {
         let (text, attachments) = withoutAttachment(entry.text)
-        guard let name = entry.sender, !attachments.isEmpty || !isNotice(entry, of: name) else {
-            let start = JSON.quoted(String(entry.text.visible.prefix(40)))
+        guard let name = entry.sender, !attachments.isEmpty || entry.isMessage else {
+            let words = entry.sender == nil ? Stamp(entry.text).map { String($0.rest) } : nil
+            let start = JSON.quoted(String((words ?? entry.text).visible.prefix(40)))
             return history.note("notices, left out", at: "line \(entry.line) \(start)")
         }
         let sender = senders[name] ?? history.person(id: nil, name: name)
         senders[name] = sender
-        if counts.count > 4_096 { counts = counts.filter { $0.key >= entry.local - Self.maxDelayOfStranger } }
-        counts[entry.local, default: [:]][sender, default: 0] += 1
+        let slot = entry.local << 24 + Int64(sender)
+        counts[slot, default: 0] += 1
+        attached.formUnion(attachments.map(\.path))
         // Without the text, which differs once it is edited or deleted, and between exports with and without media.
-        let key = "\(entry.local) \(counts[entry.local]?[sender] ?? 0) \(name)"
+        let key = "\(entry.local) \(counts[slot] ?? 0) \(name)"
         lastTime = try history.time(local: entry.local, earliest: lastTime, in: path)
         digest = .version5(namespace: digest, name: (key + text).utf8)
         let draft = Draft(key: key, sender: sender, time: lastTime, text: text, attachments: attachments)
@@ -170,10 +253,15 @@ struct WhatsAppChat {
     }
 
     /// iOS writes notices under a name, and marks all words of its own. Those for media, places and polls are messages.
-    private func isNotice(_ entry: Entry, of sender: String) -> Bool {
-        guard shape.hasPrefix("]"), entry.text.unicodeScalars.first == "\u{200e}", !entry.isMarked else { return false }
-        let text = entry.text.visible
-        if text.hasPrefix("<") || text.contains("://") || entry.text.trimmed.contains("\n") { return false }
+    /// - Parameter isMarked: the line begins with a mark, as those of media do.
+    private func isNotice(_ body: String, of sender: String, isMarked: Bool, isFirst: Bool) -> Bool {
+        guard shape.hasPrefix("]"), !isMarked, let mark = body.unicodeScalars.first, mark.isInvisibleMark else {
+            return false
+        }
+        let text = body.visible
+        if text.hasPrefix("<") || text.contains("://") { return false }
+        // People's own texts from right to left may begin with the mark too.
+        guard mark == "\u{200e}" else { return mark == "\u{200f}" && (isFirst || text.contains(sender)) }
         return text.contains(sender) || text.count > 24 || text.split(separator: " ").count > 2 || text.hasSuffix(".")
     }
 
@@ -184,12 +272,14 @@ struct WhatsAppChat {
         for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
             var candidates: [(name: Substring, rest: Substring)] = []
             let bare = line.contains(where: "<(（".contains) ? String(line).withoutMarks.trimmed[...] : ""
-            if bare.hasSuffix(">"), let open = bare.lastIndex(of: "<") {
-                let inner = bare[open...].dropFirst().dropLast()
+            // That it was edited may stand behind it, in the same brackets.
+            for open in bare.indices.filter({ bare[$0] == "<" }).suffix(2) where bare.hasSuffix(">") {
+                let inner = bare[open...].dropFirst().prefix { $0 != ">" }
                 let afterColon = inner.drop { $0 != ":" && $0 != "：" }.dropFirst()
                 let words = inner.split(separator: " ").prefix(12)
                 let runs = words.flatMap { [inner[$0.startIndex...], inner[..<$0.endIndex], $0] }
-                candidates = ([afterColon] + runs).map { ($0, bare[..<open]) }
+                let rest = bare[..<open] + bare[inner.endIndex...].dropFirst()
+                candidates += ([afterColon] + runs).map { ($0, rest) }
             }
             if index == 0, let last = bare.last, ")）>".contains(last), let open = bare.lastIndex(where: "<(（".contains)
             {

@@ -47,6 +47,29 @@ struct ConverterTests {
         #expect(Converted.refusal(.telegram, ["result.json": String(Self.telegram.prefix(300))]).contains("line 3"))
     }
 
+    @Test func aMentionDoesNotDecideWhoSomebodyIs() throws {
+        let file = #"""
+            {"id":1,"messages":[{"id":1,"date_unixtime":1,"from":"A","from_id":1,"text":[
+            {"type":"mention_name","text":"Bo","user_id":3},{"type":"mention_name","text":"you","user_id":2}]},
+            {"id":2,"date_unixtime":2,"from":"Bo","from_id":2,"text":"x"},
+            {"id":3,"date_unixtime":3,"from":"Bo Lind","from_id":3,"text":"y"}]}
+            """#
+        let found = try Converted(.telegram, ["result.json": file]) { $0.accounts = ["Bo": "bo"] }
+        #expect(found.messages.map { $0["sender_id"].text } == ["telegram-user1", "bo", "telegram-user3"])
+        #expect(found.texts[0] == "@Bo@bo" && found.history.people.map(\.name) == ["A", "Bo Lind", "Bo"])
+    }
+
+    @Test func telegramsListsAndItsPathsWithoutQuotes() throws {
+        let file = #"""
+            {"id":1,"messages":[{"id":1,"date_unixtime":1,"text":[{"type":"custom_emoji","text":"😁",
+            "document_id": video_files/sticker (1).webm
+            }]},
+            {"id":2,"date_unixtime":2,"poll":{"question":["a ",{"type":"bold","text":"b"}],"answers":[{"text":["c"],"voters":2}]}},
+            {"id":3,"date_unixtime":3,"todo_list":{"title":"d","answers":[{"text":"e","id":1}]}}]}
+            """#
+        #expect(try Converted(.telegram, ["result.json": file]).texts == ["😁", "📊 a *b*\n- c (2)", "☑️ d\n- e"])
+    }
+
     @Test func aSlackWorkspace() throws {
         let found = try Converted(
             .slack,

@@ -22,6 +22,9 @@ struct WhatsAppTests {
             "[3/25/2566 BE, 15:04:00] ", "[3/25/R5, 15:04:00] ", "25/03/2023, 3:04 in the afternoon - ",
             "25.03.23, 3:04 nachm. - ", "15:04, 25/3/2023 - ", "25.03.23 г., 15:04 ч. - ", "[112/3/25 下午3:04:00] ",
             "25.03.2023 ÖS 3:04 - ", "\u{feff}\u{200e}[03/2023/25, 15:04:00] ", "25-03-2023, 03.04 PM - ",
+            "2023-03-25 15 h 04 - ", "[2023-03-25 15 h 04 min 00 s] ", "2023. 03. 25. 15:04 - ", "25/3/2023, 15:4 - ",
+            "23. 3. 25. 오후 3:04 - ", "23年3月25日 15:04 - ", "25-03-23 3:04 ’s middags - ", "25.03.23, 3:04 дня - ",
+            "25.03.23 öğleden sonra 3:04 - ", "2023/3/25 下晝3:04 - ",
         ])
     func spellings(_ stamp: String) throws {
         let found = try chat("\(stamp)Anna Berg: at 5:30 - or not\nbye")
@@ -70,8 +73,9 @@ struct WhatsAppTests {
         #expect(told.times == times && told.texts == texts, "\(file)")
         do {
             let found = try chat(file)
-            // A year of two digits is taken to come last unless something speaks for it.
-            #expect(found.times == times || order == .ymd && century == 0, "\(file)")
+            // No phone begins with a year of two digits in these spellings, so it takes a second day to show that.
+            let isOneDay = Set(times.map { $0 / 86_400 }).count == 1
+            #expect(found.times == times || order == .ymd && century == 0 && isOneDay, "\(file)")
         } catch let flaw as InputFlaw {
             #expect(flaw.message.contains("--dates \(order)"))
         }
@@ -86,7 +90,7 @@ struct WhatsAppTests {
         #expect(refusal("13/02/23, 10:00 - A: x") { $0.dates = .mdy }.contains("line 1"))
         #expect(refusal("\nHello\n13/02/23, 10:00 - A: x").contains("line 2"))
         #expect(refusal("13/02/23, 10:00 - A: x\n13/02/23, 10:61 - A: x").contains("line 2"))
-        let older = String(repeating: "\n13/02/2021, 10:00 - A: x", count: 21)
+        let older = String(repeating: "\n13/02/2021, 10:00 - C: x", count: 21)
         #expect(refusal("13/02/2023, 10:00 - A: x" + older).contains("line 2: 21 dated lines"))
         #expect(refusal("13/02/23, 10:00 zork - A: x").contains("zork"))
         #expect(refusal("13/02/23, 10:00 - A: x") { $0.accounts = ["B": "b"] }.contains("not in the export"))
@@ -96,6 +100,77 @@ struct WhatsAppTests {
         #expect(try chat("01/02/23, 10:00 - A: x\n02/01/23, 10:00 - A: y").times == [1_672_653_600, 1_675_245_600])
         #expect(
             try chat("13/02/23, 10:00 zig - A: x\n13/02/23, 1:00 zag - A: y").times == [1_676_282_400, 1_676_293_200])
+    }
+
+    @Test(
+        "Where phones write a short year first or last, one day leaves the order open",
+        arguments: [
+            "23. 3. 25. 15:04 - ", "२३/३/२५, १५:०४ - ", "23/3/25 (15:04) - ", "23-03-25 15 h 04 - ",
+            "23/3/25 下午3:04 - ",
+            "23/03/25 15:04 - メッセージと通話は暗号化されています\n23/03/25 15:04 - ",
+        ])
+    func shortYears(_ stamp: String) throws {
+        #expect(Converted.refusal(.whatsapp, ["_chat.txt": stamp + "A: x"]).contains("--dates dmy or --dates ymd"))
+        #expect(try chat(stamp + "A: x") { $0.dates = .ymd }.times == [1_679_756_640])
+    }
+
+    @Test func furtherDaysTellWhereAShortYearStands() throws {
+        func days(_ dates: String...) throws -> [Int] {
+            try chat(dates.map { "\($0) 00:00 - A: x\n" }.joined()).times.map { $0 / 86_400 - 19_416 }
+        }
+        #expect(try days("23. 3. 24.", "23. 3. 25.") == [24, 25])
+        #expect(try days("24. 3. 23.", "25. 3. 23.") == [24, 25])
+        #expect(try days("23/03/20", "23/03/21", "23/03/22", "23/03/23") == [20, 21, 22, 23])
+        #expect(throws: InputFlaw.self) { try days("23/03/24", "23/03/25") }
+        // As years they would rise.
+        #expect(throws: InputFlaw.self) { try days("15/03/23", "20/02/23") }
+        #expect(try days("2023-03-05", "2023-02-06") == [-22, 5])
+    }
+
+    @Test func aDateThatCannotBeOutweighsOneOutOfOrder() throws {
+        #expect(try chat("9/3/20, 10:00 - encrypted\n8/20/20, 10:00 - A: x").times == [1_597_917_600])
+    }
+
+    @Test func aMorningOfTwentyFourHours() throws {
+        #expect(try chat("[2023-03-25 09 h 04 min 00 s] A: x").times == [1_679_735_040])
+    }
+
+    @Test func lateMessagesAreMessages() throws {
+        let found = try chat(
+            """
+            20/02/2023, 10:00 - A: now
+            14/02/2023, 09:00 - B: late
+            14/02/2023, 09:01 - A: late too
+            20/02/2023, 10:01 - B: again
+            """)
+        #expect(found.texts == ["late", "late too", "now", "again"] && found.history.notes[1].contains("out of order"))
+    }
+
+    @Test(arguments: [
+        "you said\n14/02/2023, 09:00 - B: yes", "you said:\n15/02/2023, 09:00 - B: no",
+        "plan:\n21/02/2023, 18:00 - Dinner\n22/02/2023, 09:00 - Hike", "plan\n21/02/2023, 18:00 - Dinner\nat home",
+        "save the date\n21/02/2050, 18:00 - Party",
+    ])
+    func quotesAndTimetablesStayInTheirMessage(_ text: String) throws {
+        let found = try chat("14/02/2023, 09:00 - B: yes\n20/02/2023, 10:00 - A: \(text)\n20/02/2023, 10:01 - B: oh")
+        #expect(found.texts == ["yes", text, "oh"] && found.history.notes.joined().contains("pasted"))
+    }
+
+    @Test func aNameWithAColonIsKnownFromTheOption() throws {
+        let found = try chat("20/02/2023, 10:00 - Work: Anna: re: x") { $0.accounts = ["Work: Anna": "anna"] }
+        #expect(found.texts == ["re: x"] && found.messages[0]["sender_id"].text == "anna")
+    }
+
+    @Test func noticesFromRightToLeft() throws {
+        let found = try chat(
+            "[20/2/2023، 10:00:00] G: \u{200f}مشفرة تمامًا\n[20/2/2023، 10:00:01] A: \u{200f}مرحبا يا صديقي")
+        #expect(found.texts == ["مرحبا يا صديقي"] && found.history.people.count == 1)
+    }
+
+    @Test func anEditedCaptionKeepsItsFile() throws {
+        let found = try chat("[20.02.23, 10:00:00] A: hi \u{200e}<attached: IMG-1 (2).jpg> \u{200e}<edited>")
+        #expect(found.history.fileCount == 1 && found.history.notes.isEmpty)
+        #expect(try chat("[20.02.23, 10:00:00] A: hi").history.notes[0].contains("no message names"))
     }
 
     @Test func aNameOfOneLetterIsNoTimeOfDay() throws {
@@ -133,7 +208,7 @@ struct WhatsAppTests {
             [20.02.23, 10:00:01] A changed the subject to “Plan: B”
             \u{200e}[20.02.23, 10:00:02] A: \u{200e}Bild weggelassen
             """)
-        #expect(found.texts == ["Bild weggelassen"] && found.history.notes[0].hasPrefix("notices, left out: 2"))
+        #expect(found.texts == ["Bild weggelassen"] && found.history.notes[1].hasPrefix("notices, left out: 2"))
     }
 
     @Test func equalNamesInTwoChatsAreTwoPeople() throws {
