@@ -1,4 +1,4 @@
-package import Foundation
+internal import Foundation
 package import RoostModel
 
 /// The records of `roost import`, in parts that are each a whole file for it, so that memory does not grow with a chat.
@@ -78,20 +78,6 @@ extension History {
 
     package var onlyGroup: ConversationID? { chats.count == 1 && chats[0].kind != .direct ? chats[0].id : nil }
 
-    /// How many of an earlier import's consecutive messages the only chat has, word for word. 0 unless that shows it to
-    /// be the same chat: what one person has sent to two chats at once does not.
-    package func overlap(with stored: [(id: MessageID, content: Data, sentAt: Int64)]) throws -> Int {
-        guard let start = stored.first?.sentAt, let entries = chats.first?.entries else { return 0 }
-        var own: [MessageID?: (content: Data, sender: Int32)] = [:]
-        for entry in entries.drop(while: { $0.time < start - 1_000_000 }).prefix(2 * stored.count + 100) {
-            let lines = try spooled(entry)
-            own[MessageID(String(decoding: lines[0], as: UTF8.self))] = (Data(lines[1]), entry.sender)
-        }
-        let same = stored.compactMap { own[$0.id]?.content == $0.content ? own[$0.id]?.sender : nil }
-        let isMostlyKnown = 4 * stored.count { own[$0.id] != nil } >= 3 * stored.count
-        return isMostlyKnown && (Set(same).count >= 2 || same.count >= 5) ? same.count : 0
-    }
-
     // MARK: Writing
 
     private func write(_ chat: Chat, from mark: inout Bookmark, size: Int, to part: inout Part) throws {
@@ -162,7 +148,7 @@ extension History {
 
     // MARK: The spool
 
-    private func spooled(_ entry: Chat.Entry) throws -> [ArraySlice<UInt8>] {
+    func spooled(_ entry: Chat.Entry) throws -> [ArraySlice<UInt8>] {
         try spool.bytes(at: entry.offset, count: Int(entry.length)).split(
             separator: 0x0a, omittingEmptySubsequences: false)
     }

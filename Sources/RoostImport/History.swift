@@ -14,6 +14,8 @@ package final class History {
         package var accounts: [String: String] = [:]
         /// Of a WhatsApp chat, whose file does not tell.
         package var name: String?
+        /// Usernames of further members of the only chat.
+        package var members: [String] = []
         package var now = Date()
         package init() {}
     }
@@ -51,9 +53,17 @@ package final class History {
         try read()
         // Whoever is mentioned before the export tells their name has got a placeholder. Now their id is known.
         let byKey = try checkAccounts()
-        guard people.contains(where: { $0.account != byKey[$0.key] }) else { return }
-        (accounts, people, chats, indexes, remarks, fileCount, count) = (byKey, [], [], [:], [:], 0, 0)
-        try read()
+        if people.contains(where: { $0.account != byKey[$0.key] }) {
+            (accounts, people, chats, indexes, remarks, fileCount, count) = (byKey, [], [], [:], [:], 0, 0)
+            try read()
+        }
+        for name in options.members {
+            guard onlyGroup != nil else {
+                throw InputFlaw("--member needs an export with exactly one group or channel")
+            }
+            chats[0].members.append(people.count)
+            people.append(Person(key: name, name: name, account: name, hasID: false))
+        }
     }
 
     private func read() throws {
@@ -98,6 +108,8 @@ package final class History {
         return people.count - 1
     }
 
+    func isChosen(_ name: String, id: String?) -> Bool { accounts[name.visible] ?? accounts[id ?? ""] != nil }
+
     private func match(for person: Person) -> String? { ([person.key] + person.names).first { accounts[$0] != nil } }
 
     /// Returns the chosen accounts by people's keys.
@@ -108,7 +120,8 @@ package final class History {
             guard let key = keys.first else {
                 let names = people.filter { !$0.names.isEmpty }.prefix(30).map { JSON.quoted($0.name) }
                 throw InputFlaw(
-                    "--user names \(JSON.quoted(name)), who is not in the export. It has \(names.joined(separator: ", "))"
+                    "--user names \(JSON.quoted(name)), who is not in the export. It has \(names.joined(separator: ", ")). "
+                        + "For somebody who has never written, use --member \(account)"
                 )
             }
             guard keys.count == 1 else {
@@ -166,6 +179,15 @@ package final class History {
 
     /// Makes the export's only chat the continuation of one that was imported before.
     package func `continue`(_ id: ConversationID) { if !chats.isEmpty { chats[0].id = id } }
+
+    /// Makes it a chat of its own, though the same file was imported with other options.
+    package func separate() {
+        guard let chat = chats.first else { return }
+        let accounts = people.map { $0.account ?? "" }.joined(separator: " ")
+        chats[0].id = Chat.id(product, "\(chat.id) \(chat.times?.lowerBound ?? 0) \(fileCount) \(accounts)")
+    }
+
+    package func rename(_ chat: Int, to name: String) { chats[chat].name = name }
 
     var latestTime: Int64 { Int64(options.now.timeIntervalSince1970 * 1e6) }
 

@@ -32,6 +32,41 @@ extension ProcessSuite {
             }
         }
 
+        @Test("What contradicts an earlier import is refused", .timeLimit(.minutes(6)))
+        func contradictions() async throws {
+            let settings = ProcessCluster.defaults + #","partitions":2,"files":{"min_free_bytes":0}"#
+            try await ProcessCluster.run(nodes: 1, settings: settings) { cluster in
+                @discardableResult
+                func move(_ text: String, _ option: String = "--dates=dmy", zone: String = "UTC", exit: Int32 = 0)
+                    async throws -> String
+                {
+                    let path = cluster.directory + "/chat.txt"
+                    try Data(text.utf8).write(to: URL(fileURLWithPath: path))
+                    return try await cluster.roost(
+                        "import", "--from=whatsapp", path, "--timezone", zone, option, exit: exit)
+                }
+                _ = try await cluster.account("bo")
+                let greetings = "01/01/2021, 0:00 - Anna Berg: Happy new year\n01/01/2021, 0:01 - Bo: Happy new year\n"
+                let (first, club) = (chat(0..<8) + greetings, greetings + "13/01/2021, 9:00 - Boss: hello\n")
+                let id = try #require(try await move(first).firstMatch(of: /#([0-9a-f-]{36})/)?.1)
+                #expect(try await move(club, exit: 65).contains("--into \(id)"))
+                #expect(try await move(first.replacing("Bo:", with: "Bob:"), exit: 65).contains("renamed"))
+                #expect(try await move(first, "--user=Bo=bo", exit: 65).contains("belong to the account bo-"))
+                #expect(try await move(first + club, zone: "Asia/Tokyo", exit: 65).contains("another --timezone"))
+                let mistyped = "--into=\(id.dropLast())\(id.hasSuffix("0") ? 1 : 0)"
+                #expect(try await move(club, mistyped, exit: 65).contains("no conversation"))
+                try Data("photo".utf8).write(to: URL(fileURLWithPath: cluster.directory + "/a.jpg"))
+                let again = try await move(first)
+                #expect(again.contains("10 of these messages were there") && again.contains("without them: 1"))
+
+                try await move(club, "--into=new")
+                #expect(try await move(club).contains("3 of these messages were there"))
+                let export = try await cluster.roost("export").split(separator: "\n")
+                #expect(export.count { $0.contains(#""record":"message""#) } == 13)
+                #expect(try await cluster.roost("import", cluster.directory + "/chat.txt", exit: 65).contains("--from"))
+            }
+        }
+
         @Test("A chat, a newer export of it, and handing over a placeholder", .timeLimit(.minutes(6)))
         func aChat() async throws {
             let settings = ProcessCluster.defaults + #","partitions":2,"files":{"min_free_bytes":0}"#

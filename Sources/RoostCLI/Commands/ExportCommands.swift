@@ -60,7 +60,8 @@ struct ImportCommand: AsyncParsableCommand {
             "Add an export of Roost, WhatsApp, Telegram or Slack to a running cluster, with its times and senders.",
         discussion: """
             Only what is missing is added. If the import is interrupted, run it again. What it changes, merges or \
-            leaves out is listed on standard error, with the first 20 lines of each kind.
+            leaves out is listed on standard error, with the first 20 lines of each kind. With --from it is part of \
+            the summary, with the first ten.
             """)
 
     @Argument(
@@ -85,7 +86,15 @@ struct ImportCommand: AsyncParsableCommand {
             return try await other.run(file, from: product, isDry: check, options)
         }
         try require(!other.hasOptions, "say with --from whether this is from whatsapp, telegram or slack")
-        let source = try ImportFile(path: file, filesDirectory: files, listsAll: check)
+        let source: ImportFile
+        do { source = try ImportFile(path: file, filesDirectory: files, listsAll: check) } catch var error
+            as NodeRunError
+        {
+            if error.exitCode == 65, error.message.contains("line 1:") || !error.message.contains("line ") {
+                error.message += "\nif this is from WhatsApp, Telegram or Slack, say so with --from"
+            }
+            throw error
+        }
         let counts = source.counts
         let summary = "users: \(counts.users), conversations: \(counts.conversations), messages: "
         show(source.report)

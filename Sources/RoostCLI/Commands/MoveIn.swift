@@ -26,15 +26,21 @@ struct MoveIn: ParsableArguments {
             "Give a sender's messages to an existing account; may be repeated.", valueName: "name=username"))
     var user: [String] = []
 
+    @Option(
+        help: ArgumentHelp(
+            "Make an account a member of the only chat, though it has not written there; may be repeated.",
+            valueName: "username"))
+    var member: [String] = []
+
     @Option(help: "The name of the group that a WhatsApp chat becomes.")
     var name: String?
 
     @Option(
         help: ArgumentHelp(
-            "The imported WhatsApp chat that this one continues, if they do not overlap.", valueName: "id"))
+            "The imported WhatsApp chat that this one continues, if they share too little; or new.", valueName: "id"))
     var into: String?
 
-    var hasOptions: Bool { timezone != nil || dates != nil || !user.isEmpty || name != nil || into != nil }
+    var hasOptions: Bool { timezone != nil || dates != nil || !(user + member).isEmpty || name != nil || into != nil }
 
     func run(_ file: String, from product: History.Product, isDry: Bool, _ access: DataOptions) async throws {
         do {
@@ -45,14 +51,18 @@ struct MoveIn: ParsableArguments {
             }
             progress.end()
             if let continued { history.continue(continued) }
+            if into == "new" { history.separate() }
             if isDry { return describe(history, as: "checked, and nothing imported", messages: history.messageCount) }
-            let imported = try await access.with { try await add(history, to: $0) }
-            describe(history, as: "imported or already there", messages: imported)
+            let (earlier, imported) = try await access.with {
+                (try await check(history, in: $0), try await add(history, to: $0))
+            }
+            describe(history, as: "imported or already there", messages: imported, earlier: earlier)
             Console.out("open \(address(of: history, access)) to read")
             guard imported == history.messageCount else {
                 throw Failure(
-                    "messages left out: \(history.messageCount - imported), because their conversations have later ones. "
-                        + "If you have imported this chat before, use the same --user and --timezone")
+                    "messages left out: \(history.messageCount - imported), because their conversations have later "
+                        + "messages or changes, such as of their members"
+                        + (product == .whatsapp ? ". To import all of this chat as a new group, add --into new" : ""))
             }
         } catch let flaw as InputFlaw {
             throw Failure(flaw.message, ExitCode(65))
@@ -66,7 +76,7 @@ struct MoveIn: ParsableArguments {
             product == .whatsapp || dates == nil && name == nil && into == nil,
             "--dates, --name and --into are only for WhatsApp")
         var options = History.Options()
-        (options.dates, options.name) = (dates, name)
+        (options.dates, options.name, options.members) = (dates, name, member)
         if let timezone {
             let known = TimeZone.knownTimeZoneIdentifiers.first { $0.lowercased() == timezone.lowercased() }
             options.zone = TimeZone(identifier: known ?? timezone)
@@ -90,24 +100,37 @@ struct MoveIn: ParsableArguments {
     }
 
     private func continued() throws -> ConversationID? {
-        guard let into else { return nil }
+        guard let into, into != "new" else { return nil }
         guard let id = ConversationID(into), RoostImport.Chat.isImported(id, from: .whatsapp) else {
-            throw Failure("--into must be the id of an imported WhatsApp chat, which ends its address", .usage)
+            throw Failure("--into must be the id of an imported WhatsApp chat, which ends its address, or new", .usage)
         }
         return id
     }
 
     // MARK: Importing
 
-    /// Returns how many of the messages the cluster has.
-    private func add(_ history: History, to client: DataClient) async throws -> Int {
-        if history.product == .whatsapp, into == nil { try await findEarlierImport(of: history, in: client) }
+    private func check(_ history: History, in client: DataClient) async throws -> (lines: [String], lateFiles: Int) {
+        let earlier = EarlierImports(history: history, client: client)
+        if history.product == .whatsapp, into == nil { try await earlier.findContinued() }
         try await Import.checkAccounts(
             chosen: history.people.compactMap(\.account),
             placeholders: history.people.filter { $0.account == nil }.map(history.username), in: client)
+        if let id = try continued(), try await Import.head(of: id, in: client) == nil {
+            throw InputFlaw("--into: there is no conversation \(id): copy the id from the end of the chat's address")
+        }
+        return try await earlier.check()
+    }
+
+    /// Returns how many of the messages the cluster has.
+    private func add(_ history: History, to client: DataClient) async throws -> Int {
         _ = try await Import(ImportFile(Data(history.users)), to: client, as: .lastPart).run()
         let scratch = NSTemporaryDirectory() + "/roost-import-\(UUID())"
-        defer { try? FileManager.default.removeItem(atPath: scratch) }
+        let watch = SignalWatch {
+            try? FileManager.default.removeItem(atPath: scratch)
+            Console.note("interrupted: run the same command again to import the rest")
+            _exit(130)
+        }
+        defer { withExtendedLifetime(watch) { try? FileManager.default.removeItem(atPath: scratch) } }
         var (mark, progress, notes) = (History.Bookmark(), Progress(), 0)
         var (number, done, imported) = (0, 0, 0)
         func prepare(after earlier: Import?) throws -> (job: Import, part: History.Part, folder: String)? {
@@ -139,23 +162,11 @@ struct MoveIn: ParsableArguments {
         return imported
     }
 
-    /// A WhatsApp chat has no id, so a newer export is known by the messages that it shares with an earlier one.
-    private func findEarlierImport(of history: History, in client: DataClient) async throws {
-        guard let chat = history.chats.first, let times = chat.times else { return }
-        var best: (id: ConversationID, shared: Int)?
-        try await Import.samples(
-            from: times.lowerBound, in: client, of: { RoostImport.Chat.isImported($0, from: .whatsapp) }
-        ) { id, stored in
-            let theirs = stored.filter { $0.sentAt < times.upperBound + 1_000_000 }
-            let shared = try history.overlap(with: theirs)
-            if shared > best?.shared ?? 0 || id == chat.id && shared == best?.shared { best = (id, shared) }
-        }
-        if let best { history.continue(best.id) }
-    }
-
     // MARK: The summary
 
-    private func describe(_ history: History, as outcome: String, messages: Int) {
+    private func describe(
+        _ history: History, as outcome: String, messages: Int, earlier: (lines: [String], lateFiles: Int) = ([], 0)
+    ) {
         let zone = timezone.flatMap { _ in try? options(for: history.product).zone } ?? .gmt
         func shown(_ time: Int64?) -> String {
             let style = Date.ISO8601FormatStyle(dateTimeSeparator: .space, timeZone: zone).year().month().day()
@@ -177,14 +188,14 @@ struct MoveIn: ParsableArguments {
             Console.table(header, rows.map { $0.map { Console.harmless($0, inOneLine: true) } }).forEach(Console.out)
             Console.out("")
         }
-        history.notes.forEach(Console.out)
+        (history.notes + earlier.lines).forEach(Console.out)
         if history.people.contains(where: { $0.account == nil }) {
             Console.out(
                 "nobody can sign in to a placeholder until you run: roost users reset-password --username ACCOUNT")
         }
         Console.out(
             "\(outcome): users: \(people.count), conversations: \(chats.count), messages: \(messages), "
-                + "attachments: \(history.fileCount)")
+                + "attachments: \(history.fileCount - earlier.lateFiles)")
     }
 
     private func address(of history: History, _ access: DataOptions) -> String {

@@ -3,7 +3,7 @@ internal import Foundation
 /// The input is not what the other product writes, or leaves a question open.
 package struct InputFlaw: Error, Equatable {
     package var message: String
-    init(_ message: String) { self.message = message }
+    package init(_ message: String) { self.message = message }
 }
 
 /// A file cannot be read or written.

@@ -9,8 +9,10 @@ struct TelegramExport {
     init(history: History) throws {
         let all = history.archive.paths
         let found = all.count == 1 ? all : all.filter { $0.lastPart == "result.json" }
-        guard found.count == 1 else {
-            throw InputFlaw("\(history.archive.name) must have one result.json: export from Telegram Desktop as JSON")
+        guard found.count == 1, !found[0].hasSuffix(".html") else {
+            throw InputFlaw(
+                "\(history.archive.name) must have one result.json: export from Telegram Desktop in the format JSON, not HTML"
+            )
         }
         (self.history, path, reader) = (history, found[0], JSONReader(try history.archive.read(found[0])))
     }
@@ -65,16 +67,22 @@ struct TelegramExport {
         guard chat.count > 0 else {
             return history.note("chats without messages, left out", at: JSON.quoted(chat.name))
         }
-        chat.members = owner.map { [$0] } ?? []
+        chat.members = (owner.map { [$0] } ?? []) + chat.members.filter { $0 != owner }
         if ["personal_chat", "bot_chat", "replies", "verification_codes"].contains(type), let id = head["id"] {
             // Its id is that of the other person, who has such a chat with many.
             let me = owner ?? chat.entries.lazy.map { Int($0.sender) }.first { history.people[$0].key != "user\(id)" }
+            if history.isChosen(head["name"] ?? "", id: "user\(id)") { join(person(.string(id), head["name"]), &chat) }
             key = me.map { "\(id) with \(history.people[$0].key)" }
             if let me, history.people[me].name != chat.name { chat.name += ", \(history.people[me].name)" }
         }
         chat.kind = type.hasSuffix("channel") ? .channel : .group
         chat.id = Chat.id(.telegram, key ?? "\(head["name"] ?? "") \(first)")
         history.add(exchange(&chat, with: Chat()))
+    }
+
+    /// Who has not written is a member only if `--user` names them.
+    private func join(_ person: Int, _ chat: inout Chat) {
+        if history.people[person].account != nil, !chat.members.contains(person) { chat.members.append(person) }
     }
 
     /// Old exports have a bare number where new ones have `user123`.
@@ -88,6 +96,9 @@ struct TelegramExport {
         var place: String { "\(path), line \(line)" }
         guard !["service", "unsupported"].contains(entry["type"].text) else {
             if entry["action"].text == "pin_message", let id = entry["message_id"].integer { chat.pinned.insert(id) }
+            if let name = entry["actor"].text, history.isChosen(name, id: entry["actor_id"].text) {
+                join(person(entry["actor_id"], name), &chat)
+            }
             return history.note(
                 "notices, left out", at: "line \(line) \(entry["action"].text ?? entry["type"].text ?? "")")
         }
@@ -113,6 +124,7 @@ struct TelegramExport {
         for reaction in entry["reactions"].items {
             let recent = reaction["recent"].items
             draft.reactions += recent.map { (person($0["from_id"], $0["from"].text), reaction["emoji"].text ?? "") }
+            for (person, _) in draft.reactions { join(person, &chat) }
             if reaction["count"].integer ?? 0 > recent.count {
                 history.note("reactions of people whom the export does not name, left out", at: "line \(line)")
             }
@@ -132,9 +144,24 @@ struct TelegramExport {
 
     private func text(of value: JSON, in draft: inout Draft) -> String {
         guard case .array(let pieces) = value else { return value.text ?? "" }
-        return pieces.map { piece in
-            guard let text = piece["text"].text else { return piece.text ?? "" }
+        let texts = pieces.map { $0["text"].text ?? $0.text ?? "" }
+        func isLetter(_ character: Character?) -> Bool {
+            // Not one of a script without spaces.
+            character?.unicodeScalars.first.map {
+                $0.value < 0xe00 && ($0.properties.isAlphabetic || ("0"..."9").contains($0))
+            } ?? false
+        }
+        return pieces.indices.map { index in
+            let (piece, text) = (pieces[index], texts[index])
+            let isInWord =
+                isLetter(texts[..<index].last?.last) && isLetter(text.first)
+                || isLetter(text.last) && isLetter(texts[(index + 1)...].first?.first)
             switch piece["type"].text {
+            // There the signs would show.
+            case "bold" where isInWord, "italic" where isInWord, "strikethrough" where isInWord: return text
+            case "spoiler":
+                history.note("spoilers, shown openly", at: "message \(draft.number ?? 0)")
+                return text
             case "bold": return Markup.styled(text, "*")
             case "italic": return Markup.styled(text, "_")
             case "strikethrough": return Markup.styled(text, "~")

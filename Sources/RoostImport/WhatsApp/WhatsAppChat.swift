@@ -27,6 +27,8 @@ struct WhatsAppChat {
     /// How many messages there are, by stamp and sender.
     private var counts: [Int64: Int32] = [:]
     private var attached: Set<String> = []
+    /// Those of `--user` whom notices name.
+    private var noticed: Set<String> = []
     private var digest = UUID128.zero
 
     static func read(into history: History) throws {
@@ -116,6 +118,11 @@ struct WhatsAppChat {
         }
         chat.id = Chat.id(.whatsapp, digest.description)
         chat.name = history.options.name ?? title
+        // Part of a sender's name is more likely a slip than somebody who has never written.
+        chat.members = history.options.accounts.keys.sorted().filter { name in
+            (noticed.contains(name) || (path + history.archive.name).contains(name))
+                && !senders.keys.contains { $0.contains(name.visible) }
+        }.map { history.person(id: nil, name: $0) }
         history.add(exchange(&chat, with: Chat()))
     }
 
@@ -198,7 +205,7 @@ struct WhatsAppChat {
                 others[stamp.shape, default: (line, 0)].count += 1
             }
         }
-        guard own > 0 else { throw InputFlaw("\(path) is empty") }
+        guard own > 0 else { throw InputFlaw("\(path) is empty: export the chat again") }
         if let tail = others.values.filter({ $0.count > max(own, 20) }).map(\.line).min() {
             throw InputFlaw(
                 "\(path), line \(tail): from here on dates are spelled in another way: split the file there")
@@ -236,6 +243,7 @@ struct WhatsAppChat {
         let (text, attachments) = withoutAttachment(entry.text)
         guard let name = entry.sender, !attachments.isEmpty || entry.isMessage else {
             let words = entry.sender == nil ? Stamp(entry.text).map { String($0.rest) } : nil
+            noticed.formUnion(history.options.accounts.keys.filter { entry.text.visible.contains($0.visible) })
             let start = JSON.quoted(String((words ?? entry.text).visible.prefix(40)))
             return history.note("notices, left out", at: "line \(entry.line) \(start)")
         }
@@ -293,6 +301,9 @@ struct WhatsAppChat {
             if let (attached, rest) = file {
                 found.append(attached)
                 if !rest.isEmpty { kept.append(rest) }
+            } else if found.last?.path.lastPart == String(line).trimmed {
+                // Android repeats a document's name as its caption.
+                continue
             } else {
                 kept.append(line)
                 if let name = candidates.map({ String($0.name).trimmed }).first(where: Self.isMediaName) {

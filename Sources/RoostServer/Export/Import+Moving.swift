@@ -22,22 +22,45 @@ extension Import {
         try ImportFile.refuse(flaws.compactMap(\.self))
     }
 
-    /// The conversations that pass the test, each with some of its imported messages from a time on.
-    package static func samples(
-        from time: Int64, in client: DataClient, of isWanted: (ConversationID) -> Bool,
-        _ take: (ConversationID, [(id: MessageID, content: Data, sentAt: Int64)]) throws -> Void
-    ) async throws {
+    package static func conversations(in client: DataClient) async throws -> [ConversationID] {
+        var all: [ConversationID] = []
         for partition in try await client.begin("import", as: DataClient.Cluster.self).partitionIDs {
             var ids = try await client.ask(ConversationIDsRead(after: nil), of: partition)
             while let last = ids.last {
-                for id in ids where isWanted(id) {
-                    let messages = try await page(of: id, from: time, in: client).filter {
-                        $0.originDevice.text == "import"
-                    }
-                    try take(id, messages.map { ($0.id, Data($0.content.readableBytesView), $0.sentAt) })
-                }
+                all += ids
                 ids = try await client.ask(ConversationIDsRead(after: last), of: partition)
             }
+        }
+        return all
+    }
+
+    /// Nil if there is no such conversation. It counts up to 500 members.
+    package static func head(of id: ConversationID, in client: DataClient) async throws -> (name: String, members: Int)?
+    {
+        try await client.ask(ArchivedConversationRead(id, after: nil)).map { ($0.name ?? "", $0.members.count) }
+    }
+
+    /// Nil if the account is deleted.
+    package static func username(of user: UserID, in client: DataClient) async throws -> String? {
+        try await client.ask(AccountRead(user)).flatMap { $0.isDeleted ? nil : $0.username }
+    }
+
+    /// A conversation's imported messages from a time on, for as long as `take` returns true.
+    package static func scan(
+        _ id: ConversationID, from time: Int64, in client: DataClient,
+        _ take: ((id: MessageID, seq: UInt64, sender: UserID, sentAt: Int64, content: Data, files: Int)) throws -> Bool
+    ) async throws {
+        var messages = try await page(of: id, from: time, in: client)
+        while let last = messages.last {
+            for message in messages where message.originDevice.text == "import" {
+                let (content, files) = (
+                    Data(message.content.readableBytesView), message.details?.attachments.count ?? 0
+                )
+                guard try take((message.id, message.seq, message.sender, message.sentAt, content, files)) else {
+                    return
+                }
+            }
+            messages = try await client.ask(ArchivedMessagesRead(of: id, for: nil, after: last.seq)).map(\.message)
         }
     }
 

@@ -70,6 +70,17 @@ struct ConverterTests {
         #expect(try Converted(.telegram, ["result.json": file]).texts == ["😁", "📊 a *b*\n- c (2)", "☑️ d\n- e"])
     }
 
+    @Test func telegramsSilentPeopleAndStyles() throws {
+        let file = #"""
+            {"id":2,"type":"personal_chat","name":"Bo","messages":[{"id":1,"type":"service","actor":"Cy","actor_id":"user3"},
+            {"id":2,"date_unixtime":2,"from":"A","from_id":1,"text":["un",{"type":"bold","text":"even"},{"type":"spoiler","text":"!"}]}]}
+            """#
+        let found = try Converted(.telegram, ["result.json": file]) { $0.accounts = ["Bo": "bo", "Cy": "cy"] }
+        #expect(found.records.compactMap { $0["user_id"].text } == ["cy", "bo", "telegram-user1"])
+        #expect(found.texts == ["uneven!"] && found.history.notes[1].hasPrefix("spoilers"))
+        #expect(Converted.refusal(.telegram, ["messages.html": "<html>"]).contains("JSON, not HTML"))
+    }
+
     @Test func aSlackWorkspace() throws {
         let found = try Converted(
             .slack,

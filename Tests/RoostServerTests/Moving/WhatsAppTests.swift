@@ -161,6 +161,14 @@ struct WhatsAppTests {
         #expect(found.texts == ["re: x"] && found.messages[0]["sender_id"].text == "anna")
     }
 
+    @Test func peopleWhoHaveNotWrittenCanBeMembers() throws {
+        let file = "20/02/2023, 10:00 - Anna Berg added Bo\n20/02/2023, 10:00 - Anna Berg: x"
+        let found = try chat(file) { ($0.accounts, $0.members) = (["Bo": "bo"], ["cy"]) }
+        #expect(found.records.compactMap { $0["user_id"].text }.prefix(2) == ["bo", "cy"])
+        #expect(
+            Converted.refusal(.whatsapp, ["_chat.txt": file]) { $0.accounts = ["Anna": "anna"] }.contains("--member"))
+    }
+
     @Test func noticesFromRightToLeft() throws {
         let found = try chat(
             "[20/2/2023، 10:00:00] G: \u{200f}مشفرة تمامًا\n[20/2/2023، 10:00:01] A: \u{200f}مرحبا يا صديقي")
@@ -192,7 +200,7 @@ struct WhatsAppTests {
     }
 
     @Test(arguments: [
-        "\u{200e}<Anhang: IMG-1 (2).jpg>\nhi", "IMG-1 (2).jpg (ملف مرفق)\nhi", "hi <附件：IMG-1 (2).jpg>",
+        "\u{200e}<Anhang: IMG-1 (2).jpg>\nhi", "IMG-1 (2).jpg (ملف مرفق)\nIMG-1 (2).jpg\nhi", "hi <附件：IMG-1 (2).jpg>",
         "\u{200e}< IMG-1 (2).jpg eklendi >\nhi",
     ])
     func attachmentsInAnyLanguage(_ text: String) throws {
