@@ -96,12 +96,16 @@ extension History {
         let (end, goesOn) = (mark.time, part.goesOn)
         let edits = Set(mark.edits.filter { !goesOn || chat.entries[$0].edited <= end })
         mark.edits.removeAll(where: edits.contains)
-        let originals = chat.entries[start..<mark.entry].filter { $0.replyTo >= 0 }.map { Int($0.replyTo) }
+        let originals = (Array(start..<mark.entry) + edits).map { chat.entries[$0].replyTo }.filter { $0 >= 0 }.map {
+            Int($0)
+        }
         let earlier = edits.union(originals).filter { $0 < start }.sorted()
         part.repeats = earlier.count
         var names: [Int32: String] = [:]
         for index in earlier + (start..<mark.entry) {
             let (entry, isNew) = (chat.entries[index], index >= start)
+            // An edit replaces what the message answers, whom it mentions and its attachments too.
+            let isWhole = isNew || edits.contains(index)
             let fields = isNew ? lines[index - start] : try spooled(entry)
             let sender = names[entry.sender] ?? JSON.quoted(username(of: people[Int(entry.sender)]))
             names[entry.sender] = sender
@@ -109,20 +113,20 @@ extension History {
             var line = #"{"record":"message","conversation_id":"\#(chat.id)","id":"\#(id)","seq":\#(index + 1)"#
             line += #","sender_id":\#(sender),"sent_at":\#(Self.seconds(isNew ? times[index - start] : entry.time))"#
             if edits.contains(index) { line += #","edited_at":\#(Self.seconds(entry.edited))"# }
-            if isNew, entry.replyTo >= 0 { line += #","reply_to":\#(entry.replyTo + 1)"# }
+            if isWhole, entry.replyTo >= 0 { line += #","reply_to":\#(entry.replyTo + 1)"# }
             if isNew, chat.pinned.contains(entry.number) { line += #","pinned":true"# }
             part.records += (line + #","silent":true,"content":"#).utf8
             part.records += fields[1]
-            if isNew { part.records += fields[2] }
+            if isWhole { part.records += fields[2] }
             part.write("}")
-            for file in fields.dropFirst(3) where isNew {
+            for file in fields.dropFirst(3) where isWhole {
                 let path = Data(base64Encoded: Data(file.dropFirst(36))) ?? Data()
                 part.attached[String(decoding: file.prefix(36), as: UTF8.self)] = String(decoding: path, as: UTF8.self)
             }
         }
         // Edits, pins and reactions take a microsecond each. The last two come after the part's messages.
         let marked = lines.count { !$0[2].isEmpty }
-        mark.time += Int64(edits.count + 5 * marked + min(chat.pinned.count, times.count))
+        mark.time += Int64(6 * edits.count + 5 * marked + min(chat.pinned.count, times.count))
     }
 
     private func writeHead(of chat: Chat, to part: inout Part) {

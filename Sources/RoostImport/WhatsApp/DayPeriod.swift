@@ -26,6 +26,7 @@ enum DayPeriod {
     }
 
     private static let beforeNoon = """
+        mañana prijepodne
         a am ap damadrugada damanhã de delamadrugada delamañana dimattina dinotte dop dumat fh fm gh
         inthemorning madrugada manhã mat matin mor morgens nachts pagi pd pg priekšp priešpiet rn sa sf sáng
         to vm vorm wd öö πμ дп претпл тң үө بامداد ص صباحًا صبح فجرًا
@@ -47,6 +48,7 @@ enum DayPeriod {
         នៅពេលព្រឹក 上晝 朝早
         """
     private static let afterNoon = """
+        poslijepodne
         abends aft apm aprèsmidi atnight ch chiều danoite datarde delanoche delatarde dipomeriggio disera du
         dusoir eh em eve gd in intheafternoon intheevening ip malam md mittags nachm night nm noite odp p petang
         pm pop popiet ptg pēcp soir sore tarde tengahhari tk tối wb ym ös μμ попл пп тк үх بظ

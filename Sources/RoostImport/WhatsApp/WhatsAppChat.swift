@@ -233,8 +233,9 @@ struct WhatsAppChat {
         let name = String(scalars[..<colon]).visible
         let quotes = name.unicodeScalars.filter { "\"“”„«»「」".unicodeScalars.contains($0) }.count
         let words = name.split(separator: " ").count
-        guard !name.isEmpty, quotes % 2 == 0, words <= (quotes > 0 ? 5 : 10) else { return (nil, String(rest)) }
-        return (name, String(scalars[colon...].dropFirst(isSpaced(colon) ? 2 : 1)))
+        guard quotes % 2 == 0, words <= (quotes > 0 ? 5 : 10) else { return (nil, String(rest)) }
+        // Some contacts are saved under an invisible sign.
+        return (name.isEmpty ? "Unnamed" : name, String(scalars[colon...].dropFirst(isSpaced(colon) ? 2 : 1)))
     }
 
     // MARK: One entry

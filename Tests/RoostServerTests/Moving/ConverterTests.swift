@@ -41,6 +41,17 @@ struct ConverterTests {
         #expect(found.messages.map { $0["edited_at"] != .null } == [false, false, true, false])
     }
 
+    @Test func anEditInALaterPartKeepsReplyAndAttachment() throws {
+        let file = #"""
+            {"id":1,"messages":[{"id":1,"date_unixtime":1,"text":"a"},
+            {"id":2,"date_unixtime":2,"edited_unixtime":9,"reply_to_message_id":1,"photo":"a.jpg","text":"b"},
+            {"id":3,"date_unixtime":3,"text":"c"}]}
+            """#
+        let found = try Converted(.telegram, ["result.json": file, "a.jpg": "x"], partSize: 2)
+        #expect(found.texts == ["a", "b", "a", "b", "c"] && found.messages[3]["edited_at"] != .null)
+        #expect(found.messages[3]["reply_to"].integer == 1 && found.messages[3]["attachments"].items.count == 1)
+    }
+
     @Test func aNameThatFitsTwoPeopleIsRefused() {
         let refusal = Converted.refusal(.telegram, ["result.json": Self.telegram]) { $0.accounts = ["Bo": "bo"] }
         #expect(refusal.contains("user2 or user3"))

@@ -169,6 +169,10 @@ struct WhatsAppTests {
             Converted.refusal(.whatsapp, ["_chat.txt": file]) { $0.accounts = ["Anna": "anna"] }.contains("--member"))
     }
 
+    @Test func anInvisibleNameIsASender() throws {
+        #expect(try chat("20/02/2023, 10:00 - \u{200e}: x").history.people.map(\.name) == ["Unnamed"])
+    }
+
     @Test func noticesFromRightToLeft() throws {
         let found = try chat(
             "[20/2/2023، 10:00:00] G: \u{200f}مشفرة تمامًا\n[20/2/2023، 10:00:01] A: \u{200f}مرحبا يا صديقي")
