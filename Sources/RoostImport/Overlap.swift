@@ -3,7 +3,7 @@ package import RoostModel
 
 /// What a chat of the export has in common with a conversation that was imported before.
 package struct Overlap {
-    package typealias Stored = (id: MessageID, seq: UInt64, sender: UserID, sentAt: Int64, content: Data, files: Int)
+    package typealias Stored = (id: MessageID, seq: UInt64, sender: UserID, sentAt: Int64, content: Data, attached: Int)
 
     /// For WhatsApp, whose chats have no id.
     package enum Verdict: Comparable { case other, doubtful, same }
@@ -54,7 +54,7 @@ package struct Overlap {
         let lines = try history.spooled(entry)
         known += 1
         senders[Int(entry.sender)] = stored.sender
-        lateFiles += max(0, lines.count - 3 - stored.files)
+        lateFiles += max(0, lines.count - 3 - stored.attached)
         if abs(entry.time - stored.sentAt) > 600_000_000 { shifted += 1 }
         guard lines[1].elementsEqual(stored.content) else { return }
         equal.count += 1

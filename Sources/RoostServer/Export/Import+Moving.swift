@@ -48,7 +48,8 @@ extension Import {
     /// A conversation's imported messages from a time on, for as long as `take` returns true.
     package static func scan(
         _ id: ConversationID, from time: Int64, in client: DataClient,
-        _ take: ((id: MessageID, seq: UInt64, sender: UserID, sentAt: Int64, content: Data, files: Int)) throws -> Bool
+        _ take: ((id: MessageID, seq: UInt64, sender: UserID, sentAt: Int64, content: Data, attached: Int)) throws ->
+            Bool
     ) async throws {
         var messages = try await page(of: id, from: time, in: client)
         while let last = messages.last {
