@@ -85,6 +85,26 @@ import Testing
         #expect(scene.world.run(5_000) { bob.session?.streamedText(of: scene.seq) == "one two " })
     }
 
+    @Test func aNewLeaderGetsTheTextFromTheSendersNode() throws {
+        let scene = try Scene()
+        let cluster = scene.world.cluster
+        let leader = try #require(cluster.leader(of: cluster.partition(of: scene.group)))
+        let elsewhere = try #require([1, 2].map(scene.world.node).first { $0 != leader })
+        let bot = SimulationBot(
+            try scene.world.device("bot", "other", at: elsewhere) { $0.wantsStreams = true }, in: scene.group)
+        #expect(scene.world.run(1_000) { bot.seq != nil })
+        bot.append("one ")
+        scene.world.run(200)
+        cluster.kill(leader)
+        bot.append("two ")
+        scene.world.run(5_000)
+        bot.append("three")
+        #expect(scene.world.run(5_000) { scene.ada.session?.streamedText(of: bot.seq ?? 0) == "one two three" })
+        for case .signal(.resend(let asked)) in try #require(bot.device.session).frames {
+            #expect(asked.seq != bot.seq)
+        }
+    }
+
     @Test func aSilentAnswerEndsWithWhatThereIs() throws {
         let scene = try Scene()
         scene.write("half")

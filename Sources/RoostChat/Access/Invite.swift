@@ -95,8 +95,7 @@ extension PartitionState {
         if let conversation {
             return position(of: conversation).flatMap { conversations[$0].access.invites.first { $0.id == id } }
         }
-        let rows = resident[Invite.self].rows
-        return rows[rows.lowerBound { $0.id < id }...].first.flatMap { $0.id == id && !$0.isRevoked ? $0 : nil }
+        return resident[Invite.self].row(id, by: \.id).flatMap { $0.isRevoked ? nil : $0 }
     }
 
     mutating func write(_ invite: Invite, to conversation: ConversationID?, into output: inout ApplyOutput) {

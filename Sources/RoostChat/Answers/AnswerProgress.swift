@@ -68,4 +68,8 @@ extension ServerError {
         self.init(code: code, detail: detail, retryAfterMilliseconds: code.retryable ? retryAfter : nil)
         (conversation, seq) = (id.conversation, id.seq)
     }
+
+    package init(ofPiece id: AnswerID, beyond limit: Int) {
+        self.init(ofPiece: id, .tooLarge, "the answer would be longer than \(limit) bytes: end it")
+    }
 }

@@ -21,7 +21,7 @@ struct AnswerRelay: Sendable {
         var length: UInt32 { UInt32(clamping: text.utf8.count) }
     }
 
-    private static let patience: UInt64 = 60_000_000_000
+    static let patience: UInt64 = 60_000_000_000
     private static let beatInterval: UInt64 = 1_000_000_000
     /// Before a request for text, or an interruption, is repeated.
     private static let retryInterval: UInt64 = 500_000_000
@@ -58,7 +58,7 @@ struct AnswerRelay: Sendable {
         let more = JSONText { $0.value(text) }.bytes.readableBytes - 2
         draft.isBehind = false
         guard draft.storedBytes + more <= maxContent else {
-            output.refuse(answer, .tooLarge, "the answer would be longer than \(maxContent) bytes: end it")
+            output.tell(ServerError(ofPiece: answer.id, beyond: maxContent), toSenderOf: answer)
             return false
         }
         guard bytes + more <= Self.maxBytes else {
@@ -76,8 +76,7 @@ struct AnswerRelay: Sendable {
     ) {
         guard draft.isBehind, now >= draft.askAgainAt else { return }
         draft.askAgainAt = now + retryInterval
-        let frame = ResendFrame(conversation: answer.id.conversation, seq: answer.id.seq, offset: draft.length)
-        output.tell(frame, toSenderOf: answer)
+        output.tell([answer.sender], .lacks(seq: answer.id.seq, offset: draft.length), in: answer.id.conversation)
     }
 
     // MARK: The readers

@@ -10,13 +10,14 @@ package struct AnswerID: Sendable, Hashable, Comparable {
 }
 
 /// A streamed message that has not ended. The row tells a new leader whom to wait for.
-package struct OpenAnswer: Sendable, Equatable {
+package struct OpenAnswer: Sendable, Hashable {
     /// Per partition.
     fileprivate static let limit = 1_024
     fileprivate static let limitOfUser = 512
 
     package var id: AnswerID
     package var sender: UserID
+    package init(id: AnswerID, sender: UserID) { (self.id, self.sender) = (id, sender) }
 }
 
 extension OpenAnswer: SortedRow {
@@ -36,10 +37,7 @@ extension OpenAnswer: SortedRow {
 extension PartitionState {
     package var openAnswers: [OpenAnswer] { resident[OpenAnswer.self].rows }
 
-    func openAnswer(_ id: AnswerID) -> OpenAnswer? {
-        let rows = openAnswers
-        return rows[rows.lowerBound { $0.id < id }...].first.flatMap { $0.id == id ? $0 : nil }
-    }
+    func openAnswer(_ id: AnswerID) -> OpenAnswer? { resident[OpenAnswer.self].row(id, by: \.id) }
 
     /// False if the send would open one answer too many.
     package func hasRoom(for send: SendCommand) -> Bool {
@@ -50,10 +48,9 @@ extension PartitionState {
 
     /// Call for every event of a send.
     mutating func noteAnswer(_ send: SendCommand, seq: UInt64, into output: inout ApplyOutput) {
-        if let change = send.change {
-            guard change.kind == .edit || change.kind == .delete else { return }
-            close(AnswerID(send.conversation, change.target), into: &output)
-        } else if send.details?.stream == .open {
+        if let ended = send.endedAnswer {
+            close(ended, into: &output)
+        } else if send.change == nil, send.details?.stream == .open {
             let answer = OpenAnswer(id: AnswerID(send.conversation, seq), sender: send.sender)
             resident[OpenAnswer.self].write(answer, into: &output)
         }
@@ -65,6 +62,11 @@ extension PartitionState {
 }
 
 extension SendCommand {
+    /// The message that it ends, if that is a streamed one.
+    package var endedAnswer: AnswerID? {
+        change.flatMap { $0.kind == .edit || $0.kind == .delete ? AnswerID(conversation, $0.target) : nil }
+    }
+
     /// The leader ends a streamed message whose sender is silent.
     package var isInterruption: Bool { device == .reader && change?.kind == .edit && details?.stream == .interrupted }
 }

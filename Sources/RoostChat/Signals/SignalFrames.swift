@@ -4,7 +4,7 @@ package import RoostModel
 package import RoostProtocol
 
 /// A signal on its way to the leader of its conversation.
-package struct UserSignal: FrameItem, Sendable, Equatable, WireRecord {
+package struct UserSignal: FrameItem, Sendable, Equatable, WireValue {
     package var signal: ClientSignal
     package var user: UserID
     package init(_ signal: ClientSignal, from user: UserID) { (self.signal, self.user) = (signal, user) }
@@ -12,11 +12,21 @@ package struct UserSignal: FrameItem, Sendable, Equatable, WireRecord {
     static var tag: UInt8 { 0x49 }
     var since: UInt16 { signal.kind.since }
     static func frame(_ items: [Self]) -> PeerFrame { .signals(items) }
-    package static var fields: some WireFields<Self> { FieldList({ ($0.signal, $0.user) }, Self.init) }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        signal.kind.encode(into: &buffer)
+        signal.conversation.encode(into: &buffer)
+        user.encode(into: &buffer)
+    }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        try self.init(ClientSignal(buffer.read(), in: buffer.read()), from: buffer.read())
+    }
 }
 
 /// A signal from the leader of a conversation to some sessions of a node.
-package struct SessionNews: FrameItem, Sendable, Equatable, WireRecord {
+package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
     package enum Kind: Sendable, Equatable {
         /// A frame to pass on as it is. With `needsFocus`, only to clients that have the conversation on screen.
         case text(ByteBuffer, needsFocus: Bool = false)
@@ -28,13 +38,15 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireRecord {
         case piece(TextPiece)
         /// A frame for the sender of a streamed message.
         case aboutAnswer(ByteBuffer)
+        /// For the sender of a streamed message: the leader has only so many bytes of it.
+        case lacks(seq: UInt64, offset: UInt32)
     }
 
     /// It is only for sessions that ask for streamed answers.
     package var isOfAnswer: Bool {
         switch kind {
         case .text, .typing, .changed: false
-        case .piece, .aboutAnswer: true
+        case .piece, .aboutAnswer, .lacks: true
         }
     }
 
@@ -48,7 +60,17 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireRecord {
     static var tag: UInt8 { 0x4a }
     var since: UInt16 { isOfAnswer ? 2 : 1 }
     static func frame(_ items: [Self]) -> PeerFrame { .news(items) }
-    package static var fields: some WireFields<Self> { FieldList({ ($0.kind, $0.conversation, $0.slots) }, Self.init) }
+
+    package func encode(into buffer: inout ByteBuffer) {
+        kind.encode(into: &buffer)
+        conversation.encode(into: &buffer)
+        slots.encode(into: &buffer)
+    }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        try self.init(buffer.read(), in: buffer.read(), for: buffer.read())
+    }
 }
 
 extension SessionNews.Kind: WireValue {
@@ -58,6 +80,7 @@ extension SessionNews.Kind: WireValue {
         case changed = 3
         case piece = 4
         case aboutAnswer = 5
+        case lacks = 6
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -67,6 +90,7 @@ extension SessionNews.Kind: WireValue {
         case .changed: buffer.write(Tag.changed)
         case .piece(let piece): buffer.write(Tag.piece, piece)
         case .aboutAnswer(let text): buffer.write(Tag.aboutAnswer, text)
+        case .lacks(let seq, let offset): buffer.write(Tag.lacks, seq, offset)
         }
     }
 
@@ -77,6 +101,7 @@ extension SessionNews.Kind: WireValue {
         case .changed: self = .changed
         case .piece: self = .piece(try buffer.read())
         case .aboutAnswer: self = .aboutAnswer(try buffer.read())
+        case .lacks: self = try .lacks(seq: buffer.read(), offset: buffer.read())
         }
     }
 }
@@ -86,10 +111,6 @@ extension Person: FrameItem {
     static var tag: UInt8 { 0x4b }
     var since: UInt16 { 2 }
     static func frame(_ items: [Self]) -> PeerFrame { .profiles(items) }
-}
-
-extension ClientSignal: WireRecord {
-    package static var fields: some WireFields<Self> { FieldList({ ($0.kind, $0.conversation) }, Self.init(_:in:)) }
 }
 
 extension ClientSignal.Kind: WireValue {

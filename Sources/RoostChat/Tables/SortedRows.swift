@@ -14,6 +14,11 @@ package struct SortedRows<Row: SortedRow>: TableContents {
 
     func contains(_ row: Row) -> Bool { place(of: row).isTaken }
 
+    /// - Parameter sortKey: what `precedes` compares.
+    func row<Key: Comparable>(_ key: Key, by sortKey: (Row) -> Key) -> Row? {
+        rows[rows.lowerBound { sortKey($0) < key }...].first.flatMap { sortKey($0) == key ? $0 : nil }
+    }
+
     /// Replaces a row with the same key. Writes nothing if that is equal.
     mutating func write(_ row: Row, into output: inout ApplyOutput) {
         let (position, isTaken) = place(of: row)

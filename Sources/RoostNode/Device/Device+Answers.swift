@@ -4,19 +4,32 @@ import RoostProtocol
 
 /// Streamed answers: the pieces that the client writes, and those that it reads.
 extension Device {
-    /// False if the piece is refused.
-    func take(own piece: TextPiece, in conversation: ConversationID) -> Bool {
+    func take(own piece: TextPiece, in conversation: ConversationID) {
         let id = AnswerID(conversation, piece.seq)
         answers.note(.max, of: id, now: context.clock.now())
         let limit = context.configuration.limits.maxContent
         if piece.end > limit {
-            write(ServerError(ofPiece: id, .tooLarge, "the answer would be longer than \(limit) bytes: end it"))
+            write(ServerError(ofPiece: id, beyond: limit))
         } else if let wait = wait(toSend: piece.text.utf8.count, isPiece: true) {
             write(ServerError(ofPiece: id, .rateLimited, Self.tooFast, retryAfter: wait))
         } else {
-            return true
+            let answer = OpenAnswer(id: id, sender: request.user)
+            pauseReading(for: node.onCore { $0.features.answers.add(piece, to: answer) })
         }
-        return false
+    }
+
+    /// Call for each change that the client makes.
+    func endAnswer(by command: SendCommand) {
+        guard let id = command.endedAnswer else { return }
+        node.onCore { $0.features.answers.end(OpenAnswer(id: id, sender: command.sender)) }
+    }
+
+    /// The leader lacks text. The client is asked only for what this node has not kept.
+    func resend(own seq: UInt64, in conversation: ConversationID, from offset: UInt32) {
+        let answer = OpenAnswer(id: AnswerID(conversation, seq), sender: request.user)
+        guard !node.onCore({ $0.features.answers.resend(answer, from: offset) }), socket?.isWritable == true
+        else { return }
+        write(ResendFrame(conversation: conversation, seq: seq, offset: offset))
     }
 
     func offer(_ piece: TextPiece, in conversation: ConversationID) {
@@ -43,6 +56,6 @@ extension Device {
 
     private func fetch(_ seq: UInt64, in conversation: ConversationID, from offset: UInt32) {
         let signal = ClientSignal(.resend(seq: seq, offset: offset), in: conversation)
-        node.onCore { $0.signal(signal, from: self.request.user) }
+        node.onCore { $0.send([UserSignal(signal, from: self.request.user)]) }
     }
 }

@@ -10,6 +10,7 @@ extension Device {
         beginTrace(change.trace, of: command.id)
         guard hasRoomForSend else { return refuse(for: .rateLimited, id: change.id) }
         guard takeMessage(of: command.content.readableBytes, id: change.id, halting: nil) else { return }
+        endAnswer(by: command)
         submit(command, given: change.id)
     }
 

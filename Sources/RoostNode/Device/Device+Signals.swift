@@ -51,16 +51,13 @@ extension Device {
 
     /// Only a piece that is refused gets an answer.
     func handle(_ signal: ClientSignal) {
+        if case .append(let piece) = signal.kind { return take(own: piece, in: signal.conversation) }
         let now = context.clock.now()
-        if case .append(let piece) = signal.kind {
-            guard take(own: piece, in: signal.conversation) else { return }
-        } else {
-            guard signals.take(Self.signalRate, now: now) == nil else { return }
-        }
+        guard signals.take(Self.signalRate, now: now) == nil else { return }
         if case .resend(let seq, let offset) = signal.kind {
             answers.note(offset, of: AnswerID(signal.conversation, seq), now: now)
         }
-        node.onCore { $0.signal(signal, from: self.request.user) }
+        node.onCore { $0.send([UserSignal(signal, from: self.request.user)]) }
     }
 
     /// Tells the features that the user is busy here. What a client sends by itself does not count, or an idle desktop
@@ -91,6 +88,7 @@ extension Device {
             if others.isEmpty { typists.remove(conversation) } else { typists.insert(conversation) }
             write(TypingFrame(conversation: conversation, users: others))
         case .piece(let piece): offer(piece, in: conversation)
+        case .lacks(let seq, let offset): resend(own: seq, in: conversation, from: offset)
         case .aboutAnswer(let text): if socket.isWritable { write(text) }
         case .changed:
             guard request.describe != nil else { return }

@@ -149,6 +149,15 @@ actor Device: CoreActor {
         judgeReading()
     }
 
+    func pauseReading(for nanoseconds: UInt64) {
+        guard nanoseconds > 0, !exchange(&flow.isResting, with: true) else { return }
+        judgeReading()
+        schedule(after: nanoseconds) {
+            $0.flow.isResting = false
+            $0.judgeReading()
+        }
+    }
+
     private func judgeReading() { if let wanted = flow.takeReading() { socket?.setReading(wanted) } }
 
     /// Closes the socket from this side; `closed` follows when it is gone.

@@ -12,6 +12,8 @@ struct SocketFlow {
     private var isReading = true
     /// Too many sends have no answer.
     var isPausedBySends = false
+    /// It streams an answer, and the node is busy.
+    var isResting = false
 
     var isEmpty: Bool { frames.isEmpty }
     var isFull: Bool { bytes >= Self.maxBytes }
@@ -30,7 +32,7 @@ struct SocketFlow {
 
     /// Whether to read; nil if that has not changed since the last call.
     mutating func takeReading() -> Bool? {
-        let wanted = !isPausedBySends && stuckBytes < Self.maxBytes
+        let wanted = !isPausedBySends && !isResting && stuckBytes < Self.maxBytes
         return exchange(&isReading, with: wanted) == wanted ? nil : wanted
     }
 }

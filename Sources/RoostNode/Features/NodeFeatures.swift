@@ -8,6 +8,7 @@ struct NodeFeatures {
     let webhooks: WebhookPoster
     let files: FileKeeper
     let witness: AccountWitness
+    let answers: AnswerSender
     let all: [any NodeFeature]
     let screening: Screening
     let removals: RemovalQueue
@@ -15,8 +16,8 @@ struct NodeFeatures {
 
     init(_ parts: FeatureParts) {
         (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
-        witness = AccountWitness(parts)
-        all = [push, webhooks, files, witness]
+        (witness, answers) = (AccountWitness(parts), AnswerSender(parts))
+        all = [push, webhooks, files, witness, answers]
         screening = Screening(parts.life, parts.leaders, by: all)
         removals = RemovalQueue(parts.life, parts.leaders)
         context = parts.life.context

@@ -48,10 +48,12 @@ extension Node {
         if everywhere { links.broadcast(stream: .tokensRevoked([revoked])) }
     }
 
-    /// Sends the signal to the conversation's leader. Drops it if there is no leader.
-    func signal(_ signal: ClientSignal, from user: UserID) {
-        guard let leader = streams.leader(of: context.partition(of: signal.conversation)) else { return }
-        links.send(signal: .signals([UserSignal(signal, from: user)]), to: leader)
+    /// Sends each signal to its conversation's leader. Drops it if there is no leader.
+    func send(_ signals: [UserSignal]) {
+        let leaders = signals.map { streams.leader(of: context.partition(of: $0.signal.conversation)) }
+        for leader in Set(leaders.compactMap { $0 }).sorted() {
+            links.send(signal: .signals(zip(signals, leaders).compactMap { $1 == leader ? $0 : nil }), to: leader)
+        }
     }
 
     /// Has the leaders of these partitions tell the devices of the person's contacts.
