@@ -23,8 +23,9 @@ final class Indexer: NodePart {
     static func of(_ node: isolated Node) -> Indexer { node.indexer }
 
     /// Called once a second.
-    func step(second: UInt64) {
-        guard configuration.searches, second % Self.indexPeriod == 0 else { return }
+    /// - Parameter rank: of this node among all. They take turns, so that the others are undisturbed meanwhile.
+    func step(second: UInt64, rank: Int) {
+        guard configuration.searches, (second + UInt64(rank)) % Self.indexPeriod == 0 else { return }
         mustTidy = true
         if !isIndexing { index() }
     }

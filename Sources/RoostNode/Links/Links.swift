@@ -37,6 +37,8 @@ final class Links: NodePart {
     var nodes: [NodeID] { peers.keys.sorted() }
     var others: [NodeID] { peers.keys.filter { $0 != me }.sorted() }
     var linked: [NodeID] { others.filter(isUp) }
+    /// This node's place in `nodes`.
+    var rank: Int { peers.keys.count { $0 < me } }
     var hasOthers: Bool { peers.count > 1 }
     var count: Int { peers.count }
     /// Of all nodes, counting this one and those behind a relay.

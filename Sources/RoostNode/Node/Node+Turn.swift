@@ -83,7 +83,7 @@ extension Node {
         if ticks % 10 == 0, ring.record != nil {
             ring.reviewCopies()
             scrub.step()
-            indexer.step(second: ticks / 10)
+            indexer.step(second: ticks / 10, rank: links.rank)
         }
         // Each once a second.
         for partition in replicas.due(at: ticks, period: 10) { partition.onCore { $0.flushState(urgent: false) } }
