@@ -75,24 +75,31 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
             after: seq - 1, before: seq + 1, descending: true, limit: 1, maxBytes: .max)
         return .lookUp(for: nil, .messages(in: [conversation])) { store in
             let message = try store.page(query).messages.first?.message
-            return rules.map { $0.exemption(from: message, now: now) }
+            var later = query
+            (later.wanted, later.before, later.descending) = (.everything, head + 1, false)
+            (later.limit, later.maxBytes) = (Self.eventsToEnd, ReadLimits.bytes)
+            let events = message?.details?.stream == nil ? [] : try store.page(later).messages
+            let end = events.first { $0.message.seq == seq && $0.endSeq != nil }?.endSeq
+            return rules.map { $0.exemption(from: message, at: end ?? seq, now: now) }
         }
     }
+
+    /// How far the end of a streamed answer is looked for.
+    private static let eventsToEnd = 256
 }
 
 extension PushRules {
     /// In an operator's words, why `decide` does not push this message. Nil if it does, now or later.
-    package func exemption(from message: Message?, now: Int64) -> String? {
+    /// - Parameter place: its seq, or that of its end if it was streamed.
+    package func exemption(from message: Message?, at place: UInt64, now: Int64) -> String? {
         guard let message, message.state?.isDeleted != true else { return "it is a change, deleted or expired" }
-        // A streamed answer is pushed for its end, which has a later seq.
-        let place = message.details?.stream == nil ? message.seq : message.seq + 1
         let reasons = [
             (message.sender == mark.target.user, "it is the user's own message"),
             (message.details?.isSilent == true, "it was sent as silent"),
             (message.sentAt < subscription.since, "the device subscribed later"),
             (message.details?.stream == .open, "it is still being written"),
             (place <= acknowledged, "the device has it"),
-            (message.seq <= read, "the user has read it"),
+            (message.seq <= read, place > message.seq ? "the user's read mark has passed it" : "the user has read it"),
             (message.seq <= hidden, "the user has left the conversation, or cleared it"),
             (deleted.contains(message.seq), "the user has deleted it"),
             (message.sentAt < mutedUntil, "the user has muted the conversation"),

@@ -1,3 +1,4 @@
+package import NIOCore
 package import RoostCore
 package import RoostModel
 
@@ -15,7 +16,7 @@ package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
 }
 
 /// What has been pushed to a target. The numbers are seqs and only rise, so marks may be applied twice or out of order.
-package struct PushMark: Sendable, Equatable, WireRecord {
+package struct PushMark: Sendable, Equatable {
     package var target: PushTarget
     /// Messages up to here were pushed or deliberately left out.
     package var settled: UInt64
@@ -35,15 +36,30 @@ package struct PushMark: Sendable, Equatable, WireRecord {
             target, settled: max(settled, other.settled), shown: max(shown, other.shown),
             cleared: max(cleared, other.cleared))
     }
+}
 
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.target, $0.settled, $0.shown, $0.cleared) }, Self.init)
+extension PushMark: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        conversation.encode(into: &buffer)
+        user.encode(into: &buffer)
+        device.encode(into: &buffer)
+        settled.encode(into: &buffer)
+        shown.encode(into: &buffer)
+        cleared.encode(into: &buffer)
+    }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        try self.init(
+            PushTarget(conversation: buffer.read(), user: buffer.read(), device: buffer.read()),
+            settled: buffer.read(), shown: buffer.read(), cleared: buffer.read())
     }
 }
 
 extension PushMark: DeviceRow {
     package static let table = CheckedTable(
         17, "push_marks", key: ["conversation", "user", "device"], values: ["settled", "shown", "cleared"])
+    package static var isRoutine: Bool { true }
 
     package var conversation: ConversationID { target.conversation }
     package var user: UserID { target.user }

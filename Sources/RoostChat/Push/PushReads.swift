@@ -1,3 +1,4 @@
+package import NIOCore
 package import RoostCore
 internal import RoostModel
 
@@ -24,21 +25,43 @@ package struct PushRecipientsRead: Sendable, Equatable, DeclaredRead, WireRecord
     }
 }
 
-package struct PushRecipient: Sendable, Equatable, WireRecord {
-    package struct Device: Sendable, Equatable, WireRecord {
+package struct PushRecipient: Sendable, Equatable {
+    package struct Device: Sendable, Equatable {
         package var id: DeviceID
         package var subscription: PushSubscription
         package init(_ id: DeviceID, _ subscription: PushSubscription) {
             (self.id, self.subscription) = (id, subscription)
         }
-        package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.subscription) }, Self.init) }
     }
 
     package var user: UserID
     package var blocked: [UserID]
     package var devices: [Device]
+}
 
-    package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.blocked, $0.devices) }, Self.init) }
+extension PushRecipient: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        user.encode(into: &buffer)
+        blocked.encode(into: &buffer)
+        devices.encode(into: &buffer)
+    }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        try self.init(user: buffer.read(), blocked: buffer.read(), devices: buffer.read())
+    }
+}
+
+extension PushRecipient.Device: WireValue {
+    package func encode(into buffer: inout ByteBuffer) {
+        id.encode(into: &buffer)
+        subscription.encode(into: &buffer)
+    }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        try self.init(buffer.read(), buffer.read())
+    }
 }
 
 /// The devices that these users have used lately at the node that is asked. The node answers, not a partition.
@@ -88,8 +111,9 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                 (conversation, range, state.hidden(by: user, in: conversation))
             }
         }
-        guard unread.contains(where: { !$0.isEmpty }) else { return .answer(unread.map { _ in 0 }) }
-        return .lookUp(for: users.first, .everything) { store in
+        let conversations = Set(unread.joined().map(\.0)).sorted()
+        guard !conversations.isEmpty else { return .answer(unread.map { _ in 0 }) }
+        return .lookUp(for: users.first, .messages(in: conversations)) { store in
             // The members of a group often lack the same messages.
             var counted: [ConversationID: (range: SeqRange, hidden: [UInt64], count: UInt64)] = [:]
             return try zip(users, unread).map { user, ranges in

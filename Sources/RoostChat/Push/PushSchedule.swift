@@ -13,6 +13,7 @@ package struct PushSchedule: Sendable {
     package init() {}
 
     package var count: Int { slotOf.count + due.count }
+    package var hasDue: Bool { due.count > 0 }
 
     package mutating func add(_ conversation: ConversationID, at time: UInt64) {
         let slot = (time + Self.slotLength - 1) / Self.slotLength

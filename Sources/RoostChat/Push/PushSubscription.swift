@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostCore
 
 /// Where a device wants its push notifications.
-package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable {
+package struct PushSubscription: Sendable, Equatable, WireValue, BinaryCodable {
     package enum Provider: UInt8, Sendable, CaseIterable, WireTag {
         case webpush = 1
         case webhook = 2
@@ -26,8 +26,18 @@ package struct PushSubscription: Sendable, Equatable, WireRecord, BinaryCodable 
         (self.provider, self.token, self.keys, self.clears, self.since) = (provider, token, keys, clears, since)
     }
 
-    package static var fields: some WireFields<Self> {
-        FieldList({ ($0.provider, $0.token, $0.keys, $0.clears, $0.since) }, Self.init(_:token:keys:clears:since:))
+    package func encode(into buffer: inout ByteBuffer) {
+        provider.encode(into: &buffer)
+        token.encode(into: &buffer)
+        keys.encode(into: &buffer)
+        clears.encode(into: &buffer)
+        since.encode(into: &buffer)
+    }
+
+    @specialized(where Source == ByteBuffer)
+    package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
+        try self.init(
+            buffer.read(), token: buffer.read(), keys: buffer.read(), clears: buffer.read(), since: buffer.read())
     }
 }
 

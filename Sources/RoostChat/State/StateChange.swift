@@ -62,12 +62,13 @@ extension StateChange {
         return kept.reversed().map { changes[$0] }
     }
 
-    /// Whether this is a row that every plain message or acknowledgement makes. Those are written late: the log has
-    /// them already. All others, deletions above all, are written at once.
+    /// Whether this is a row that every plain message, acknowledgement or push makes. Those are written late: the log
+    /// has them already. All others, deletions above all, are written at once.
     package var isRoutine: Bool {
         switch self {
         case .message(let row): row.target == 0
         case .conversation, .sendOrder, .sendOrderExpired, .cursor: true
+        case .row(let change): !change.isDeletion && type(of: change.row).isRoutine
         default: false
         }
     }

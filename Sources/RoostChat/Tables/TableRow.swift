@@ -5,12 +5,16 @@ package import RoostModel
 /// A kind of row, with a table of its own. A command writes one with `StateChange.write`, and its feature lists it.
 package protocol TableRow: Sendable, Equatable {
     static var table: CheckedTable { get }
+    /// See `StateChange.isRoutine`.
+    static var isRoutine: Bool { get }
     /// The table's key, without the partition.
     var keyCells: [Cell] { get }
     var valueCells: [Cell] { get }
 }
 
 extension TableRow {
+    package static var isRoutine: Bool { false }
+
     func equals(_ other: any TableRow) -> Bool { self == other as? Self }
 }
 

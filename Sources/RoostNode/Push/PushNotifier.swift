@@ -29,7 +29,10 @@ final class PushNotifier: NodeFeature {
     }
 
     private static let conversationsARound = 128
-    private static let candidatesARound = 2_048
+    /// Messages wait while a round's steps run, so rounds are small. They grow while the work piles up.
+    private static let candidatesARound = 64...2_048
+    private static let doublingTime: UInt64 = 500_000_000
+    private static let pauseMilliseconds = 5
     private static let recipientsARead = 64
 
     let life: NodeLife
@@ -39,6 +42,8 @@ final class PushNotifier: NodeFeature {
     /// Large conversations that take several rounds, and the last member that was looked at.
     private var unfinished: OrderedDictionary<ConversationID, UserID> = [:]
     private var round = Round()
+    /// Since when each round has left work for the next.
+    private var behindSince: UInt64?
 
     init(_ parts: FeatureParts) {
         (life, outbox, self.parts) = (parts.life, PushOutbox(parts), parts)
@@ -48,7 +53,9 @@ final class PushNotifier: NodeFeature {
     func tick(_ tick: UInt64) {
         if tick % 600 == 0 { activity.prune(now: now) }
         outbox.tick(tick)
-        beginRound()
+        guard hasWork else { return }
+        // Nodes that were started together tick together, and would all be busy at once.
+        schedule(afterMilliseconds: 100 * parts.links.rank / max(1, parts.links.count)) { $0.beginRound() }
     }
 
     func stop() { outbox.sender = nil }
@@ -78,20 +85,25 @@ final class PushNotifier: NodeFeature {
 
     // MARK: Rounds
 
+    private var hasWork: Bool { outbox.hasDue || !unfinished.isEmpty }
+
     private func beginRound() {
         guard round.missing == 0, outbox.sender != nil, life.phase == .serving else { return }
         take(.candidates) { findCandidates() }
     }
 
     private func findCandidates() {
-        var room = Self.candidatesARound
+        let doublings = behindSince.map { min(8, (now - $0) / Self.doublingTime) } ?? 0
+        let size = min(Self.candidatesARound.lowerBound << doublings, Self.candidatesARound.upperBound)
+        let limit = min(size / 2, StateLimits.largeConversation)
+        var room = size
         if let (id, last) = unfinished.elements.first {
             unfinished[id] = nil
-            room -= addCandidates(in: id, after: last)
+            room -= addCandidates(in: id, after: last, limit: limit)
         }
         while round.candidates.count < Self.conversationsARound, room > 0, let id = outbox.nextDue() {
             if unfinished[id] == nil, round.candidates[id] == nil {
-                room -= addCandidates(in: id, after: nil)
+                room -= addCandidates(in: id, after: nil, limit: limit)
             } else {
                 outbox.look(at: id, after: PushRules.delay)
             }
@@ -99,9 +111,9 @@ final class PushNotifier: NodeFeature {
     }
 
     /// Returns the room that they take.
-    private func addCandidates(in id: ConversationID, after user: UserID?) -> Int {
+    private func addCandidates(in id: ConversationID, after user: UserID?, limit: Int) -> Int {
         guard let partition = parts.replicas.leading(id) else { return 1 }
-        let (limit, missing) = (StateLimits.largeConversation, round.missing)
+        let missing = round.missing
         round.missing += 1
         let note = callback { (notifier, page: (users: [UserID], last: UserID?)?) in
             if page == nil { notifier.outbox.look(at: id, after: PushRules.delay) }
@@ -129,14 +141,20 @@ final class PushNotifier: NodeFeature {
         guard round.missing == 0 else { return }
         guard outbox.sender != nil else { return round = Round() }
         switch round.step {
-        case .candidates: if !round.candidates.isEmpty { take(.recipients) { askForRecipients() } }
+        case .candidates where round.candidates.isEmpty: endRound()
+        case .candidates: take(.recipients) { askForRecipients() }
         case .recipients: take(.proofs) { askForProofsAndActivity() }
         case .proofs: take(.tails) { for id in round.candidates.keys { readTail(of: id) } }
         case .tails:
             outbox.send(round.candidates.keys.flatMap { decide($0) }, key: round.key)
-            round = Round()
-            schedule(afterMilliseconds: 0) { $0.beginRound() }
+            endRound()
         }
+    }
+
+    private func endRound() {
+        round = Round()
+        behindSince = hasWork ? behindSince ?? now : nil
+        if behindSince != nil { schedule(afterMilliseconds: Self.pauseMilliseconds) { $0.beginRound() } }
     }
 
     /// A callback that the step waits for.

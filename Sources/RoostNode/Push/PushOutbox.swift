@@ -6,7 +6,7 @@ import RoostModel
 /// The pushes that a node has planned or under way. A push is sent first and marked afterwards. Its target stays in the
 /// window until the mark is committed.
 final class PushOutbox: NodePart {
-    private static let markGatherMilliseconds = 5
+    private static let markGatherMilliseconds = 30
 
     let life: NodeLife
     private let leaders: LeaderCalls
@@ -38,6 +38,7 @@ final class PushOutbox: NodePart {
         agenda.add(conversation, at: now + UInt64(clamping: delay) * 1_000)
     }
 
+    var hasDue: Bool { agenda.hasDue }
     func nextDue() -> ConversationID? { agenda.next() }
 
     /// If not, the conversation is scheduled for when it may.

@@ -76,7 +76,9 @@ struct PushDispatcher: FeaturePart {
     }
 
     private func send(_ pushes: [Push], key: ByteBuffer, _ done: @escaping Done) async {
-        let payloads = await node.within(milliseconds: Self.lookupMilliseconds) { await lookUp(pushes) }
+        let payloads = await withTaskExecutorPreference(OutboundClient.quietExecutor) {
+            await node.within(milliseconds: Self.lookupMilliseconds) { await lookUp(pushes) }
+        }
         await withDiscardingTaskGroup { group in
             for (kind, pushes) in Dictionary(grouping: pushes, by: \.subscription.provider) {
                 group.addTask { await providers[kind]?.send(pushes, payloads, key: key, done) }
