@@ -1,0 +1,219 @@
+"""Three nodes, and users whose messages are timed while another load comes and goes."""
+
+import json
+import select
+import socket
+import statistics
+import subprocess
+import time
+import urllib.error
+import urllib.request
+import uuid
+from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, Literal
+
+PORT = 24_700
+ADMIN_PORT = PORT + 2
+Frame = dict[str, Any]
+
+
+@contextmanager
+def cluster(program: str, directory: str, **settings: Any) -> Iterator[None]:
+    ports = [
+        {"client_port": port, "peer_port": port + 1, "admin_port": port + 2}
+        for port in range(PORT, PORT + 9, 3)
+    ]
+    nodes = [
+        {"id": f"node-{n}", "host": "127.0.0.1", "data_dir": f"node-{n}", **each}
+        for n, each in enumerate(ports)
+    ]
+    config = {
+        "cluster": "timed",
+        "replication": 3,
+        "nodes": nodes,
+        "security": {"scrypt_log_n": 10},
+    }
+    # The sessions answer no pings.
+    Path(directory, "cluster.json").write_text(
+        json.dumps(config | settings | {"timing": {"heartbeat_seconds": 3600}})
+    )
+    command = [str(Path(program).resolve()), "up", "--log-level", "error"]
+    with subprocess.Popen(
+        command, cwd=directory, stdout=subprocess.PIPE, text=True
+    ) as process:
+        try:
+            next(
+                line
+                for line in process.stdout or []
+                if line.startswith("cluster timed ready")
+            )
+            time.sleep(5)  # The leaders spread over the nodes.
+            yield
+        finally:
+            process.terminate()
+
+
+def call(
+    port: int,
+    path: str,
+    body: Frame | None = None,
+    token: str = "",
+    user: str = "",
+    method: str = "",
+) -> Any:
+    given = {
+        "Content-Type": "application/json",
+        "Authorization": token and f"Bearer {token}",
+        "Roost-As": user,
+    }
+    headers = {name: value for name, value in given.items() if value}
+    data = None if body is None else json.dumps(body).encode()
+    request = urllib.request.Request(
+        f"http://127.0.0.1:{port}{path}", data, headers, method=method or None
+    )
+    deadline = time.monotonic() + 60
+    while True:
+        try:
+            with urllib.request.urlopen(request, timeout=60) as answer:
+                return json.load(answer)
+        except urllib.error.HTTPError as error:
+            if error.code == 409:
+                return None  # An earlier attempt has registered the user.
+            if error.code not in (429, 503) or time.monotonic() > deadline:
+                raise
+            time.sleep(0.5)
+
+
+class Session:
+    """A new user's WebSocket, without a library: the load has to cost less than the nodes' work."""
+
+    def __init__(self, node: int) -> None:
+        self.port, self.name = PORT + 3 * (node % 3), f"u{uuid.uuid4().hex[:12]}"
+        account = {"username": self.name, "password": "correct horse battery"}
+        call(self.port, "/api/register", account)
+        self.token = call(self.port, "/api/login", account)["access_token"]
+        self.socket = socket.create_connection(("127.0.0.1", self.port), timeout=60)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.socket.sendall(
+            "GET /api/ws/me?device_id=one&features=changes,streams HTTP/1.1\r\nHost: localhost\r\n"
+            f"Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+            f"Sec-WebSocket-Key: {'A' * 22}==\r\nSec-WebSocket-Protocol: roost.v1, {self.token}\r\n\r\n".encode()
+        )
+        self.buffer = b""
+        while b"\r\n\r\n" not in self.buffer:
+            self.buffer += self.socket.recv(1)
+        self.buffer = b""
+        self.waiting: list[Frame] = []
+        self.expect("caught_up")
+
+    def write(self, frame: Frame | str) -> None:
+        data = (frame if isinstance(frame, str) else json.dumps(frame)).encode()
+        length = (
+            bytes([0x80 | len(data)])
+            if len(data) < 126
+            else b"\xfe" + len(data).to_bytes(2)
+        )
+        self.socket.sendall(b"\x81" + length + bytes(4) + data)
+
+    def send(self, conversation: str, content: Any, **more: Any) -> None:
+        self.write(
+            {
+                "op": "send",
+                "id": str(uuid.uuid4()),
+                "conversation_id": conversation,
+                "content": content,
+            }
+            | more
+        )
+
+    def read(self) -> list[bytes]:
+        """Waits for bytes, and returns the text frames that they complete."""
+        if not (received := self.socket.recv(1 << 18)):
+            raise ConnectionError("a node has closed a session")
+        data, at, frames = self.buffer + received, 0, []
+        while at + 2 <= len(data):
+            start = at + (4 if data[at + 1] == 126 else 2)
+            end = start + (
+                int.from_bytes(data[at + 2 : start])
+                if data[at + 1] == 126
+                else data[at + 1]
+            )
+            if end > len(data):
+                break
+            if data[at] == 0x81:
+                frames.append(data[start:end])
+            at = end
+        self.buffer = data[at:]
+        return frames
+
+    def expect(self, op: str) -> Frame:
+        while True:
+            while not self.waiting:
+                self.waiting += map(json.loads, self.read())
+            frame = self.waiting.pop(0)
+            if frame["op"] == op:
+                return frame
+            if frame["op"] == "error":
+                raise RuntimeError(frame)
+
+
+class Pair:
+    """A sender and a reader at another node, with their conversation."""
+
+    def __init__(self, node: int) -> None:
+        self.sender, self.reader = Session(node), Session(node + 1)
+        wanted = {"type": "direct", "user_ids": [self.reader.name]}
+        self.id = call(
+            self.sender.port, "/api/conversations", wanted, self.sender.token
+        )["id"]
+        self.sender.send(self.id, "hello")
+        self.sender.expect("accepted")
+        self.reader.expect("message")
+
+
+def messages(
+    pairs: list[Pair], seconds: float, rate: int, until: Literal["accepted", "message"]
+) -> list[float]:
+    """Sends `rate` messages a second. Returns the time from when each was due until that frame came."""
+    sessions = {
+        each.socket: each for pair in pairs for each in (pair.sender, pair.reader)
+    }
+    dues: dict[Session, deque[float]] = {each: deque() for each in sessions.values()}
+    began, total, sent = time.perf_counter(), int(seconds * rate), 0
+    delays: list[float] = []
+    while sent < total or any(dues.values()):
+        due = began + sent / rate if sent < total else time.perf_counter() + 1
+        if time.perf_counter() >= due:
+            pair, sent = pairs[sent % len(pairs)], sent + 1
+            pair.sender.send(pair.id, "hello")
+            dues[pair.sender].append(due)
+            dues[pair.reader].append(due)
+        for ready in select.select(
+            list(sessions), [], [], max(0, due - time.perf_counter())
+        )[0]:
+            session = sessions[ready]
+            for frame in map(json.loads, session.read()):
+                if frame["op"] not in ("accepted", "message"):
+                    raise RuntimeError(frame)
+                delay = time.perf_counter() - dues[session].popleft()
+                if frame["op"] == until:
+                    delays.append(delay)
+                if "n" in frame:
+                    session.write({"op": "ack", "n": frame["n"]})
+    return delays
+
+
+def summary(delays: list[float]) -> str:
+    cuts = [each * 1e3 for each in statistics.quantiles(delays, n=100)]
+    return f"median {cuts[49]:.1f} ms, p95 {cuts[94]:.1f} ms, p99 {cuts[98]:.1f} ms"
+
+
+def compare(without: list[float], beside: list[float]) -> str:
+    ratio = (
+        statistics.quantiles(beside, n=100)[98]
+        / statistics.quantiles(without, n=100)[98]
+    )
+    return f"all turns without: {summary(without)}; with: {summary(beside)}; p99 {ratio:.2f} times"
