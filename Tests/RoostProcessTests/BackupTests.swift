@@ -48,6 +48,8 @@ extension ProcessSuite {
             #expect(database.range(of: Data("digits.txt".utf8)) != nil)
             #expect(database.range(of: Data("regrettable".utf8)) == nil)
 
+            var isFilled = false
+            defer { if !isFilled { print(new.logs) } }
             try await new.startAll()
             #expect(try await new.served { try await new.api(1, "GET", "me", token: ada.token) }.status == 401)
             let again = try await new.logIn(ada)
@@ -62,6 +64,7 @@ extension ProcessSuite {
                         && new.copy(of: file, at: node) != nil
                 }
             }
+            isFilled = true
             try await new.kill(0)
             #expect(try await new.transfer(1, "GET", address).body == Array(bytes.utf8))
             #expect(try await new.roost("backup", "--to", place).contains("full"))
