@@ -9,18 +9,20 @@ private let newRelease = ProcessInfo.processInfo.environment["ROOST_KEEP_RELEASE
 extension ProcessSuite {
     /// See `Tests/Releases/README.md`.
     @Suite("Data of released versions") struct ReleaseTests {
-        enum Source: CaseIterable { case tables, log, backup }
+        enum Source { case tables, log, backup, compacted }
+        static let cases: [(String, Source)] =
+            [.tables, .log, .backup].map { ("1.0", $0) } + [.tables, .log, .backup, .compacted].map { ("1.1", $0) }
 
         @Test(
             "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(6)),
-            arguments: ["1.0"], Source.allCases)
+            arguments: cases)
         func opens(release: String, from source: Source) async throws {
             let folder = releases.appending(path: release)
             if release == newRelease, source == .tables { try await KeptNode.record(into: folder) }
             var answers = try String(contentsOf: folder.appending(path: "answers.json"), encoding: .utf8)
             // A wrong result of 1.0: it counted the deleted message among Bob's unread ones.
             if release == "1.0" { answers = answers.replacingOccurrences(of: #""unread":4"#, with: #""unread":3"#) }
-            // It also kept the username of a deleted account.
+            // It also kept the username of a deleted account. The data of 1.1 has one whose erasure is still due.
             answers = answers.replacingOccurrences(of: #""username":"dan""#, with: #""username":"deleted user""#)
             let kept = try JSON(Array(answers.utf8))
             let cluster = try ProcessCluster(nodes: 1, settings: KeptNode.settings)
@@ -30,6 +32,9 @@ extension ProcessSuite {
             if source == .backup {
                 try FileManager.default.removeItem(at: data)
                 try await cluster.useBackup("restore", "--from")
+            } else if source == .compacted {
+                try FileManager.default.removeItem(at: data)
+                try FileManager.default.moveItem(atPath: cluster.directory + "/compacted", toPath: data.path)
             } else if source == .log {
                 // What a new replica does: it derives all state from the old entries.
                 for partition in 0..<2 { try Data().write(to: data.appending(path: "rebuild-\(partition)")) }
@@ -38,6 +43,7 @@ extension ProcessSuite {
             try await cluster.startAll()
             let node = KeptNode(cluster: cluster, key: try #require(kept["api_key"].string))
             try #require(kept["answers"].array.count > 15)
+            if release != "1.0" { try await node.continueAnswer(kept["more"]) }
             try await eventually("the deleted account is erased") {
                 try await !String(decoding: node.call("GET", "/admin/users").body, as: UTF8.self).contains(#""dan""#)
             }
@@ -47,6 +53,7 @@ extension ProcessSuite {
                 #expect(old["answer"].losses(in: now, at: path) == [])
             }
             try await node.carryOn(group: try #require(kept["group"].string), file: try #require(kept["file"].string))
+            if release != "1.0" { try await node.joinByInvite(kept["more"]) }
             #expect(cluster.logs.contains("damaged") == (source == .log), "\(cluster.logs)")
             if source == .tables { try await backUpAndRestore(node, kept, data: data) }
         }
@@ -59,6 +66,13 @@ extension ProcessSuite {
                     all.append(try await node.call("GET", #require(old["path"].string), as: old["as"].string).json)
                 }
                 return all
+            }
+            let group = "/api/conversations/\(try #require(kept["group"].string))"
+            try await eventually("Bob's last acknowledgement is committed") {
+                let now = try await node.call("GET", group, as: "bob").json
+                return now["members"].array.contains {
+                    $0["username"].string == "bob" && $0["delivered_seq"] == now["last_seq"]
+                }
             }
             let before = try await answers()
             try await node.cluster.useBackup("backup", "--to")
@@ -73,7 +87,7 @@ extension ProcessSuite {
 }
 
 /// A node with a little data of every feature.
-private struct KeptNode {
+struct KeptNode {
     let cluster: ProcessCluster
     /// Unlike a token, an API key does not expire.
     let key: String
@@ -131,26 +145,29 @@ private struct KeptNode {
     // MARK: Recording
 
     static func record(into folder: URL) async throws {
-        try await ProcessCluster.run(nodes: 1, settings: settings) { cluster in
+        try await ProcessCluster.run(nodes: 1, settings: recordingSettings()) { cluster in
             let key = try await cluster.admin(0, "/admin/apikeys", post: #"{"name":"kept"}"#).json["key"].string
             let node = KeptNode(cluster: cluster, key: try #require(key))
             let (ada, bob) = (try await cluster.account("ada"), try await cluster.account("bob"))
             let group = try await cluster.conversation("group", ada, with: [bob])
             try await node.fillAccounts()
             let file = try await node.fill(group, ada, bob)
+            let (more, calls) = try await node.fillAccessAndAnswers()
             let answers = """
-                {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","answers":[
-                \(try await node.answers(group).joined(separator: ",\n"))
+                {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","more":\(more),"answers":[
+                \(try await node.answers(group, and: calls).joined(separator: ",\n"))
                 ]}
 
                 """
             try await cluster.useBackup("backup", "--to")
             try #require(try await cluster.terminate(0) == .code(0))
+            try await node.keepCompactedCopy()
             try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
             try Data(answers.utf8).write(to: folder.appending(path: "answers.json"))
             // Certificates expire, and the node issues new ones.
             try await cluster.tar(
-                "-czf", folder.appending(path: "data.tar.gz").path, "--exclude=tls", "data/node-1", "backup")
+                "-czf", folder.appending(path: "data.tar.gz").path, "--exclude=tls", "data/node-1", "backup",
+                "compacted")
         }
     }
 
@@ -208,12 +225,12 @@ private struct KeptNode {
     }
 
     /// Only answers that do not change with time.
-    private func answers(_ group: String) async throws -> [String] {
+    private func answers(_ group: String, and more: [(String, String)]) async throws -> [String] {
         let parts = ["", "/members", "/messages", "/messages/1/reactions"].map { "conversations/\(group)\($0)" }
         let own = ["me", "settings", "blocks", "push", "conversations", "users?q=coun", "search?q=appl"] + parts
         let calls =
             ["ada", "bob"].flatMap { user in own.map { (user, "/api/\($0)") } }
-            + ["users", "reports"].map { ("", "/admin/\($0)") }
+            + ["users", "reports"].map { ("", "/admin/\($0)") } + more
         var answers: [String] = []
         for (user, path) in calls {
             let body = String(decoding: try await call("GET", path, as: user).body, as: UTF8.self)
