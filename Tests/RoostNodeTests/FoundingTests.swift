@@ -23,6 +23,31 @@ import Testing
         #expect(model.records.count == 1, "seed \(seed)")
     }
 
+    @Test func aRingThatComesWhileABlankNodeSavesIsKept() throws {
+        var model = FoundingModel(nodes: 2, seed: 1)
+        model.settle()
+        let (first, second) = (model.ids[0], model.ids[1])
+        let (record, configuration) = try (
+            #require(model.lives[first]?.founded), #require(model.configurations[second])
+        )
+        let blank = NodeFacts(store: StoreID(7), epoch: 1)
+        var founding = Founding(facts: blank, configuration: configuration, me: second, seed: 1)
+        var actions: [Founding.Action] = []
+        let members = Ring(founding: record, configuration).members
+        founding.offered(Ring(version: 1, members: members))
+        founding.receive(.founded(record), from: first, into: &actions)
+        for version: UInt64 in [2, 1] { founding.offered(Ring(version: version, members: members)) }
+        for _ in 1...2 { founding.saved(into: &actions) }
+        let steps = actions.compactMap { action -> String? in
+            switch action {
+            case .save(let facts): "save \(facts.ring?.version ?? 0)"
+            case .founded: "founded"
+            case .send, .report: nil
+            }
+        }
+        #expect(steps == ["save 1", "save 2", "founded"])
+    }
+
     @Test("Crashes and broken links at any moment", arguments: UInt64(1)...300)
     func survivesCrashes(seed: UInt64) {
         var model = FoundingModel(nodes: 2 + Int(seed % 3), seed: seed)

@@ -99,7 +99,9 @@ struct Founding: Sendable {
     }
 
     /// The ring of a founded cluster, while this node is blank.
-    mutating func offered(_ ring: Ring) { offeredRing = ring }
+    mutating func offered(_ ring: Ring) {
+        if facts.founded == nil || ring.version > offeredRing?.version ?? 0 { offeredRing = ring }
+    }
 
     // MARK: The lowest id
 
@@ -204,8 +206,19 @@ struct Founding: Sendable {
                     + "blank, so this node joins as a learner and is filled", into: &actions)
         }
         facts.founded = record
+        saveAdopted(record, into: &actions)
+    }
+
+    /// A newer ring may come during the sync. Nobody sends it twice, and without it the node might never be filled: the
+    /// ring says whether snapshots may be asked for.
+    private mutating func saveAdopted(_ record: FoundingRecord, into actions: inout [Action]) {
         facts.ring = offeredRing
-        save(into: &actions) { founding, actions in founding.announce(record, into: &actions) }
+        save(into: &actions) { founding, actions in
+            guard founding.facts.ring == founding.offeredRing else {
+                return founding.saveAdopted(record, into: &actions)
+            }
+            founding.announce(record, into: &actions)
+        }
     }
 
     // MARK: Both
