@@ -131,7 +131,8 @@ final class RingKeeper: NodePart {
     // MARK: Spreading
 
     func linkUp(_ link: LinkPeer) {
-        guard let newest else { return }
+        // A link may come up before this node has started.
+        guard let newest = newest ?? life.facts.ring else { return }
         // A blank node that joined after the founding needs the ring to know that it is a member.
         let isBlank = link.clusterID == .zero
         links.send(control: .ring(isBlank ? .record(newest) : .version(newest.version)), to: link.node)
