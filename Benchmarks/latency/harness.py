@@ -1,6 +1,8 @@
 """Three nodes, and users whose messages are timed while another load comes and goes."""
 
+import argparse
 import json
+import os
 import select
 import socket
 import statistics
@@ -54,6 +56,28 @@ def cluster(program: str, directory: str, **settings: Any) -> Iterator[None]:
             yield
         finally:
             process.terminate()
+
+
+def give_way(options: argparse.Namespace) -> None:
+    """For the process that makes the load. It stands for other machines, so it gets only the time that is left over."""
+    if not options.competing:
+        os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+
+
+def common_options(description: str | None) -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(description=description)
+    parser.add_argument("program")
+    parser.add_argument(
+        "--rate", type=int, default=200, help="messages a second that are timed"
+    )
+    parser.add_argument("--seconds", type=int, default=10, help="of each turn")
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument(
+        "--competing",
+        action="store_true",
+        help="make the load at the nodes' priority",
+    )
+    return parser
 
 
 def call(

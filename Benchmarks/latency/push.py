@@ -25,7 +25,9 @@ from harness import (
     Session,
     call,
     cluster,
+    common_options,
     compare,
+    give_way,
     messages,
     summary,
 )
@@ -158,6 +160,7 @@ async def load(options: argparse.Namespace, orders: Connection) -> None:
     loop = asyncio.get_running_loop()
     writers = [Session(node) for node in range(12)]
     sides = [make_groups(options, writers, subscribe) for subscribe in (False, True)]
+    give_way(options)
     for writer in writers:
         loop.add_reader(writer.socket, writer.read)
     async with await loop.create_server(
@@ -192,8 +195,10 @@ def measure(options: argparse.Namespace) -> None:
         orders.send(subscribed)
         return int(orders.recv())
 
-    pushes_after_order(False)
-    time.sleep(3)
+    # The nodes are still indexing the new accounts and groups, which would flatter the pushes.
+    for subscribed in (True, False):
+        pushes_after_order(subscribed)
+        messages(pairs, 10, options.rate, until="accepted")
     delays: dict[bool, list[float]] = {False: [], True: []}
     for subscribed in [False, True] * options.rounds:
         pushes_after_order(subscribed)
@@ -209,16 +214,10 @@ def measure(options: argparse.Namespace) -> None:
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("program")
+    parser = common_options(__doc__)
     parser.add_argument("--provider", choices=["apns", "fcm"], default="apns")
     parser.add_argument("--pushes", type=int, default=2_000, help="a second")
     parser.add_argument("--members", type=int, default=20, help="of each group")
-    parser.add_argument(
-        "--rate", type=int, default=200, help="messages a second that are timed"
-    )
-    parser.add_argument("--seconds", type=int, default=10, help="of each turn")
-    parser.add_argument("--rounds", type=int, default=5)
     arguments = parser.parse_args()
     with (
         tempfile.TemporaryDirectory() as folder,

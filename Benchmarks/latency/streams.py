@@ -11,7 +11,17 @@ import time
 from multiprocessing.connection import Connection
 from typing import Any
 
-from harness import ADMIN_PORT, Pair, call, cluster, compare, messages, summary
+from harness import (
+    ADMIN_PORT,
+    Pair,
+    call,
+    cluster,
+    common_options,
+    compare,
+    give_way,
+    messages,
+    summary,
+)
 
 PIECE = "ten bytes "
 PIECES = 400
@@ -72,8 +82,9 @@ def one_answer(pair: Answering, streams: bool) -> list[float]:
     return delays
 
 
-def load(count: int, pace: float, orders: Connection) -> None:
-    """For each order, streams `count` answers for so many seconds. One that ends is followed by the next."""
+def load(options: argparse.Namespace, orders: Connection) -> None:
+    """For each order, streams the answers for so many seconds. One that ends is followed by the next."""
+    count, pace = options.answers, options.pace
     pairs = [Answering(index) for index in range(count)]
     sessions = {
         each.socket.fileno(): (pair, each)
@@ -83,6 +94,7 @@ def load(count: int, pace: float, orders: Connection) -> None:
     poll = select.epoll()
     for number in sessions:
         poll.register(number, select.EPOLLIN)
+    give_way(options)
     orders.send("ready")
     while seconds := orders.recv():
         counts = {"written": 0, "read": 0, "errors": 0}
@@ -141,9 +153,7 @@ def measure(options: argparse.Namespace) -> None:
     one_answer(Answering(0), streams=False)
     pairs = [Pair(index) for index in range(12)]
     orders, theirs = multiprocessing.Pipe()
-    multiprocessing.Process(
-        target=load, args=(options.answers, options.pace, theirs), daemon=True
-    ).start()
+    multiprocessing.Process(target=load, args=(options, theirs), daemon=True).start()
     theirs.close()
     orders.recv()
     without, beside = [], []
@@ -164,17 +174,11 @@ def measure(options: argparse.Namespace) -> None:
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("program")
+    parser = common_options(__doc__)
     parser.add_argument("--answers", type=int, default=500, help="at once")
     parser.add_argument(
         "--pace", type=float, default=20, help="pieces a second of each"
     )
-    parser.add_argument(
-        "--rate", type=int, default=200, help="messages a second that are timed"
-    )
-    parser.add_argument("--seconds", type=int, default=10, help="of each turn")
-    parser.add_argument("--rounds", type=int, default=5)
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder, cluster(arguments.program, folder):
         measure(arguments)
