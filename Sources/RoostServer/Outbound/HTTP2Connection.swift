@@ -24,7 +24,9 @@ final class HTTP2Connection: ChannelInboundHandler {
 
     /// It takes no more calls, and closes when it has none left.
     private(set) var isRetired = false
-    private let url: HTTPURL
+    /// The headers that all calls begin with.
+    private let common: HPACKHeaders
+    private let pathPrefix: String
     private let loop: any EventLoop
     private let lingering: TimeAmount
     private var channel: (any Channel)?
@@ -40,7 +42,11 @@ final class HTTP2Connection: ChannelInboundHandler {
     private var farewell: String?
 
     init(to url: HTTPURL, on loop: any EventLoop, lingering: TimeAmount) {
-        (self.url, self.loop, self.lingering) = (url, loop, lingering)
+        common = [
+            ":method": "POST", ":scheme": url.origin.isSecure ? "https" : "http", ":authority": url.origin.hostHeader,
+        ]
+        pathPrefix = url.target == "/" ? "" : url.target
+        (self.loop, self.lingering) = (loop, lingering)
     }
 
     func begin(_ dialled: Result<any Channel, any Error>) {
@@ -109,12 +115,8 @@ final class HTTP2Connection: ChannelInboundHandler {
             nextStream += 2
             if nextStream > 1 << 30 { retire() }
             streams[stream] = call
-            var headers: HPACKHeaders = [
-                ":method": "POST", ":scheme": url.origin.isSecure ? "https" : "http",
-                ":authority": url.origin.hostHeader,
-            ]
-            headers.add(
-                name: ":path", value: (url.target == "/" ? "" : url.target) + call.path, indexing: .nonIndexable)
+            var headers = common
+            headers.add(name: ":path", value: pathPrefix + call.path, indexing: .nonIndexable)
             headers.add(contentsOf: call.headers)
             write(.headers(.init(headers: headers)), on: stream)
             write(.data(.init(data: .byteBuffer(call.body), endStream: true)), on: stream)
