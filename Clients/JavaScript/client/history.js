@@ -29,13 +29,20 @@ export class History {
    * @param {number} count
    */
   async load(count) {
-    const { state, buffer } = this.#core
-    const stored = (await storedMessages(buffer, this.id)).filter(each => state.hasEvents || !isEvent(each))
+    const { state, buffer, tabs } = this.#core
+    const isWanted = (/** @type {MessageRecord} */ each) =>
+      each.conversation_id === this.id && (state.hasEvents || !isEvent(each))
+    // The other tabs are told of a message only once it is stored.
+    const unstored = tabs.isLeader ? tabs.ask('unstored').filter(isWanted) : []
+    const stored = (await storedMessages(buffer, this.id)).filter(isWanted)
     const { last_seq: newest = 0 } = state.conversations.get(this.id) ?? {}
     const isFarBehind = newest - (stored.at(-1)?.seq ?? 0) > FAR_BEHIND
     if (isFarBehind && count > 0) await this.loadOlder(count).catch(() => {})
     // Without a connection old ones are better than none.
-    if (this.#timeline.messages.length === 0) this.#timeline.prepend(state.upToDate(stored), true)
+    if (this.#timeline.messages.length === 0) {
+      this.#timeline.prepend(state.upToDate(stored), true)
+      for (const message of state.upToDate(unstored)) this.#timeline.add(message)
+    }
     const missing = count - this.#timeline.messages.length
     if (missing > 0 && this.#timeline.hasOlder) await this.loadOlder(missing).catch(() => {})
   }

@@ -6,11 +6,17 @@
 export class Lane {
   /** @type {Item[]} */
   #waiting = []
-  #isBusy = false
+  /** @type {Item[]} */
+  #begun = []
 
   /** @param {(batch: Item[]) => Promise<void>} work */
   constructor(work) {
     this.work = work
+  }
+
+  /** What is not done yet, in order. */
+  get items() {
+    return [...this.#begun, ...this.#waiting]
   }
 
   /** Drops what has not been begun. */
@@ -21,12 +27,11 @@ export class Lane {
   /** @param {Item} item */
   async push(item) {
     this.#waiting.push(item)
-    if (this.#isBusy) return
-    this.#isBusy = true
+    if (this.#begun.length > 0) return
     try {
-      while (this.#waiting.length > 0) await this.work(this.#waiting.splice(0, 256))
+      while (this.#waiting.length > 0) await this.work(this.#begun = this.#waiting.splice(0, 256))
     } finally {
-      this.#isBusy = false
+      this.#begun = []
     }
   }
 }

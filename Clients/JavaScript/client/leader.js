@@ -47,6 +47,8 @@ export class Leader {
    * @type {Lane<Frame>}
    */
   #news = new Lane(frames => this.#keepNews(frames))
+  /** @type {Frame[]} the news that are being kept */
+  #shownNews = []
   #bookmark
   #watcher
   #isRetired = false
@@ -167,6 +169,9 @@ export class Leader {
     await this.#core.buffer.flush()
   }
 
+  /** For a chat that is opened in this tab: the messages that are shown, and may not be in the store yet. */
+  unstored() { return this.#records.messagesIn([...this.#log.items, ...this.#shownNews]) }
+
   /**
    * Not worth keeping: said now or never.
    * @param {Frame} frame
@@ -262,7 +267,7 @@ export class Leader {
     const { account, state, tabs } = this.#core
     const { buffer } = this.#records
     if (!buffer.isCurrent()) return
-    const frames = heard.map(frame => this.#answer(frame))
+    const frames = (this.#shownNews = heard.map(frame => this.#answer(frame)))
     this.#core.apply(frames)
     for (const { op, refused, nodes, cluster_id, user } of frames) {
       if (op === 'subscribed') this.#watcher.refused = refused ?? []
@@ -272,6 +277,7 @@ export class Leader {
       buffer.put('account', 'cluster', cluster_id ?? null)
     }
     await this.keep(frames)
+    this.#shownNews = []
     if (buffer.isCurrent()) tabs.publish(frames)
   }
 

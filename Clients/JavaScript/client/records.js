@@ -47,6 +47,16 @@ export class Records {
     await this.buffer.flush()
   }
 
+  /** @param {Frame[]} frames @returns {import('./wire').MessageRecord[]} events too */
+  messagesIn(frames) {
+    if (!this.buffer.isCurrent()) return []
+    return frames.flatMap(frame => {
+      const { op, operation, answer } = frame
+      if (op === 'message' || (op === 'changed' && isEvent(frame))) return messageIn(frame)
+      return answer && operation.op === 'send' ? asMessage(operation, this.state.me, answer) : []
+    })
+  }
+
   /** @param {string} id */
   async #keepConversation(id) {
     const { cleared_to = 0 } = this.state.conversations.get(id) ?? {}

@@ -143,6 +143,21 @@ suite('a client', () => {
     await end()
   })
 
+  test('shows what is not stored yet in a chat that is opened meanwhile', async () => {
+    const { clients: [, bob], chats: [hers, his], end } = await pair()
+    await hers.send('stored')
+    await until(his, chat => chat.messages.length === 1)
+    his.close()
+    let finish = () => {}
+    const isDone = new Promise(resolve => { finish = resolve })
+    bob.on('message', ({ text }) => text === 'slow' && isDone)
+    for (const text of ['slow', 'next']) await hers.send(text)
+    await until(bob.conversations(), ({ items }) => items[0].lastMessage.text === 'next')
+    assert.deepEqual(texts(await bob.open(his.id)), ['stored', 'slow', 'next'])
+    finish()
+    await end()
+  })
+
   test('hands each message over once, also to whoever closes and connects again', async () => {
     const { cluster, clients: [, bob], chats: [hers], end } = await pair()
     const heard = []
