@@ -55,8 +55,11 @@ struct Page: Sendable {
             // The key is the standard's.
             return try found["element-6066-11e4-a52e-4f735466cecf"].string.orThrow("no element: \(found)")
         } catch {
-            let shown = try? await evaluate("return document.body.innerText").string
-            throw HarnessError("no \(selector) with \"\(text)\": \(error)\nThe page shows:\n\(shown ?? "nothing")")
+            let describe = "return [location.href, ...all('body, :host > *').map(part => part.innerText)].join('\\n')"
+            let shown =
+                [(try? await evaluate(describe).string) ?? "nothing"] + ((try? await browser.complaints()) ?? [])
+            throw HarnessError(
+                "no \(selector) with \"\(text)\": \(error)\nThe page shows:\n\(shown.joined(separator: "\n"))")
         }
     }
 
