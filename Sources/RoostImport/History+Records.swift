@@ -118,14 +118,16 @@ extension History {
             part.records += (line + #","silent":true,"content":"#).utf8
             part.records += fields[1]
             if isWhole { part.records += fields[2] }
+            // The cluster has an earlier message's reactions, and would make whatever follows them wait in vain.
+            if isNew { part.records += fields[3] }
             part.write("}")
-            for file in fields.dropFirst(3) where isWhole {
+            for file in fields.dropFirst(4) where isWhole {
                 let path = Data(base64Encoded: Data(file.dropFirst(36))) ?? Data()
                 part.attached[String(decoding: file.prefix(36), as: UTF8.self)] = String(decoding: path, as: UTF8.self)
             }
         }
         // Edits, pins and reactions take a microsecond each. The last two come after the part's messages.
-        let marked = lines.count { !$0[2].isEmpty }
+        let marked = lines.count { !$0[3].isEmpty }
         mark.time += Int64(6 * edits.count + 5 * marked + min(chat.pinned.count, times.count))
     }
 
@@ -157,7 +159,7 @@ extension History {
             separator: 0x0a, omittingEmptySubsequences: false)
     }
 
-    /// A line each for the id, the content, further fields, and every attachment's id and path.
+    /// A line each for the id, the content, further fields, the reactions, and every attachment's id and path.
     func fields(of draft: Draft, at place: () -> String) -> String {
         let id = UUID128.derived("\(product) message \(draft.key)")
         func name(_ person: Int) -> String { JSON.quoted(username(of: people[person])) }
@@ -197,7 +199,7 @@ extension History {
         }
         let more =
             list("mentions", mentions.prefix(50)) + list("attachments", attachments)
-            + list("reactions_by_user", reacting)
-        return "\(id)\n\(JSON.quoted(draft.text))\n\(more)\(draft.isForwarded ? #","forwarded":true"# : "")\(paths)"
+            + (draft.isForwarded ? #","forwarded":true"# : "")
+        return "\(id)\n\(JSON.quoted(draft.text))\n\(more)\n\(list("reactions_by_user", reacting))\(paths)"
     }
 }

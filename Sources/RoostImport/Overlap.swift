@@ -54,7 +54,7 @@ package struct Overlap {
         let lines = try history.spooled(entry)
         known += 1
         senders[Int(entry.sender)] = stored.sender
-        lateFiles += max(0, lines.count - 3 - stored.attached)
+        lateFiles += max(0, lines.count - 4 - stored.attached)
         if abs(entry.time - stored.sentAt) > 600_000_000 { shifted += 1 }
         guard lines[1].elementsEqual(stored.content) else { return }
         equal.count += 1

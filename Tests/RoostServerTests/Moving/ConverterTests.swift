@@ -52,6 +52,26 @@ struct ConverterTests {
         #expect(found.messages[3]["reply_to"].integer == 1 && found.messages[3]["attachments"].items.count == 1)
     }
 
+    @Test func anEditInALaterPartDoesNotRepeatReactions() throws {
+        let file = #"""
+            {"id":1,"messages":[{"id":1,"date_unixtime":1,"edited_unixtime":9,"text":"a",
+            "reactions":[{"emoji":"👍","count":1,"recent":[{"from":"Bo","from_id":"user2"}]}]},
+            {"id":2,"date_unixtime":3,"text":"b"}]}
+            """#
+        let found = try Converted(.telegram, ["result.json": file], partSize: 1)
+        #expect(found.texts == ["a", "a", "b"])
+        #expect(found.messages.map { $0["reactions_by_user"].items.count } == [1, 0, 0])
+    }
+
+    @Test(arguments: [(0, 1), (1, 0)]) func filesThatAnEarlierImportLackedAreCounted(stored: Int, late: Int) throws {
+        let file = #"{"id":1,"messages":[{"id":1,"date_unixtime":1,"photo":"a.jpg","text":"a"}]}"#
+        let found = try Converted(.telegram, ["result.json": file, "a.jpg": "x"])
+        let id = try #require(MessageID(found.messages[0]["id"].text ?? ""))
+        var overlap = try Overlap(of: found.history.chats[0], in: found.history)
+        try overlap.add((id, 1, UserID(foldedUsername: "bo"), 1_000_000, Data(#""a""#.utf8), stored))
+        #expect(overlap.known == 1 && overlap.lateFiles == late)
+    }
+
     @Test func aNameThatFitsTwoPeopleIsRefused() {
         let refusal = Converted.refusal(.telegram, ["result.json": Self.telegram]) { $0.accounts = ["Bo": "bo"] }
         #expect(refusal.contains("user2 or user3"))
