@@ -17,7 +17,7 @@ enum UnitCost: String, CaseIterable {
         case .deliveryMicroseconds: 11
         case .visitMicroseconds: 14_500
         case .sessionMicroseconds: 2.2
-        case .nodeMegabytes: 90
+        case .nodeMegabytes: 110
         case .sessionKilobytes: 15
         case .tlsKilobytes: 44
         case .presenceBytes: 200
