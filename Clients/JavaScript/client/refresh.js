@@ -32,5 +32,6 @@ async function loadProfile(core) {
   if (!known || core.state.user !== known) return
   // A new name may have overtaken the answer.
   if (core.people.get(known.user_id) !== shown) return loadProfile(core)
-  core.tell([{ op: 'me', user: await core.account.keepUser(user) }])
+  core.tell([{ op: 'me', user: { ...known, ...user } }])
+  await core.account.keepUser(user)
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { setImmediate as settled } from 'node:timers/promises'
 import { People } from '../client/people.js'
+import { refresh } from '../client/refresh.js'
 
 const ann = name => ({ user_id: '1', username: 'ann', name })
 
@@ -29,6 +30,21 @@ suite('a new name', () => {
     people.announce(ann('New'))
     answers.shift()([ann('Old')])
     await settled()
+    assert.equal(people.get('1').name, 'New')
+  })
+
+  test('is not undone by the own profile, which it overtakes while that is being stored', async () => {
+    const { people } = start()
+    const nothing = async () => {}
+    await refresh({
+      people,
+      state: { user: ann('Old') },
+      environment: { pause: nothing, random: () => 0 },
+      catalog: { refresh: nothing, loadBlocked: nothing },
+      http: { get: async () => ann('Old') },
+      account: { renewDaily: nothing, keepUser: user => settled().then(() => people.announce(ann('New')) && user) },
+      tell: ([{ user }]) => people.announce(user),
+    }, () => true)
     assert.equal(people.get('1').name, 'New')
   })
 
