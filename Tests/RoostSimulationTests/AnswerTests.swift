@@ -33,6 +33,9 @@ import Testing
         var shown: String? { ada.session?.streamedText(of: seq) }
         var message: Message? { ada.message(seq, in: group) }
         var errors: [ErrorCode?] { bot.device.session?.errors.map(\.code) ?? [] }
+        var stops: Int {
+            bot.device.sessions.flatMap(\.frames).count { if case .signal(.stop) = $0 { true } else { false } }
+        }
 
         func write(_ pieces: String...) {
             for piece in pieces { bot.append(piece) }
@@ -132,6 +135,30 @@ import Testing
         #expect(scene.bot.device.session?.frames.filter { if case .signal = $0 { true } else { false } } == [stop])
         #expect(eve.session?.streamedText(of: scene.seq) == "")
         #expect(scene.ada.session?.errors.map(\.seq) == [scene.seq])
+    }
+
+    @Test func aStopOutlastsTheLeader() throws {
+        let scene = try Scene()
+        let cluster = scene.world.cluster
+        let leader = try #require(cluster.leader(of: cluster.partition(of: scene.group)))
+        let elsewhere = try #require([1, 2].map(scene.world.node).first { $0 != leader })
+        let bob = try scene.world.device("bob", "phone", at: elsewhere) { $0.wantsStreams = true }
+        scene.write("one ")
+        scene.world.run(1_000)
+        cluster.kill(leader)
+        bob.session?.say(ClientSignal(.stop(seq: scene.seq), in: scene.group))
+        #expect(scene.world.run(10_000) { scene.stops > 0 })
+    }
+
+    @Test(arguments: [(true, 1), (false, 6)])
+    func aStopIsRepeatedOnlyWhileTheAnswerGoesOn(isHeeded: Bool, stops: Int) throws {
+        let scene = try Scene()
+        scene.write("one ")
+        scene.ada.session?.say(ClientSignal(.stop(seq: scene.seq), in: scene.group))
+        scene.write("two ")
+        if isHeeded { scene.bot.finish() }
+        scene.world.run(20_000)
+        #expect(scene.stops == stops)
     }
 
     @Test func piecesCountIntoTheLimits() throws {

@@ -2,7 +2,8 @@ package import RoostCore
 package import RoostModel
 package import RoostProtocol
 
-/// How much of each open answer a session has been sent, so that its pieces have no gaps. Times are in nanoseconds.
+/// How much of each open answer a session has been sent, so that its pieces have no gaps, and which of them its user
+/// wants stopped. Times are in nanoseconds.
 package struct AnswerProgress: Sendable {
     package enum Step: Sendable, Equatable {
         case nothing
@@ -15,11 +16,14 @@ package struct AnswerProgress: Sendable {
         var length: UInt32 = 0
         var heardAt: UInt64 = 0
         var fetchAgainAt: UInt64 = 0
+        var stopAgainAt: UInt64 = 0
+        var stopsLeft: UInt8 = 0
     }
 
     /// Further answers appear when they have ended.
     private static let limit = 1_024
     private static let fetchInterval: UInt64 = 250_000_000
+    private static let (stopInterval, stopRepeats): (UInt64, UInt8) = (1_000_000_000, 5)
     /// The leader speaks of each open answer once a second.
     private static let lifetime: UInt64 = 10_000_000_000
 
@@ -49,6 +53,20 @@ package struct AnswerProgress: Sendable {
         guard var entry = entry(id, now: now) else { return }
         entry.length = length
         entries[id] = entry
+    }
+
+    package mutating func noteStop(of id: AnswerID, now: UInt64) {
+        guard var entry = entry(id, now: now) else { return }
+        (entry.stopAgainAt, entry.stopsLeft) = (now + Self.stopInterval, Self.stopRepeats)
+        entries[id] = entry
+    }
+
+    /// Call for each piece. An answer that goes on may have lost its stop in a change of leader or of connection.
+    package mutating func repeatsStop(of id: AnswerID, now: UInt64) -> Bool {
+        guard var entry = entries[id], entry.stopsLeft > 0, now >= entry.stopAgainAt else { return false }
+        (entry.stopAgainAt, entry.stopsLeft) = (now + Self.stopInterval, entry.stopsLeft - 1)
+        entries[id] = entry
+        return true
     }
 
     package mutating func forget(_ id: AnswerID) { entries[id] = nil }

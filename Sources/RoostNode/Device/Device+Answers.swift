@@ -35,13 +35,17 @@ extension Device {
     func offer(_ piece: TextPiece, in conversation: ConversationID) {
         // The message comes first. When it does, `followAnswer` fetches the text.
         guard let socket, window.hasWritten(piece.seq, of: conversation) else { return }
+        let now = context.clock.now()
+        if answers.repeatsStop(of: AnswerID(conversation, piece.seq), now: now) {
+            relay(.stop(seq: piece.seq), in: conversation)
+        }
         switch answers.take(
-            piece, in: conversation, hasRoom: socket.isWritable && !flow.isFull, now: context.clock.now(),
+            piece, in: conversation, hasRoom: socket.isWritable && !flow.isFull, now: now,
             planted: context.configuration.planted)
         {
         case .nothing: break
         case .write(let piece): write(PieceFrame(conversation: conversation, piece: piece))
-        case .fetch(let offset): fetch(piece.seq, in: conversation, from: offset)
+        case .fetch(let offset): relay(.resend(seq: piece.seq, offset: offset), in: conversation)
         }
     }
 
@@ -50,12 +54,7 @@ extension Device {
         if event.endsStream, let change = event.change {
             answers.forget(AnswerID(event.conversation, change.target))
         } else if isLate, event.details?.stream == .open {
-            fetch(event.seq, in: event.conversation, from: 0)
+            relay(.resend(seq: event.seq, offset: 0), in: event.conversation)
         }
-    }
-
-    private func fetch(_ seq: UInt64, in conversation: ConversationID, from offset: UInt32) {
-        let signal = ClientSignal(.resend(seq: seq, offset: offset), in: conversation)
-        node.onCore { $0.send([UserSignal(signal, from: self.request.user)]) }
     }
 }

@@ -54,10 +54,16 @@ extension Device {
         if case .append(let piece) = signal.kind { return take(own: piece, in: signal.conversation) }
         let now = context.clock.now()
         guard signals.take(Self.signalRate, now: now) == nil else { return }
-        if case .resend(let seq, let offset) = signal.kind {
-            answers.note(offset, of: AnswerID(signal.conversation, seq), now: now)
+        switch signal.kind {
+        case .resend(let seq, let offset): answers.note(offset, of: AnswerID(signal.conversation, seq), now: now)
+        case .stop(let seq): answers.noteStop(of: AnswerID(signal.conversation, seq), now: now)
+        case .typing, .append: break
         }
-        node.onCore { $0.send([UserSignal(signal, from: self.request.user)]) }
+        relay(signal.kind, in: signal.conversation)
+    }
+
+    func relay(_ kind: ClientSignal.Kind, in conversation: ConversationID) {
+        node.onCore { $0.send([UserSignal(ClientSignal(kind, in: conversation), from: self.request.user)]) }
     }
 
     /// Tells the features that the user is busy here. What a client sends by itself does not count, or an idle desktop
