@@ -19,6 +19,7 @@ extension ProcessSuite {
                     try await pair.goesOfflineAndRestarts()
                     try await pair.uploadsAndBlocks()
                     try await pair.stopsAndFails()
+                    try await pair.showsEvents()
                     try await pair.runsTheReadme()
                     try await pair.streamsThroughADeath()
                     try await pair.signsOut()
@@ -78,6 +79,41 @@ extension ProcessSuite {
     }
 
     private func last(_ chat: LiveChat) throws -> ChatMessage { try #require(chat.messages.last) }
+
+    func showsEvents() async throws {
+        func lines(_ chat: LiveChat) -> [String] {
+            chat.timeline.map { entry in
+                switch entry {
+                case .message(let message): message.text
+                case .event(let event):
+                    "\(event.sender?.name ?? "")>\(event.removed.first?.name ?? event.details.name ?? "")"
+                }
+            }
+        }
+        let (client, token) = (ada.client, try await ada.token())
+        let cy = try await client.register(username: "cy", password: Self.password).userID
+        let members = try [#require(bob.me?.id), cy]
+        let group = try await client.createConversation(type: .group, name: "Old", users: members, token: token).id
+        let plain = try await ada.open(group)
+        _ = try await client.changeConversation(group, name: "Команда", token: token)
+        try plain.send("hi")
+        try await eventually("it is accepted") { plain.messages.last?.seq != nil }
+
+        let path = cluster.directory + "/tablet.db"
+        let tablet = try await Messenger(servers: servers, store: path, events: true)
+        try await tablet.logIn(username: "bob", password: Self.password)
+        let chat = try await tablet.open(group)
+        try await eventually("history has the event") { lines(chat) == ["ada>Команда", "hi"] }
+        try await client.changeMembers(of: group, .remove, users: [cy], token: token)
+        try await eventually("an event arrives") { lines(chat) == ["ada>Команда", "hi", "ada>cy"] }
+        #expect(chat.messages.count == 1 && chat.conversation.unread == 1 && lines(plain) == ["hi"])
+        await tablet.suspend()
+        for (events, expected) in [(true, lines(chat)), (false, ["hi"])] {
+            let offline = try await Messenger(servers: servers, store: path, events: events)
+            #expect(lines(try await offline.open(group)) == expected)
+        }
+        plain.close()
+    }
 
     func chats() async throws {
         let wasObserved = Atomic(false)

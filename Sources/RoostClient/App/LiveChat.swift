@@ -10,6 +10,8 @@ public final class LiveChat: Identifiable {
     public private(set) var conversation: ChatSummary
     /// Oldest first, with those that are not sent yet at the end.
     public private(set) var messages: [ChatMessage] = []
+    /// The same, with who joined or changed what between them, if the messenger was made with `events`.
+    public private(set) var timeline: [ChatEntry] = []
     public private(set) var hasOlder = true
     /// Only after `jump(to:)`.
     public private(set) var hasNewer = false
@@ -34,7 +36,8 @@ public final class LiveChat: Identifiable {
 
     func show(_ state: ChatState, summary: ChatSummary?) {
         if let summary { conversation = summary }
-        messages = state.messages(in: id)
+        timeline = state.entries(in: id)
+        messages = timeline.compactMap(\.message)
         hasOlder = state.timelines[id]?.hasOlder ?? false
         hasNewer = state.timelines[id]?.hasNewer ?? false
     }

@@ -161,8 +161,15 @@ extension Messenger {
     func history(of id: ConversationID, _ query: [(String, String?)], size: Int = 50) async throws(RoostError)
         -> [MessageRecord]
     {
-        let page: [MessageRecord] = try await get("conversations/\(id)/messages", query + [("size", "\(size)")])
-        return change { $0.loaded(page, in: id) }
+        let (path, query) = ("conversations/\(id)/messages", query + [("size", "\(size)")])
+        let wantsEvents = state.hasEvents && !query.contains { $0.0 == "seqs" }
+        let page: [MessageRecord.Entry]
+        do { page = try await get(path, query + [("events", wantsEvents ? "true" : nil)]) } catch {
+            // A cluster gives no events until its last node is upgraded from 1.0.
+            guard wantsEvents, error.status == 503 else { throw error }
+            page = try await get(path, query)
+        }
+        return change { $0.loaded(page.map(\.record), in: id) }
     }
 
     private func lookUp(_ users: [UserID]) async throws(RoostError) {
@@ -215,7 +222,8 @@ extension Messenger {
 
     private var strangers: [UserID] {
         let open = chats.keys.flatMap { id in
-            (state.timelines[id]?.messages.map(\.sender) ?? []) + (state.conversations[id]?.members?.map(\.id) ?? [])
+            let members = state.conversations[id]?.members?.map(\.id) ?? []
+            return members + (state.timelines[id]?.messages.flatMap(\.people) ?? [])
         }
         let all = Set(open + state.conversations.values.compactMap(\.lastMessage?.sender) + [state.me])
         return all.filter { state.people[$0] == nil && !link.lookedUp.contains($0) }.sorted()

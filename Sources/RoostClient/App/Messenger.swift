@@ -51,11 +51,12 @@ public final class Messenger {
     /// Opens the store, and shows what it has. Then call `logIn`, or `resume` if somebody is signed in.
     /// - Parameters:
     ///   - path: of the SQLite file, which is made if need be. Nil keeps all in memory.
+    ///   - events: whether each chat's `timeline` has who joined or changed what.
     ///   - getToken: for a sign-in of your own, in place of `logIn`. It gives a token, or nil if nobody is signed in.
     ///     Its tokens are not stored.
     /// - Throws: `storage` if the file can't be used. It is never replaced by an empty one.
     public init(
-        servers: [String], store path: String?, tls: ClientTLS? = nil,
+        servers: [String], store path: String?, tls: ClientTLS? = nil, events: Bool = false,
         getToken: (@Sendable () async throws -> String?)? = nil
     ) async throws(RoostError) {
         client = try RoostClient(servers: servers, tls: tls)
@@ -68,7 +69,7 @@ public final class Messenger {
         account = contents.account
         client.learn(contents.account.nodes ?? [])
         tokens = TokenSource(client: client, stored: contents.account, getToken: getToken)
-        state = ChatState(me: contents.account.user ?? .everybody, stored: contents)
+        state = ChatState(me: contents.account.user ?? .everybody, stored: contents, hasEvents: events)
         if account.token != nil || getToken != nil { status = .suspended }
         // With this write, the store erases what has expired.
         state.effects.writes.append(.account(account))
@@ -137,7 +138,7 @@ public final class Messenger {
         for chat in chats.values { chat.show(ChatState(me: .everybody), summary: nil) }
         (chats, summaries, conversations, hasMoreConversations) = ([:], [:], [], true)
         account = AccountRecord(device: account.device, user: user, clockOffset: account.clockOffset)
-        state = ChatState(me: user ?? .everybody)
+        state = ChatState(me: user ?? .everybody, hasEvents: state.hasEvents)
         saver.writes = []
         change { [account] in $0.effects.writes = [.forgetAll, .account(account)] }
     }

@@ -246,6 +246,10 @@ public struct OrEmpty<Value: Sendable & Equatable & Decodable>: Sendable, Equata
     public init(wrappedValue: Value) { self.wrappedValue = wrappedValue }
 }
 
+extension OrEmpty: Encodable where Value: Encodable {
+    public func encode(to encoder: any Encoder) throws { try wrappedValue.encode(to: encoder) }
+}
+
 protocol HasEmptyValue { init() }
 extension Bool: HasEmptyValue {}
 extension Int: HasEmptyValue {}

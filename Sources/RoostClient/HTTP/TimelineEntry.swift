@@ -20,7 +20,7 @@ public enum TimelineEntry: Sendable, Equatable, Decodable {
 }
 
 /// A change of a conversation or of its members, as history gives it.
-public struct StoredEvent: Sendable, Equatable, Decodable {
+public struct StoredEvent: Sendable, Equatable, Codable {
     public let id: MessageID
     public let seq: UInt64
     /// All zeros for an operator. Those who join by themselves are the sender.

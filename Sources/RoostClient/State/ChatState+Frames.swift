@@ -35,7 +35,11 @@ extension ChatState {
         let frame = try APICoding.value(Envelope.self, of: text)
         switch (frame.op, frame.id) {
         case ("message", _): receive(try APICoding.value(MessageRecord.self, of: text))
-        case ("changed", _): receive(try APICoding.value(ChangeRecord.self, of: text))
+        case ("changed", _):
+            let change = try APICoding.value(ChangeRecord.self, of: text)
+            receive(change)
+            guard hasEvents, change.kind == "members" || change.kind == "conversation" else { return }
+            receive(event: try APICoding.value(MessageRecord.Entry.self, of: text).record)
         case ("conversation", _):
             guard var told = frame.conversation else { return }
             told.left = frame.left

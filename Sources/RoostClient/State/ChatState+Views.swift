@@ -11,16 +11,20 @@ extension ChatState {
     }
 
     /// Those that are loaded, then those that are on their way.
-    func messages(in id: ConversationID) -> [ChatMessage] {
+    func entries(in id: ConversationID) -> [ChatEntry] {
         guard let timeline = timelines[id] else { return [] }
         let marks = commonMarks(in: id)
-        let loaded = timeline.messages.filter(isThere).map { message($0, marks: marks) }
+        let loaded = timeline.messages.filter(isThere).map { record -> ChatEntry in
+            record.event.map { .event(ChatEvent($0, naming: person)) } ?? .message(message(record, marks: marks))
+        }
         guard !timeline.hasNewer else { return loaded }
         // History may have a message before its answer has come.
         let unsent = unsent(in: id)
         let known = unsent.isEmpty ? [] : Set(timeline.messages.filter { $0.sender == me }.map(\.id))
-        return loaded + unsent.filter { !known.contains($0.id.message) }
+        return loaded + unsent.filter { !known.contains($0.id.message) }.map(ChatEntry.message)
     }
+
+    func messages(in id: ConversationID) -> [ChatMessage] { entries(in: id).compactMap(\.message) }
 
     func summary(of id: ConversationID) -> ChatSummary? {
         guard let record = conversations[id] else { return nil }

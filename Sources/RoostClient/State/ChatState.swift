@@ -16,6 +16,8 @@ struct ChatState: Sendable {
     private static let maxChanges = 256
 
     let me: UserID
+    /// The app wants the conversations' events among their messages.
+    let hasEvents: Bool
     /// The cluster's time, in UNIX seconds.
     var now = 0.0
     var effects = Effects()
@@ -37,8 +39,8 @@ struct ChatState: Sendable {
     /// The last ones: a page of history that was read before them may arrive after them.
     private var changes: [ChangeRecord] = []
 
-    init(me: UserID, stored: ChatStore.Contents = .init()) {
-        self.me = me
+    init(me: UserID, stored: ChatStore.Contents = .init(), hasEvents: Bool = false) {
+        (self.me, self.hasEvents) = (me, hasEvents)
         for conversation in stored.conversations { conversations[conversation.id] = conversation }
         for person in stored.people { people[person.id] = person }
         pending = stored.pending.sorted { $0.place < $1.place }
@@ -47,7 +49,8 @@ struct ChatState: Sendable {
 
     /// Messages that were read somewhere, as they are by now. Cleared ones are left out.
     func upToDate(_ messages: [MessageRecord]) -> [MessageRecord] {
-        messages.filter { $0.seq > conversations[$0.conversation]?.clearedTo ?? 0 }.map { message in
+        let wanted = messages.filter { hasEvents || $0.event == nil }
+        return wanted.filter { $0.seq > conversations[$0.conversation]?.clearedTo ?? 0 }.map { message in
             changes.filter { $0.target == message.seq && $0.conversation == message.conversation }
                 .reduce(message.erased(at: now)) { $0.after($1, me: me) }
         }
@@ -81,6 +84,12 @@ struct ChatState: Sendable {
         update(id) { [me] in $0.apply(change, me: me) }
     }
 
+    mutating func receive(event: MessageRecord) {
+        guard !upToDate([event]).isEmpty else { return }
+        timelines[event.conversation]?.add(event)
+        effects.writes.append(.add(event))
+    }
+
     mutating func receive(_ given: ConversationRecord) {
         var told = given
         let known = conversations[told.id]
@@ -112,7 +121,7 @@ struct ChatState: Sendable {
         for told in page { timelines[id]?.update(told.seq) { $0.corrected(by: told) } }
         effects.writes.append(.correct(page))
         update(id) { [me] known in
-            for told in page where told.seq <= known.lastSeq {
+            for told in page where told.seq <= known.lastSeq && told.event == nil {
                 known.count(told, me: me, isNews: false)
                 if known.lastMessage?.seq == told.seq { known.lastMessage = known.lastMessage?.corrected(by: told) }
             }

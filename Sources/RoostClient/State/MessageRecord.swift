@@ -29,12 +29,14 @@ struct MessageRecord: Codable, Equatable, Sendable {
     var hidden: Bool?
     /// The seq of the newest change of each kind.
     var changes: [String: UInt64]?
+    /// Set if it is no message, but stands among them for an event of the conversation.
+    var event: StoredEvent?
 
     private enum CodingKeys: String, CodingKey {
         case id, seq, type, content, mentions, attachments, meta, deleted, pinned, forwarded, reactions
         case conversation = "conversation_id", sender = "sender_id", sentAt = "sent_at", replyTo = "reply_to"
         case expiresAt = "expires_at", editedAt = "edited_at", myReactions = "my_reactions"
-        case streaming, done, interrupted, counted, hidden, changes
+        case streaming, done, interrupted, counted, hidden, changes, event
     }
 
     var isDeleted: Bool { deleted == true }
@@ -110,6 +112,33 @@ struct MessageRecord: Codable, Equatable, Sendable {
         for emoji in mine { counts[emoji, default: 0] &+= 1 }
         return counts.filter { $0.value > 0 }.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
             .map { ChatMessage.Reaction(emoji: $0.key, count: $0.value, isMine: mine.contains($0.key)) }
+    }
+}
+
+extension MessageRecord {
+    /// A message or an event, as history gives them.
+    struct Entry: Decodable {
+        let record: MessageRecord
+
+        private enum Keys: String, CodingKey { case kind, conversation = "conversation_id" }
+        init(from decoder: any Decoder) throws {
+            let fields = try decoder.container(keyedBy: Keys.self)
+            guard fields.contains(.kind) else {
+                record = try MessageRecord(from: decoder)
+                return
+            }
+            let event = try StoredEvent(from: decoder)
+            record = MessageRecord(
+                id: event.id, conversation: try fields.decode(ConversationID.self, forKey: .conversation),
+                seq: event.seq, sender: event.sender, sentAt: event.sentAt, type: event.kind, event: event)
+        }
+    }
+
+    /// Those whose names it takes to show it.
+    var people: [UserID] {
+        guard let event else { return [sender] }
+        let named = [sender] + event.added + event.removed + event.roles.keys.compactMap { UserID($0) }
+        return named.filter { $0 != .everybody }
     }
 }
 
