@@ -1,5 +1,6 @@
 extension Array {
     /// Consecutive parts of at most `size` elements each.
+    @inlinable
     package func chunks(of size: Int) -> [[Element]] {
         stride(from: 0, to: count, by: size).map { Array(self[$0...].prefix(size)) }
     }

@@ -1,15 +1,19 @@
 /// Finds the n lowest distinct values in one pass, with memory for 2n.
+@usableFromInline
 package struct Lowest<Value: Comparable & Sendable>: Sendable {
-    private let limit: Int
-    private var kept: [Value] = []
+    @usableFromInline let limit: Int
+    @usableFromInline var kept: [Value] = []
     /// Nothing from here on is among the lowest.
-    private var ceiling: Value?
+    @usableFromInline var ceiling: Value?
 
+    @inlinable
     package init(_ limit: Int) { self.limit = max(0, limit) }
 
     /// Whether it may be among the lowest, as far as is known.
+    @inlinable
     package func hasRoom(for value: Value) -> Bool { ceiling.map { value < $0 } ?? true }
 
+    @inlinable
     package mutating func insert(_ value: Value) {
         guard hasRoom(for: value) else { return }
         kept.append(value)
@@ -17,12 +21,14 @@ package struct Lowest<Value: Comparable & Sendable>: Sendable {
     }
 
     /// Ascending.
+    @inlinable
     package mutating func take() -> [Value] {
         trim()
         return kept
     }
 
-    private mutating func trim() {
+    @inlinable
+    mutating func trim() {
         kept.sort()
         var lowest: [Value] = []
         lowest.reserveCapacity(min(limit, kept.count))

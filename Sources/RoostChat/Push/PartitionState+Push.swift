@@ -17,19 +17,12 @@ extension PartitionState {
     // MARK: Marks
 
     package func pushMark(_ target: PushTarget) -> PushMark {
-        firstMark(of: target.user, in: target.conversation) { $0.target == target } ?? PushMark(target)
-    }
-
-    private func firstMark(of user: UserID, in id: ConversationID, where matches: (PushMark) -> Bool) -> PushMark? {
-        guard let position = position(of: id) else { return nil }
-        let rows = conversations[position].deviceRows
-        return rows.first(of: user, where: matches)
+        position(of: target.conversation).map { conversations[$0].pushMark(target) } ?? PushMark(target)
     }
 
     /// Whether a device of the user still shows a message of the conversation that they have read.
     package func needsClearing(_ user: UserID, in conversation: ConversationID) -> Bool {
-        firstMark(of: user, in: conversation) { $0.needsClearing(read: cursor(user, .reader, conversation) ?? 0) }
-            != nil
+        position(of: conversation).map { conversations[$0].needsClearing(user) } ?? false
     }
 
     // MARK: What may be owed
@@ -39,15 +32,15 @@ extension PartitionState {
     package func pushCandidates(
         in conversation: ConversationID, after user: UserID?, limit: Int
     ) -> (users: [UserID], last: UserID?) {
-        guard let head = lastSeq(of: conversation) else { return ([], nil) }
+        guard let state = position(of: conversation).map({ conversations[$0] }) else { return ([], nil) }
         var page: [UserID] = []
         let last = visitMembers(of: conversation, after: user) {
             page.append($0)
             return page.count < limit
         }
         let users = page.filter {
-            changesEnd(for: $0, in: conversation) == .max
-                && (cursor($0, .reader, conversation) ?? 0 < head || needsClearing($0, in: conversation))
+            state.members.changesEnd(for: $0) == .max
+                && (state.readMark(of: $0) < state.lastSeq || state.needsClearing($0))
         }
         return (users, last)
     }
@@ -56,27 +49,40 @@ extension PartitionState {
     package func conversationsToPush(activeSince stamp: Int64) -> [ConversationID] {
         let found = conversations.values.filter { conversation in
             conversation.activeAt >= stamp || conversation.deviceRows.userCount > limits.rowsAtOnce
-                || conversation.deviceRows.users.contains { needsClearing($0, in: conversation.id) }
+                || conversation.deviceRows.users.contains(where: conversation.needsClearing)
         }
         return found.map { ConversationPlace(activeAt: $0.activeAt, conversation: $0.id) }.sorted().map(\.conversation)
     }
 
-    /// Microseconds since 1970.
-    package func mutedUntil(_ user: UserID, in conversation: ConversationID) -> Int64 {
-        viewing(conversation, as: user) { $0.members.settings(of: user).mutedUntil } ?? 0
+    /// Of the `limit` conversations with the latest activity, those that count for the user's badge.
+    /// - Parameter now: microseconds since 1970.
+    package func unreadRanges(
+        of user: UserID, unmutedAt now: Int64, limit: Int
+    ) -> [(conversation: ConversationID, range: SeqRange, hidden: [UInt64])] {
+        conversations(of: user, limit: limit).compactMap { place in
+            viewing(place.conversation, as: user) { conversation in
+                let settings = conversation.members.settings(of: user)
+                guard settings.mutedUntil <= now else { return nil }
+                return conversation.unreadRange(of: user).map { (conversation.id, $0, settings.hidden) }
+            }
+        }
+    }
+}
+
+extension ConversationState {
+    func pushMark(_ target: PushTarget) -> PushMark {
+        deviceRows.first(of: target.user) { (mark: PushMark) in mark.device == target.device } ?? PushMark(target)
+    }
+
+    func readMark(of user: UserID) -> UInt64 { cursors.seq(user: user, device: .reader) ?? 0 }
+
+    func needsClearing(_ user: UserID) -> Bool {
+        deviceRows.first(of: user) { (mark: PushMark) in mark.needsClearing(read: readMark(of: user)) } != nil
     }
 
     /// What a member can see above their read mark. What they missed before they came back is not unread.
-    package func unreadRange(of user: UserID, in conversation: ConversationID) -> SeqRange? {
-        guard let membership = readableRanges(user, conversation).last, membership.through == nil else { return nil }
-        let read = cursor(user, .reader, conversation) ?? 0
-        return readable(user, conversation, after: max(membership.after, read)).last
-    }
-
-    /// Of the `limit` conversations with the latest activity, those that count for the user's badge.
-    package func unreadRanges(of user: UserID, unmutedAt now: Int64, limit: Int) -> [(ConversationID, SeqRange)] {
-        conversations(of: user, limit: limit).map(\.conversation).compactMap { id in
-            mutedUntil(user, in: id) > now ? nil : unreadRange(of: user, in: id).map { (id, $0) }
-        }
+    func unreadRange(of user: UserID) -> SeqRange? {
+        guard let membership = members.ranges(of: user).last, membership.through == nil else { return nil }
+        return readable(by: user, after: max(membership.after, readMark(of: user))).last
     }
 }

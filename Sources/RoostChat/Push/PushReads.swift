@@ -106,12 +106,8 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// In the order of `users`.
     package func answer(in replica: ReplicaView) -> ReadStep<[UInt64]> {
         let (state, partition, now) = (replica.state, replica.partition, replica.time)
-        let unread = users.map { user in
-            state.unreadRanges(of: user, unmutedAt: now, limit: Self.conversationsOfUser).map { conversation, range in
-                (conversation, range, state.hidden(by: user, in: conversation))
-            }
-        }
-        let conversations = Set(unread.joined().map(\.0)).sorted()
+        let unread = users.map { state.unreadRanges(of: $0, unmutedAt: now, limit: Self.conversationsOfUser) }
+        let conversations = Set(unread.joined().map(\.conversation)).sorted()
         guard !conversations.isEmpty else { return .answer(unread.map { _ in 0 }) }
         return .lookUp(for: users.first, .messages(in: conversations)) { store in
             // The members of a group often lack the same messages.

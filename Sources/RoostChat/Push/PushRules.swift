@@ -1,4 +1,5 @@
 package import RoostModel
+internal import RoostProtocol
 
 /// When a device is sent a push notification for a conversation, and when not. Times are in microseconds.
 package struct PushRules: Sendable {
@@ -111,23 +112,24 @@ extension PartitionState {
         in conversation: ConversationID, for recipients: [PushRecipient], activeDevices: [UserID: [DeviceID]],
         pending: PendingCursors
     ) -> [PushRules] {
-        guard let head = lastSeq(of: conversation) else { return [] }
+        guard let state = position(of: conversation).map({ conversations[$0] }) else { return [] }
+        let ignoresMarks = limits.planted.contains(.pushMarksIgnored)
         return recipients.flatMap { recipient -> [PushRules] in
             let user = recipient.user
             func seq(_ device: DeviceID) -> UInt64 {
-                max(cursor(user, device, conversation) ?? 0, pending[user, device, conversation] ?? 0)
+                max(state.cursors.seq(user: user, device: device) ?? 0, pending[user, device, conversation] ?? 0)
             }
-            let isReceiver = changesEnd(for: user, in: conversation) == .max
-            let hidden = isReceiver ? unreadRange(of: user, in: conversation)?.after : nil
+            let isReceiver = state.members.changesEnd(for: user) == .max
+            let hidden = isReceiver ? state.unreadRange(of: user)?.after : nil
+            let settings = state.members.settings(of: user)
             return recipient.devices.map { device in
                 let target = PushTarget(conversation: conversation, user: user, device: device.id)
-                let mark = limits.planted.contains(.pushMarksIgnored) ? PushMark(target) : pushMark(target)
-                var rules = PushRules(mark, device.subscription)
+                var rules = PushRules(ignoresMarks ? PushMark(target) : state.pushMark(target), device.subscription)
                 rules.acknowledged = seq(device.id)
-                rules.read = min(seq(.reader), head)
-                rules.hidden = hidden ?? head
-                rules.deleted = self.hidden(by: user, in: conversation)
-                rules.mutedUntil = mutedUntil(user, in: conversation)
+                rules.read = min(seq(.reader), state.lastSeq)
+                rules.hidden = hidden ?? state.lastSeq
+                rules.deleted = settings.hidden
+                rules.mutedUntil = settings.mutedUntil
                 rules.blocked = recipient.blocked
                 rules.activeDevices = activeDevices[user] ?? []
                 return rules

@@ -73,7 +73,7 @@ extension StateChange {
         }
     }
 
-    /// Nil if a row is written only once.
+    /// Nil if every version of a row is written.
     private var replaceableKey: Key? {
         switch self {
         case .account(let record): .account(record.user)
@@ -83,7 +83,8 @@ extension StateChange {
         case .sendOrder(let row): .sendOrder(row.conversation, row.session)
         case .sendOrderExpired(let session, let conversation): .sendOrder(conversation, session)
         case .quota(let user, _): .quota(user)
-        case .row(let change): .row(table: change.table.number, change.row.keyCells)
+        // A push mark changes too seldom to be worth the search.
+        case .row(let change): isRoutine ? nil : .row(table: change.table.number, change.row.keyCells)
         case .message, .changed, .cursorsDropped, .stripped, .entryStripped, .idsForgotten, .unsigned: nil
         }
     }

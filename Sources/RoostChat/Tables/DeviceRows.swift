@@ -23,8 +23,12 @@ struct DeviceRows: Sendable {
 
     /// Replaces the device's row of that kind.
     mutating func set(_ row: any DeviceRow) {
-        byUser[row.user]?.removeAll { $0.device == row.device && type(of: $0) == type(of: row) }
-        byUser[row.user, default: []].append(row)
+        let device = row.device
+        func put(into rows: inout [any DeviceRow]) {
+            let place = rows.firstIndex { type(of: $0) == type(of: row) && $0.device == device }
+            if let place { rows[place] = row } else { rows.append(row) }
+        }
+        put(into: &byUser[row.user, default: []])
     }
 
     mutating func remove(of user: UserID, where isGone: (DeviceID) -> Bool) {
