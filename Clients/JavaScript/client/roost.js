@@ -79,12 +79,18 @@ export class Roost extends Live {
     return /** @type {import('../client').Me} */ (this.me)
   }
 
-  async logout({ everywhere = false } = {}) {
+  logout({ everywhere = false } = {}) {
+    return this.#signOut(() => this.#core.http.post('/logout', { everywhere }).catch(error => {
+      if (error.code !== 'unreachable' && error.status !== 401) throw error
+    }))
+  }
+
+  /** @param {() => Promise<unknown>} tellNode */
+  async #signOut(tellNode) {
     const wasConnected = ['connecting', 'online'].includes(this.#status)
-    // First, so that nothing arrives any more when the store is emptied.
+    // First, so that nothing arrives when the store is emptied, and `signedOut` does not overtake the node's answer.
     if (wasConnected) this.#core.tabs.ask('stop')
-    await this.#core.http.post('/logout', { everywhere }).catch(error => {
-      if (error.code === 'unreachable' || error.status === 401) return
+    await tellNode().catch(error => {
       if (wasConnected) this.#core.tabs.ask('start')
       throw error
     })
@@ -272,9 +278,8 @@ export class Roost extends Live {
   }
 
   /** @param {string} [password] @param {{ messages?: 'keep' | 'remove' }} options */
-  async deleteAccount(password, { messages = 'keep' } = {}) {
-    await this.#core.http.delete('/me', { password, messages })
-    await this.#core.logout()
+  deleteAccount(password, { messages = 'keep' } = {}) {
+    return this.#signOut(() => this.#core.http.delete('/me', { password, messages }))
   }
 
   // ----------------------------------------------------------------------------------------------- what happened

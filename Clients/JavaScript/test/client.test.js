@@ -203,6 +203,39 @@ suite('a client', () => {
     await end()
   })
 
+  test('is signed out only when the node has answered that the account is deleted', async () => {
+    const cluster = new FakeCluster()
+    const happened = []
+    // A node closes the account's sockets before it answers.
+    const fetch = async (url, options) => {
+      if (options.method !== 'DELETE') return cluster.fetch(url, options)
+      for (const session of cluster.sessions) session.closed(4403)
+      const answer = await cluster.fetch(url, options)
+      await new Promise(setImmediate)
+      happened.push('answered')
+      return answer
+    }
+    const client = new Roost(cluster.user('ann').options, cluster.world({ fetch }))
+    await client.connect()
+    await until(client, ({ status }) => status === 'online')
+    client.on('signedOut', () => happened.push('signedOut'))
+    await client.deleteAccount('secret')
+    assert.deepEqual(happened, ['answered', 'signedOut'])
+    await client.close()
+  })
+
+  test('stays connected when the deletion of the account is refused', async () => {
+    const cluster = new FakeCluster()
+    const fetch = async (url, options) => options.method === 'DELETE'
+      ? Response.json({ code: 'forbidden', detail: 'wrong password' }, { status: 403 })
+      : cluster.fetch(url, options)
+    const client = new Roost(cluster.user('ann').options, cluster.world({ fetch }))
+    await client.connect()
+    await assert.rejects(client.deleteAccount('wrong'), { code: 'forbidden' })
+    await until(client, ({ status }) => status === 'online')
+    await client.close()
+  })
+
   test('moves through history', async () => {
     // With fast timers, a busy machine takes the time that these pages need for a dead connection.
     const cluster = new FakeCluster({ speed: 1 })
