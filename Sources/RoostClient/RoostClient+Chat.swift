@@ -147,10 +147,16 @@ extension RoostClient {
         of id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
     ) async throws(RoostError) -> [TimelineEntry] {
         let place = [("before", before?.description), ("after", after?.description)]
+        return try await page(of: id, place, size, events: true, token)
+    }
+
+    func page<Entry: Decodable>(
+        of id: ConversationID, _ place: [(String, String?)], _ size: Int, events: Bool, _ token: String
+    ) async throws(RoostError) -> [Entry] {
         do {
-            return try await page(of: id, place + [("events", "true")], size, token)
+            return try await page(of: id, place + [("events", events ? "true" : nil)], size, token)
         } catch {
-            guard error.status == 503 else { throw error }
+            guard events, error.status == 503 else { throw error }
             return try await page(of: id, place, size, token)
         }
     }

@@ -29,8 +29,6 @@ struct StateRowWriter {
     private var newIDs: [Int64: [MessageIDIndex.Item]] = [:]
     private var insertMessage: BoundStatement
     private var insertSendOrder: BoundStatement
-    /// For the table of the last row of a feature: they come in runs.
-    private var insertRow: (table: UInt64, statement: BoundStatement)?
 
     init(_ db: Database, keys: ConversationKeys, log: LogWriter) throws {
         self.db = db
@@ -101,8 +99,7 @@ struct StateRowWriter {
             key.insert(.integer(Int64(partition.value)), at: 0)
         }
         if change.isDeletion { return try db.run(table.delete, key) }
-        if insertRow?.table != table.number { insertRow = (table.number, try BoundStatement(db, table.insert)) }
-        try insertRow?.statement.insert(table, key, change.row.valueCells)
+        try db.insert(table, key, change.row.valueCells)
     }
 
     private mutating func write(_ row: MessageRow, _ partition: PartitionID) throws {

@@ -161,13 +161,9 @@ extension Messenger {
     func history(of id: ConversationID, _ query: [(String, String?)], size: Int = 50) async throws(RoostError)
         -> [MessageRecord]
     {
-        let (path, query) = ("conversations/\(id)/messages", query + [("size", "\(size)")])
-        let wantsEvents = state.hasEvents && !query.contains { $0.0 == "seqs" }
-        let page: [MessageRecord.Entry]
-        do { page = try await get(path, query + [("events", wantsEvents ? "true" : nil)]) } catch {
-            // A cluster gives no events until its last node is upgraded from 1.0.
-            guard wantsEvents, error.status == 503 else { throw error }
-            page = try await get(path, query)
+        let events = state.hasEvents && !query.contains { $0.0 == "seqs" }
+        let page: [MessageRecord.Entry] = try await call { client, token throws(RoostError) in
+            try await client.page(of: id, query, size, events: events, token)
         }
         return change { $0.loaded(page.map(\.record), in: id) }
     }
@@ -222,11 +218,11 @@ extension Messenger {
 
     private var strangers: [UserID] {
         let open = chats.keys.flatMap { id in
-            let members = state.conversations[id]?.members?.map(\.id) ?? []
-            return members + (state.timelines[id]?.messages.flatMap(\.people) ?? [])
+            let (members, loaded) = (state.conversations[id]?.members ?? [], state.timelines[id]?.messages ?? [])
+            return members.map(\.id) + loaded.map(\.sender) + loaded.compactMap(\.event).flatMap(\.subjects)
         }
         let all = Set(open + state.conversations.values.compactMap(\.lastMessage?.sender) + [state.me])
-        return all.filter { state.people[$0] == nil && !link.lookedUp.contains($0) }.sorted()
+        return all.filter { $0 != .everybody && state.people[$0] == nil && !link.lookedUp.contains($0) }.sorted()
     }
 
     private func watch() async {

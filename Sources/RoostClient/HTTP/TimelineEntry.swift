@@ -46,6 +46,9 @@ public struct StoredEvent: Sendable, Equatable, Codable {
     /// `name` and `avatar` were replaced since, and are unknown.
     @OrEmpty public var isReplaced: Bool
 
+    /// The members whom it is about.
+    var subjects: [UserID] { added + removed + roles.keys.compactMap { UserID($0) } }
+
     private enum CodingKeys: String, CodingKey {
         case id, seq, kind, added, removed, roles, changed, name, avatar, ttl, visibility, history
         case sender = "sender_id", sentAt = "sent_at", slowSeconds = "slow_seconds", isReplaced = "replaced"

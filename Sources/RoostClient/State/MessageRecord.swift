@@ -133,13 +133,6 @@ extension MessageRecord {
                 seq: event.seq, sender: event.sender, sentAt: event.sentAt, type: event.kind, event: event)
         }
     }
-
-    /// Those whose names it takes to show it.
-    var people: [UserID] {
-        guard let event else { return [sender] }
-        let named = [sender] + event.added + event.removed + event.roles.keys.compactMap { UserID($0) }
-        return named.filter { $0 != .everybody }
-    }
 }
 
 extension [String]? {
