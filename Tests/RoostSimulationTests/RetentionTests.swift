@@ -179,6 +179,25 @@ import Testing
         world.expectAgreement()
     }
 
+    @Test(arguments: World.seeds(2)) func aLossIsToldUntilTheDeviceHasHeardOfIt(seed: UInt64) throws {
+        let world = try world(seed, expiry: 60)
+        let group = try world.conversation(.group, "ada", "bob")
+        send(world, try world.device("ada", "phone"), group, 5)
+        #expect(isEmptied(world, group, seconds: 200), "seed \(seed)")
+        let bob = SimulationDevice(
+            user: try world.user("bob"), device: try #require(DeviceID("phone")), cluster: world.cluster)
+        bob.reconnects = false
+        // The first connection is dead by the time that the node writes to it.
+        let told = [true, false, false].map { isDead in
+            bob.onCaughtUp = { if isDead { $0.vanish() } }
+            bob.connect()
+            world.run(10_000)
+            return skips(bob.sessions.last)
+        }
+        let loss = SkippedFrame(conversation: group, from: 1, to: 5)
+        #expect(told == [[loss], [loss], []] && bob.sessions.count == 3, "seed \(seed)")
+    }
+
     /// Who is away for less than the expiry is waited for, however old the messages are.
     @Test(arguments: World.seeds(2)) func whatADeviceIsOwedStays(seed: UInt64) throws {
         let world = try world(seed, expiry: 600)

@@ -44,6 +44,8 @@ package struct DeliveryWindow: Sendable {
 
     private var conversations: [ConversationID: Progress] = [:]
     private var outstanding: Deque<(conversation: ConversationID, seq: UInt64)> = []
+    /// Where the device was told of a loss, and may not have heard. Each holds its cursor as a message does.
+    private var skips: [ConversationID] = []
     private var backlog: Deque<ConversationID> = []
     private var reads = 0
     private var opening = 0
@@ -61,6 +63,7 @@ package struct DeliveryWindow: Sendable {
     }
 
     package var unacknowledged: Int { outstanding.count }
+    package var unconfirmedSkips: Int { skips.count }
     package var hasRoom: Bool { !isHeld && (outstanding.count < size || planted.contains(.windowIgnored)) }
     package var isCaughtUp: Bool { caughtUp }
     package var hasBacklog: Bool { !backlog.isEmpty || reads > 0 }
@@ -120,7 +123,7 @@ package struct DeliveryWindow: Sendable {
     }
 
     /// From the leader's answer to an open, before `unread`: these messages expired before the device acknowledged
-    /// them. Returns what to tell the device.
+    /// them. Returns what to tell the device, which `confirmSkips` must follow.
     package mutating func skip(
         conversation: ConversationID, cursor: UInt64, lost: ClosedRange<UInt64>, into actions: inout [Action]
     ) -> ClosedRange<UInt64>? {
@@ -129,9 +132,8 @@ package struct DeliveryWindow: Sendable {
         let told = max(lost.lowerBound, progress.written + 1)...lost.upperBound
         progress.written = lost.upperBound
         progress.head = max(progress.head, lost.upperBound)
-        if progress.outstanding == 0 {
-            actions.append(.advance(conversation: conversation, seq: progress.written))
-        }
+        progress.outstanding += 1
+        skips.append(conversation)
         reachedOpening(&progress)
         conversations[conversation] = progress
         checkCaughtUp(into: &actions)
@@ -203,6 +205,16 @@ package struct DeliveryWindow: Sendable {
         }
         pump(into: &actions)
         return true
+    }
+
+    /// The oldest `count` of the unconfirmed skips have reached the device.
+    package mutating func confirmSkips(_ count: Int, into actions: inout [Action]) {
+        for conversation in skips.prefix(count) {
+            conversations[conversation]?.outstanding -= 1
+            guard let progress = conversations[conversation], progress.outstanding == 0 else { continue }
+            actions.append(.advance(conversation: conversation, seq: progress.written))
+        }
+        skips = Array(skips.dropFirst(count))
     }
 
     // MARK: Inside
@@ -290,7 +302,7 @@ package struct DeliveryWindow: Sendable {
     package func checkInvariants() -> [String] {
         var broken: [String] = []
         if outstanding.count > size { broken.append("window holds \(outstanding.count) of \(size)") }
-        var count = 0
+        var count = -skips.count
         for progress in conversations.values {
             count += progress.outstanding
             if progress.reading && progress.queued { broken.append("a conversation is both read and queued") }

@@ -6,6 +6,8 @@ struct Pings {
     private(set) var last: UInt64 = 0
     /// The pong of this ping acknowledges deliveries up to `n`.
     private var acknowledging: (ping: UInt64, n: UInt64)?
+    /// How many `skipped` frames that pong confirms.
+    var skips = 0
     /// Since the last heartbeat.
     var hasHeard = true
 
@@ -33,10 +35,14 @@ extension Device {
         socket?.ping(ByteBuffer(integer: ping))
     }
 
-    /// `ack=auto`: a pong proves that everything written before its ping has arrived.
+    /// A pong proves that everything written before its ping has arrived: `skipped` frames, which no client acknowledges,
+    /// and with `ack=auto` the messages.
     func acknowledgeByPong() {
-        guard !request.clientAcks, !pings.isAcknowledging, window.unacknowledged > 0, socket != nil else { return }
-        ping(acknowledging: window.lastNumber)
+        let isOwed = window.unconfirmedSkips > 0 || !request.clientAcks && window.unacknowledged > 0
+        // If frames are queued, `flush` sends the ping after them.
+        guard isOwed, flow.isEmpty, !pings.isAcknowledging, socket != nil else { return }
+        pings.skips = window.unconfirmedSkips
+        ping(acknowledging: request.clientAcks ? 0 : window.lastNumber)
     }
 
     func heartbeat() {
@@ -66,9 +72,9 @@ extension Device {
         }
         pipelines.barriers.pong(ping)
         guard let n = pings.pong(ping) else { return }
+        window.confirmSkips(pings.skips, into: &windowActions)
         _ = acknowledge(n)
-        // If frames are queued, `flush` sends the next ping after them.
-        if flow.isEmpty { acknowledgeByPong() }
+        acknowledgeByPong()
     }
 
     private func socketReceived(_ frames: [ByteBuffer]) {

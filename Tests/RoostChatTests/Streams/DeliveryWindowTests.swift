@@ -55,6 +55,8 @@ import Testing
         var window = DeliveryWindow(size: 8)
         var actions: [DeliveryWindow.Action] = []
         #expect(window.skip(conversation: a, cursor: 2, lost: 2...6, into: &actions) == 3...6)
+        #expect(actions.isEmpty && window.checkInvariants().isEmpty)
+        window.confirmSkips(1, into: &actions)
         #expect(actions == [.advance(conversation: a, seq: 6)])
         #expect(window.skip(conversation: a, cursor: 2, lost: 3...6, into: &actions) == nil)
         actions = []
@@ -63,6 +65,7 @@ import Testing
         // More goes while it is read.
         actions = []
         #expect(window.skip(conversation: a, cursor: 6, lost: 7...7, into: &actions) == 7...7)
+        window.confirmSkips(1, into: &actions)
         #expect(window.readMessage(conversation: a, seq: 7, own: false, into: &actions) == .drop)
         #expect(window.readMessage(conversation: a, seq: 8, own: false, into: &actions) == .write(n: 1))
         window.readEnded(conversation: a, through: 8, last: 8, into: &actions)
@@ -70,10 +73,26 @@ import Testing
         // With something on its way the acknowledgement of that comes first.
         actions = []
         #expect(window.skip(conversation: a, cursor: 8, lost: 9...9, into: &actions) == 9...9)
+        window.confirmSkips(1, into: &actions)
         #expect(actions.isEmpty)
         #expect(window.acknowledge(1, into: &actions))
         #expect(actions == [.advance(conversation: a, seq: 9)])
         #expect(window.checkInvariants().isEmpty)
+    }
+
+    @Test func nothingMovesTheCursorPastALossThatTheDeviceMayNotKnow() {
+        var window = DeliveryWindow(size: 8)
+        var actions: [DeliveryWindow.Action] = []
+        #expect(window.offer(conversation: a, seq: 1, cursor: 0, own: false, into: &actions) == .write(n: 1))
+        #expect(window.skip(conversation: a, cursor: 0, lost: 1...4, into: &actions) == 2...4)
+        #expect(window.skip(conversation: b, cursor: 0, lost: 1...2, into: &actions) == 1...2)
+        window.unread(conversation: b, cursor: 0, head: 2, into: &actions)
+        #expect(window.offer(conversation: a, seq: 5, cursor: 0, own: true, into: &actions) == .drop)
+        #expect(window.acknowledge(1, into: &actions))
+        #expect(actions == [.advance(conversation: a, seq: 1)])
+        actions = []
+        window.confirmSkips(1, into: &actions)
+        #expect(actions == [.advance(conversation: a, seq: 5)] && window.unconfirmedSkips == 1)
     }
 
     @Test func aGapIsReadFromTheLog() {
