@@ -74,7 +74,7 @@ import Testing
     @Test(arguments: [
         "accept-before-commit", "majority-off-by-one", "confirm-not-synced", "id-forgotten", "applied-ahead",
         "account-overwritten", "window-ignored", "gap-ignored", "feed-cursor-ahead", "evicts-unwritten",
-        "overtakes-load", "compacts-unwritten", "counts-without-state",
+        "overtakes-load", "compacts-unwritten", "counts-without-state", "refuses-unproven",
     ])
     func aBrokenRuleIsNoticed(name: String) throws {
         let rule = try #require(PlantedRule.all.first { $0.name == name })

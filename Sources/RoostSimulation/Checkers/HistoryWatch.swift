@@ -147,9 +147,19 @@ package final class HistoryWatch: @unchecked Sendable {
     func refused(_ sent: SimulationDevice.Sent, of user: UserID, as code: ErrorCode) {
         guard code == .notMember, let conversation = sent.send.conversation else { return }
         let register = Register.member(conversation, user)
-        guard let number = registers[register]?.call(.read(0), at: sent.at) else { return }
+        // Those who are out keep sending, and would fill the history before the first fault.
+        guard registers[register]?.hasJustRead(0) == false,
+            let number = registers[register]?.call(.read(0), at: sent.at)
+        else { return }
         reads += 1
         registers[register]?.answer(number, at: cluster.executor.now)
+    }
+
+    /// Another leader may have made the sender a member, so no node can refuse without hearing from another. A wrong
+    /// refusal needs such rare timing that the registers alone hardly ever show one.
+    func expectProof(ofRefusing sent: SimulationDevice.Sent, at node: NodeID?) {
+        guard let node, cluster.network.lastHeard[node] ?? 0 < sent.at else { return }
+        broke(.linearizable, "\(node) refuses \(sent.id) without having heard from another node")
     }
 
     /// Checks a failed read. The data exists, so only `unavailable` is acceptable.

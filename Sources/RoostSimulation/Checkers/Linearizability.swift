@@ -41,6 +41,12 @@ package struct RegisterHistory: Sendable {
         if let value { operations[number].action = .read(value) }
     }
 
+    /// Whether the last operation has read this value, and began after the answer to every write that has one.
+    func hasJustRead(_ value: Int) -> Bool {
+        guard let last = operations.last, last.action == .read(value), last.answered != nil else { return false }
+        return !operations.contains { if case .write = $0.action { $0.answered ?? 0 >= last.called } else { false } }
+    }
+
     private struct Configuration: Hashable {
         var done: UInt64
         var value: Int

@@ -67,6 +67,8 @@ package final class SimulationNetwork: @unchecked Sendable {
     package var onSend: ((_ from: NodeID, _ to: NodeID, _ frames: [PeerFrame]) -> Void)?
     package private(set) var undecodable = 0
     package private(set) var frames: UInt64 = 0
+    /// When a frame last reached each node, in virtual nanoseconds.
+    private(set) var lastHeard: [NodeID: UInt64] = [:]
 
     /// After this a link on which nothing arrives is given up, in nanoseconds.
     package static let silence: UInt64 = 5_000_000_000
@@ -359,6 +361,7 @@ package final class SimulationNetwork: @unchecked Sendable {
             return self.end(pair, reason: "a frame of a later version")
         }
         frames += UInt64(decoded.count)
+        lastHeard[batch.side.other] = executor.now
         trace?(
             "\(batch.side.node) > \(batch.side.other) \(batch.lane.rawValue) \(batch.wire.readableBytes) bytes "
                 + "\(Self.digest(batch.wire)):\(decoded.map { " " + $0.traceName }.joined())")

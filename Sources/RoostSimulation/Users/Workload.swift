@@ -28,6 +28,8 @@ package final class Workload {
     private let pace: UInt64
     private let prefersCalls: Bool
     private let newcomersSpeak: Bool
+    /// Whether no leader can ever be a majority by itself.
+    private let needsProof: Bool
 
     package init(
         cluster: SimulationCluster, watch: LogWatch, history: HistoryWatch, seed: UInt64, scenario: Scenario = .mixed
@@ -40,6 +42,7 @@ package final class Workload {
         pace = [80, 200, 600][Int.random(in: 0...2, using: &generator)] * UInt64(scenario.patience)
         prefersCalls = scenario.prefersCalls
         newcomersSpeak = scenario.newcomersSpeak
+        needsProof = scenario == .partitions && cluster.configuration.replication > 1
         owner = UserID(foldedUsername: "user-0")
     }
 
@@ -102,7 +105,10 @@ package final class Workload {
         }
         watchChanges(by: device)
         device.wantsSignals = random(0...1) == 0
-        device.onRefused = { [history] device, sent, code in history.refused(sent, of: device.user, as: code) }
+        device.onRefused = { [history, needsProof] device, sent, code in
+            history.refused(sent, of: device.user, as: code)
+            if needsProof, code == .notMember { history.expectProof(ofRefusing: sent, at: device.home) }
+        }
         device.onPresence = { [weak self] in self?.judge($1, at: $0) }
         device.onMessage = { [history] in history.saw($1, by: $0) }
         return device
