@@ -189,3 +189,15 @@ function claims(token) {
     return { sub: token }
   }
 }
+
+/** @param {import('./core.js').Core} core @param {string} status @param {() => Promise<unknown>} tellNode */
+export async function signOut(core, status, tellNode) {
+  const wasConnected = ['connecting', 'online'].includes(status)
+  // First, so that nothing arrives when the store is emptied, and `signedOut` does not overtake the node's answer.
+  if (wasConnected) core.tabs.ask('stop')
+  await tellNode().catch(error => {
+    if (wasConnected) core.tabs.ask('start')
+    throw error
+  })
+  await core.logout()
+}

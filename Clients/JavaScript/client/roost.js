@@ -1,3 +1,4 @@
+import { signOut } from './account.js'
 import { Chat } from './chat.js'
 import { Conversations } from './conversations.js'
 import { Core } from './core.js'
@@ -80,21 +81,9 @@ export class Roost extends Live {
   }
 
   logout({ everywhere = false } = {}) {
-    return this.#signOut(() => this.#core.http.post('/logout', { everywhere }).catch(error => {
+    return signOut(this.#core, this.#status, () => this.#core.http.post('/logout', { everywhere }).catch(error => {
       if (error.code !== 'unreachable' && error.status !== 401) throw error
     }))
-  }
-
-  /** @param {() => Promise<unknown>} tellNode */
-  async #signOut(tellNode) {
-    const wasConnected = ['connecting', 'online'].includes(this.#status)
-    // First, so that nothing arrives when the store is emptied, and `signedOut` does not overtake the node's answer.
-    if (wasConnected) this.#core.tabs.ask('stop')
-    await tellNode().catch(error => {
-      if (wasConnected) this.#core.tabs.ask('start')
-      throw error
-    })
-    await this.#core.logout()
   }
 
   // -------------------------------------------------------------------------------------------------- connection
@@ -279,7 +268,7 @@ export class Roost extends Live {
 
   /** @param {string} [password] @param {{ messages?: 'keep' | 'remove' }} options */
   deleteAccount(password, { messages = 'keep' } = {}) {
-    return this.#signOut(() => this.#core.http.delete('/me', { password, messages }))
+    return signOut(this.#core, this.#status, () => this.#core.http.delete('/me', { password, messages }))
   }
 
   // ----------------------------------------------------------------------------------------------- what happened
