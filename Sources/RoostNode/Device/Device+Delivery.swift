@@ -39,6 +39,7 @@ extension Device {
     }
 
     func unread(_ conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>?) {
+        news.noteUnread(conversation, in: context.partition(of: conversation))
         if let lost { skip(conversation, cursor: cursor, lost) }
         window.unread(conversation: conversation, cursor: cursor, head: head, into: &windowActions)
         performWindowActions()

@@ -23,6 +23,11 @@ struct ConversationNewsQueue: Sendable {
 
     mutating func expect(_ partitions: [PartitionID]) { for partition in partitions { unlisted[partition] = true } }
 
+    /// The list will lack a conversation that the user has left again, so those with something unread count too.
+    mutating func noteUnread(_ conversation: ConversationID, in partition: PartitionID) {
+        if unlisted[partition] { add(conversation) }
+    }
+
     /// True if the partition is to be listed. `listed` must follow.
     mutating func beginList(of partition: PartitionID) -> Bool {
         guard exchange(&unlisted[partition], with: false) else { return false }
