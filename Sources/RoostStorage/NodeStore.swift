@@ -107,6 +107,8 @@ package protocol NodeStore: ChatStore, KnownMessages {
     /// All writes of the batch in one transaction, synced (`synchronous=FULL`) when this returns.
     func commit(_ writes: [PartitionWrite]) throws(StoreError)
     func saveFacts(_ facts: NodeFacts) throws(StoreError)
+    /// Does the work that commits have put off so that they could be reported sooner, if there is enough of it.
+    func checkpoint() throws(StoreError)
     /// Gives some unused space back to the file system. Returns whether there is more to do.
     func tidy() throws(StoreError) -> Bool
     /// Takes a step towards files that hold nothing of what was deleted or replaced before the first step. Returns

@@ -9,6 +9,11 @@ extension SQLiteStore {
     static let worthTidying = 64
     private static let pagesAStep = 256
 
+    package func checkpoint() throws(StoreError) {
+        guard let writeAheadLog, writeAheadLog.needsCheckpoint else { return }
+        _ = try checkpointing { try writeAheadLog.checkpoint($0) }
+    }
+
     package func tidy() throws(StoreError) -> Bool {
         let hasSnapshots = expireSnapshots()
         return try shrink() || hasSnapshots

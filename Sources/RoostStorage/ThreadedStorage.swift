@@ -166,10 +166,11 @@ extension ThreadedStorage {
         while let batch = nextBatch(until: (stepAt ?? wipeAt).map { min($0, tidyAt ?? .max) } ?? tidyAt) {
             if !batch.isEmpty {
                 write(batch)
+                // If this or tidying has failed for good, the next commit says so.
+                try? store.checkpoint()
                 tidyAt = after(options.quietMilliseconds)
                 wipeAt = wipeAt ?? after(options.wipeMilliseconds)
             } else if tidyAt ?? .max <= Monotonic.now() {
-                // If it has failed for good, the next commit says so.
                 tidyAt = (try? store.tidy()) == true ? after(options.retryMilliseconds) : nil
             }
             guard stepAt ?? wipeAt ?? .max <= Monotonic.now() else { continue }

@@ -27,6 +27,8 @@ final class WriteAheadLog: Sendable {
     /// Lengths of the log, in frames, that are known to leave enough padding. Asking for the size after each commit is
     /// costly: Linux then gives the next write a new timestamp, and the sync may have to write the inode too.
     private let padded = Mutex(0..<0)
+    /// Whether the last commit has left `checkpointPages` or more in the log, and no checkpoint has followed.
+    private let isLong = Atomic(false)
 
     /// Nil unless a wipe is under way.
     private let wiping = Mutex<StaleFrames?>(nil)
@@ -44,19 +46,30 @@ final class WriteAheadLog: Sendable {
                 guard let log = context.map({ Unmanaged<WriteAheadLog>.fromOpaque($0).takeUnretainedValue() }),
                     log.makeRoom(connection, after: Int(count))
                 else { return WriteAheadLog.unknown }
-                return count < log.checkpointPages ? SQLITE_OK : WriteAheadLog.checkpoint(connection)
+                // The writer's thread checkpoints once it has reported the commit. For other callers the next one does.
+                let isLong = count >= log.checkpointPages
+                let wasLong = log.isLong.exchange(isLong, ordering: .relaxed)
+                return isLong && wasLong ? WriteAheadLog.checkpoint(connection) : SQLITE_OK
             }, Unmanaged.passUnretained(self).toOpaque())
         guard makeRoom(db.sqliteConnection, after: 0) else { throw DatabaseError(resultCode: .SQLITE_IOERR_FSYNC) }
+    }
+
+    var needsCheckpoint: Bool { isLong.load(ordering: .relaxed) }
+
+    /// Moves the log into the database, as far as readers allow. Returns whether that was all of it.
+    func checkpoint(_ db: Database, mode: CInt = SQLITE_CHECKPOINT_PASSIVE) throws -> Bool {
+        isLong.store(false, ordering: .relaxed)
+        var (frames, moved): (CInt, CInt) = (-1, -1)
+        let code = Self.checkpoint(db.sqliteConnection, mode: mode, &frames, &moved)
+        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
+        return frames >= 0 && moved == frames
     }
 
     /// Moves the log into the database, and cuts a file that has grown back to its padding. Waits for no reader.
     /// - Returns: false if a reader still needs the log.
     func shrink(_ db: Database) throws -> Bool {
         let connection = db.sqliteConnection
-        var (frames, moved): (CInt, CInt) = (-1, -1)
-        let code = Self.checkpoint(connection, &frames, &moved)
-        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
-        guard frames >= 0, moved == frames else { return false }
+        guard try checkpoint(db) else { return false }
         guard let size = try? LogFile(connection).size(), size > Self.step + Self.room else { return true }
 
         let patience = CInt(clamping: try db.pragma("busy_timeout"))
@@ -78,10 +91,7 @@ final class WriteAheadLog: Sendable {
         let patience = CInt(clamping: try db.pragma("busy_timeout"))
         sqlite3_busy_timeout(connection, Self.restartMilliseconds)
         defer { sqlite3_busy_timeout(connection, patience) }
-        var (frames, moved): (CInt, CInt) = (-1, -1)
-        let code = Self.checkpoint(connection, mode: SQLITE_CHECKPOINT_RESTART, &frames, &moved)
-        guard code == SQLITE_OK else { throw DatabaseError(resultCode: ResultCode(rawValue: code)) }
-        guard frames >= 0, moved == frames else { return false }
+        guard try checkpoint(db, mode: SQLITE_CHECKPOINT_RESTART) else { return false }
         CheckedFile.forgetPages(db)
         let stale = try StaleFrames(before: LogFile(connection))
         wiping.withLock { $0 = stale }

@@ -18,6 +18,7 @@ final class Collector<Value: Sendable>: Sendable {
 private final class GatedStore: NodeStore {
     private let gate = DispatchSemaphore(value: 0)
     let batches = Collector<[UInt64]>()
+    let events = Collector<String>()
     let errors = Mutex<[StoreError]>([])
     private let began = DispatchSemaphore(value: 0)
 
@@ -92,6 +93,7 @@ private final class GatedStore: NodeStore {
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage { SearchPage() }
     func indexMessages(maxBytes: Int) throws(StoreError) -> Int { 0 }
     func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError) {}
+    func checkpoint() throws(StoreError) { events.append("checkpoint") }
     func wipe() throws(StoreError) -> Bool { false }
     func tidy() throws(StoreError) -> Bool { false }
     func tidyIndex() throws(StoreError) -> Bool { false }
@@ -168,6 +170,15 @@ struct ThreadedStorageTests {
         #expect(metrics.batchSize.sum == 10)
         #expect(metrics.commitSeconds.count == 2)
         #expect(metrics.queuedWrites == 0 && metrics.queuedBytes == 0)
+    }
+
+    @Test func aWriteDoesNotWaitForTheCheckpointAfterIt() async throws {
+        let store = GatedStore()
+        let storage = ThreadedStorage(store: store, post: { $0() })
+        store.allow()
+        storage.submit(PartitionWrite(partition: 0, entries: [entry(1)])) { _ in store.events.append("written") }
+        await shutdown(storage)
+        #expect(store.events.all == ["written", "checkpoint"])
     }
 
     @Test func aFullQueueRefusesAtOnce() async throws {

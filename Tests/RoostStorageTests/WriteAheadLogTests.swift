@@ -27,6 +27,23 @@ import Testing
         }
     }
 
+    /// The log begins again with the first commit after a checkpoint.
+    @Test(arguments: [true, false]) func aCheckpointThatNobodyAsksForFollowsTheNextCommit(isAsked: Bool) throws {
+        let directory = try TemporaryDirectory()
+        var options = SQLiteStore.Options()
+        options.checkpointPages = 500
+        let store = try SQLiteStore(directory: directory.path, options: options)
+        var isLong: [Bool] = []
+        for (index, bytes) in zip(1..., [3_000_000, 1, 1]) {
+            let body = String(repeating: "x", count: bytes)
+            try store.commit([PartitionWrite(partition: 1, entries: [entry(UInt64(index), body)])])
+            if isAsked { try store.checkpoint() }
+            isLong.append(try endOfLog(directory.path("roost.db-wal")) > 3_000_000)
+        }
+        #expect(isLong == [true, !isAsked, false])
+        #expect(try store.loadPartition(1).lastIndex == 3)
+    }
+
     /// What is larger than the room it found is there all the same, and leaves room to the next one.
     @Test func aLargeCommit() throws {
         let directory = try TemporaryDirectory()
