@@ -32,7 +32,8 @@ final class PushNotifier: NodeFeature {
     /// Messages wait while a round's steps run, so rounds are small. They grow while the work piles up.
     private static let candidatesARound = 64...2_048
     private static let doublingTime: UInt64 = 500_000_000
-    private static let pauseMilliseconds = 5
+    /// Pauses let messages through, so that none waits for more than one step. In milliseconds.
+    private static let pause = (afterStep: 1, afterRound: 15, afterGrownRound: 5, afterTick: 20)
     private static let recipientsARead = 64
 
     let life: NodeLife
@@ -54,8 +55,9 @@ final class PushNotifier: NodeFeature {
         if tick % 600 == 0 { activity.prune(now: now) }
         outbox.tick(tick)
         guard hasWork else { return }
-        // Nodes that were started together tick together, and would all be busy at once.
-        schedule(afterMilliseconds: 100 * parts.links.rank / max(1, parts.links.count)) { $0.beginRound() }
+        // A tick writes rows, and nodes that were started together tick together. Each round gets a time of its own.
+        let turn = (100 - Self.pause.afterTick) * parts.links.rank / max(1, parts.links.count)
+        schedule(afterMilliseconds: Self.pause.afterTick + turn) { $0.beginRound() }
     }
 
     func stop() { outbox.sender = nil }
@@ -86,6 +88,7 @@ final class PushNotifier: NodeFeature {
     // MARK: Rounds
 
     private var hasWork: Bool { outbox.hasDue || !unfinished.isEmpty }
+    private var doublings: UInt64 { behindSince.map { min(8, (now - $0) / Self.doublingTime) } ?? 0 }
 
     private func beginRound() {
         guard round.missing == 0, outbox.sender != nil, life.phase == .serving else { return }
@@ -93,7 +96,6 @@ final class PushNotifier: NodeFeature {
     }
 
     private func findCandidates() {
-        let doublings = behindSince.map { min(8, (now - $0) / Self.doublingTime) } ?? 0
         let size = min(Self.candidatesARound.lowerBound << doublings, Self.candidatesARound.upperBound)
         let limit = min(size / 2, StateLimits.largeConversation)
         var room = size
@@ -137,8 +139,12 @@ final class PushNotifier: NodeFeature {
     }
 
     private func answered() {
-        round.missing -= 1
-        guard round.missing == 0 else { return }
+        // The last answer counts as missing until the pause is over.
+        guard round.missing == 1 else { return round.missing -= 1 }
+        schedule(afterMilliseconds: Self.pause.afterStep) { $0.endStep() }
+    }
+
+    private func endStep() {
         guard outbox.sender != nil else { return round = Round() }
         switch round.step {
         case .candidates where round.candidates.isEmpty: endRound()
@@ -154,7 +160,9 @@ final class PushNotifier: NodeFeature {
     private func endRound() {
         round = Round()
         behindSince = hasWork ? behindSince ?? now : nil
-        if behindSince != nil { schedule(afterMilliseconds: Self.pauseMilliseconds) { $0.beginRound() } }
+        guard behindSince != nil else { return }
+        let pause = doublings == 0 ? Self.pause.afterRound : Self.pause.afterGrownRound
+        schedule(afterMilliseconds: pause) { $0.beginRound() }
     }
 
     /// A callback that the step waits for.
