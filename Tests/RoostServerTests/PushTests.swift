@@ -113,6 +113,16 @@ import Testing
         #expect(outbound.requests.allSatisfy { !$0.allowPrivate })
     }
 
+    @Test func aServiceThatIsAskedTooOftenGetsAMinuteUnlessItNamesATime() async throws {
+        let client = WebPushClient(
+            PushConfig(), outbound: FakeOutbound { OutboundResponse(status: Int($0.url.suffix(3)) ?? 0) })
+        for (status, wait) in [(429, 60), (503, nil)] {
+            let report = await client.send(
+                try push(to: "https://ntfy.example/\(status)"), payload: ByteBuffer(), key: VAPIDKey().stored, now: 0)
+            #expect(report.outcome == .failed(retryAfterSeconds: wait))
+        }
+    }
+
     @Test func aWebhookTakesAHundredUsersAndMayRejectSome() throws {
         let pushes = try (1...103).map { try push(to: "token \($0)", of: $0) }
         let calls = PushWebhook.calls(for: pushes)

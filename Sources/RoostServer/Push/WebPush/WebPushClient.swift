@@ -66,7 +66,8 @@ final class WebPushClient: Sendable {
         let reason = "\(endpoint.origin) answered \(response.status)\(endpoint.reason(in: response.body))"
         if response.status == 404 || response.status == 410 { return Push.Report(.rejected, reason) }
         if response.status == 400 || response.status == 413 { return Push.Report(.dropped, reason) }
-        return Push.Report(.failed(retryAfterSeconds: response.headers.retryAfterSeconds(now: now)), reason)
+        let wait = response.headers.retryAfterSeconds(now: now) ?? (response.status == 429 ? 60 : nil)
+        return Push.Report(.failed(retryAfterSeconds: wait), reason)
     }
 
     private func authorization(_ endpoint: WebPushEndpoint, _ key: ByteBuffer, now: Int) throws -> String {
