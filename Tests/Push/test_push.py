@@ -214,7 +214,7 @@ def test_wrong_keys_raise_alerts_and_lose_nothing(tmp_path):
         phones = dict(nodes.subscribe(provider) for provider in ("apns", "fcm"))
         messages = [nodes.send(user, "a secret") for user in phones]
         until(lambda: len(nodes.alerts()) == 2)
-        assert "team_id" in nodes.alerts()["Pushes through APNs fail"]["first"]
+        assert "team_id" in nodes.alerts()["Pushes through APNs fail on n0"]["first"]
         assert "\nroost_push_alerts 2\n" in nodes.admin("/metrics")
 
         nodes.kill(0)

@@ -76,6 +76,16 @@ import Testing
         #expect(findings[1].first.contains("cut off") && !findings[1].first.contains("roost remove"))
     }
 
+    @Test func anAlertNamesTheNodesThatRaiseIt() throws {
+        var cluster = Cluster()
+        for (index, means) in ["a wrong key", "no answer", "a wrong key"].enumerated() {
+            cluster.reports[index].cluster?.alerts = [
+                .init(what: "Pushes fail", means: means, first: "Look.", certain: index != 1)
+            ]
+        }
+        #expect(try cluster.said() == ["error: Pushes fail on node-1 and node-3", "warning: Pushes fail on node-2"])
+    }
+
     @Test func partitionsThatNobodyDescribesHaveNoCopies() throws {
         var cluster = Cluster(nodes: 2, replication: 1, dead: ["node-1"], leaderless: [0])
         cluster.reports[0].partitions = nil

@@ -89,7 +89,11 @@ extension ClusterPicture.Member {
         if !says.problems.isEmpty {
             add(.critical, "\(id) needs an operator", "", says.problems.joined(separator: "; ") + ".")
         }
-        for alert in says.alerts ?? [] { add(alert.certain ? .error : .warning, alert.what, alert.means, alert.first) }
+        for alert in says.alerts ?? [] {
+            // Nodes that say the same make one finding.
+            let affected = picture.members.filter { $0.says?.alerts?.contains(alert) == true }.map(\.id)
+            add(alert.certain ? .error : .warning, "\(alert.what) on \(Words.list(affected))", alert.means, alert.first)
+        }
         for certificate in says.certificates {
             let name = "The \(certificate.kind) certificate of \(id)"
             let renew = "Renew it, and copy its files over the old ones. The node needs no restart."

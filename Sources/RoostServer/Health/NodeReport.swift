@@ -24,7 +24,7 @@ struct NodeReport: Decodable {
         var refused: [Refused]?
         var alerts: [Alert]?
     }
-    struct Alert: Decodable {
+    struct Alert: Decodable, Equatable {
         var what: String
         var means: String
         var first: String
