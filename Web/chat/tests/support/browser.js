@@ -108,8 +108,8 @@ export class Browser {
     return this.run(() => {
       const files = performance.getEntries()
         .filter(({ encodedBodySize, name }) => encodedBodySize && !/\/(api|files)\//.test(name))
-      // The sign-in and the element share styles, which travel once.
-      const sizes = new Map(files.map(file => [file.name, file.encodedBodySize]))
+      // The sign-in and the element share styles, and the copy for offline use asks for all again. Each travels once.
+      const sizes = new Map(files.map(file => [file.name.split('#')[0], file.encodedBodySize]))
       return [...sizes.values()].reduce((sum, size) => sum + size)
     })
   }
