@@ -7,9 +7,9 @@ import { t } from '../language.js'
 import { openMenu, placeOf } from '../menu.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { handleOf, howMany, leads, mayRestrict } from '../text/summary.js'
+import { handleOf, howMany, leads, mayRestrict, nameOf } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
-import { aboutPerson, durations, field, form, openDialog, personRow, section, select, wideButton } from './dialog.js'
+import { durations, field, form, openDialog, personRow, section, select, wideButton } from './dialog.js'
 import { photoButton } from './photo-button.js'
 import { show as showDialog } from './show.js'
 
@@ -38,10 +38,8 @@ export function show(chat) {
   const draw = () => {
     write(dialog.querySelector('h2'), chat.conversation.title)
     write(count, howMany(chat.conversation.memberCount))
-    arrange(members, chat.members, () => element('li', { className: 'person' }), (row, member) => {
-      if (row.member !== member) row.replaceChildren(...aboutMember(chat, member, restrict))
-      row.member = member
-    })
+    arrange(members, chat.members, member => memberRow(chat, member, restrict),
+      (row, member) => drawMember(chat, row, member))
   }
   dialog.addEventListener('close', chat.subscribe(draw))
   if (chat.conversation.memberCount > chat.members.length) attempt(chat.loadMembers())
@@ -95,18 +93,32 @@ function addPeople(chat) {
   return made
 }
 
-function aboutMember(chat, member, restrict) {
-  const about = [handleOf(member), ROLES[member.role]].filter(Boolean).join(' · ')
-  const isManaged = leads(chat.conversation) && member.id !== roost.me.id && member.role !== 'owner'
-  if (!isManaged) return aboutPerson(member, about)
+/** Its parts stay while the member changes, as with each receipt. New ones would lose the focus, or a click. */
+function memberRow(chat, first, restrict) {
+  const onclick = event => manage(chat, row.member, restrict, placeOf(event))
+  const row = personRow(first, '', element('button', { type: 'button', className: 'icon', onclick },
+    icon('more', first.name)))
+  return row
+}
+
+function drawMember(chat, row, member) {
+  const [avatar, { children: [name, about] }, button] = row.children
+  button.hidden = !leads(chat.conversation) || member.id === roost.me.id || member.role === 'owner'
+  if (row.member === member) return
+  row.member = member
+  avatar.show(member)
+  write(name, nameOf(member))
+  write(about, [handleOf(member), ROLES[member.role]].filter(Boolean).join(' · '))
+  button.firstChild.setAttribute('aria-label', t('Manage {name}', { name: member.name }))
+}
+
+function manage(chat, member, restrict, place) {
   const [change, role] = member.role === 'admin' ? [t('Dismiss as admin'), 'member'] : [t('Make admin'), 'admin']
-  const onclick = event => openMenu(member.name, [
+  openMenu(member.name, [
     ['person', change, () => attempt(chat.setRole(member.id, role))],
     ['remove', t('Remove from the group'), () => remove(chat, member)],
     mayRestrict(chat.conversation, member) && ['block', t('Silence or ban'), () => restrict(member)],
-  ], placeOf(event))
-  return aboutPerson(member, about, element('button', { type: 'button', className: 'icon', onclick },
-    icon('more', t('Manage {name}', { name: member.name }))))
+  ], place)
 }
 
 async function remove(chat, { id, name }) {

@@ -18,14 +18,12 @@ export function openDialog(title, ...content) {
 }
 
 /** A person in a list, with what there is to say and to do. */
-export const personRow = (person, detail, ...actions) =>
-  element('li', { className: 'person' }, ...aboutPerson(person, detail, ...actions))
-
-export function aboutPerson(person, detail, ...actions) {
+export function personRow(person, detail, ...actions) {
   const avatar = document.createElement('roost-avatar')
   avatar.show(person)
   const name = element('strong', { className: 'clip', dir: 'auto' }, nameOf(person))
-  return [avatar, element('span', {}, name, element('small', { className: 'clip' }, detail)), ...actions]
+  const about = element('span', {}, name, element('small', { className: 'clip' }, detail))
+  return element('li', { className: 'person' }, avatar, about, ...actions)
 }
 
 /** A form with one purpose. `submit` gets its fields' values. */

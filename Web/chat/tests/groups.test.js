@@ -68,6 +68,20 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
     await scene.closeDialogs()
   })
 
+  test('the list of members keeps the focus while they change', async () => {
+    const chat = await ann.createGroup({ name: 'Focus', people: [bob.me.id] })
+    await scene.open('Focus')
+    await page.click('[data-part=about]')
+    const button = await page.see(`dialog .icon:has([aria-label="Manage ${bob.me.name}"])`)
+    await page.run(button => button.focus(), button)
+    await chat.setRole(bob.me.id, 'admin')
+    await page.see('dialog .person:has(:focus)', 'Admin')
+    await page.click('dialog .icon:focus')
+    await page.click('.menu button', 'Dismiss as admin')
+    await page.seeNo('· Admin')
+    await scene.closeDialogs()
+  })
+
   test('a silenced member is told, and keeps what they were typing', async () => {
     const chat = await scene.openGroup('Quiet')
     await page.type('textarea', 'but I')
