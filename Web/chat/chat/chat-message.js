@@ -132,9 +132,12 @@ export class ChatMessage extends HTMLElement {
 
   #drawReactions({ reactions }) {
     this.#parts.reactions.hidden = !reactions.length
-    this.#parts.reactions.replaceChildren(...reactions.map(({ emoji, count, mine }) => element('button', {
-      type: 'button', tabIndex: -1, value: emoji, ariaPressed: mine, ariaLabel: `${emoji} ${count}`,
-    }, count > 1 ? `${emoji} ${count}` : emoji)))
+    const make = ({ id }) => element('button', { type: 'button', tabIndex: -1, value: id })
+    arrange(this.#parts.reactions, reactions.map(each => ({ ...each, id: each.emoji })), make, (chip, reaction) => {
+      const { emoji, count, mine } = reaction
+      Object.assign(chip, { ariaPressed: mine, ariaLabel: `${emoji} ${count}` })
+      write(chip, count > 1 ? `${emoji} ${count}` : emoji)
+    })
   }
 }
 

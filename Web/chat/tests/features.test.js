@@ -64,6 +64,17 @@ describe('the first day', { skip, timeout: 600_000 }, () => {
     assert.ok(hues.length === 2 && hues.every(([name, face]) => name && name === face))
   })
 
+  test('a reaction can be clicked although its message has changed under the pointer', async () => {
+    const chat = await scene.openGroup('Chips')
+    const message = await chat.send('tea?')
+    await chat.react(message, '🍵')
+    const chip = await page.see('.reactions button', '🍵')
+    await chat.edit(message, 'green tea?')
+    await page.see('roost-message', 'green tea?')
+    await page.run(chip => chip.click(), chip)
+    await page.see('.reactions [aria-pressed=true]', '🍵 2')
+  })
+
   test('the viewer goes through photos and videos, and passes over other files', async () => {
     const chat = await scene.openGroup('Album')
     const photo = name => new File([gif(false)], name, { type: 'image/gif' })
