@@ -17,13 +17,14 @@ def tally(folder, ci="", status=0):
     return result.returncode, result.stdout.splitlines()[-1]
 
 
-def swift_ran(folder, *kinds):
+def swift_ran(folder, *kinds, said=()):
     """One test, as Swift Testing tells of it."""
     test = "Module.Suite/test()/File.swift:1:2"
     records = [{"kind": "test", "payload": {"kind": "function", "id": test}}]
     for kind in kinds:
         issue = {"issue": {"isFailure": True}} if kind == "issueRecorded" else {}
-        records.append({"kind": "event", "payload": {"kind": kind, "testID": test, "messages": [], **issue}})
+        messages = [{"text": text} for text in said]
+        records.append({"kind": "event", "payload": {"kind": kind, "testID": test, "messages": messages, **issue}})
     (folder / "swift.jsonl").write_text("\n".join(map(json.dumps, records)))
 
 
@@ -75,3 +76,18 @@ def test_a_swift_test_that_fails_or_never_ends_fails(tmp_path, kinds):
 def test_python_tests_that_fail_or_are_not_found_fail(tmp_path, body):
     pytest_ran(tmp_path, body)
     assert tally(tmp_path) == (1, "1 passed, 1 failed, 0 skipped")
+
+
+@pytest.mark.parametrize(
+    ("said", "cause"),
+    [
+        (["Expectation failed: a == b"], "Expectation failed: a == b"),
+        (["exited with 1", "✔ one\n✖ failing tests:\n\n✖ two\n  Error: stale"], "✖ two Error: stale"),
+        (["x" * 1000], "x" * 400),
+    ],
+)
+def test_the_summary_says_why_a_swift_test_failed(tmp_path, said, cause):
+    swift_ran(tmp_path, "testStarted", "issueRecorded", "testEnded", said=said)
+    (tmp_path / "steps.tsv").touch()
+    summary = subprocess.run([TALLY, tmp_path], capture_output=True, text=True).stdout
+    assert f"failed: Module.Suite/test() ({cause})\n" in summary
