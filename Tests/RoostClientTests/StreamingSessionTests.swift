@@ -31,6 +31,13 @@ import Testing
         throw ChannelError.eof
     }
 
+    /// Not the empty pieces, which keep an answer open whenever its source takes long.
+    private func nextPiece(_ connection: TestConnection) async -> ClientFrame? {
+        let empty = ClientFrame.signal(ClientSignal(.append(TextPiece(seq: 7, offset: 0, text: "")), in: id))
+        while let frame = await connection.frame() { if frame != empty { return frame } }
+        return nil
+    }
+
     @Test func itGoesOnInTheNextSessionUntilAReaderStopsIt() async throws {
         let server = try await TestServer()
         try await with(server) { session in
@@ -43,7 +50,7 @@ import Testing
             first.accept(send, seq: 7)
             sink.yield("日本")
             let piece = ClientFrame.signal(ClientSignal(.append(TextPiece(seq: 7, offset: 0, text: "日本")), in: id))
-            #expect(await first.frame() == piece)
+            #expect(await nextPiece(first) == piece)
             first.drop()
             let second = try await server.connection()
             second.welcome()

@@ -96,10 +96,11 @@ final class TestConnection: Sendable {
         return nil
     }
 
+    /// With the longest heartbeat, as this server sends none.
     func welcome(window: Int = 4, time: Int64? = nil, nodes: [String] = []) {
         var frame = WelcomeFrame(
-            session: SessionID(1), node: "test", user: UserID(.zero), device: DeviceID(validated: "d"), heartbeat: 30,
-            maxFrame: 65_536, window: window, nodes: nodes)
+            session: SessionID(1), node: "test", user: UserID(.zero), device: DeviceID(validated: "d"),
+            heartbeat: 3_600, maxFrame: 65_536, window: window, nodes: nodes)
         frame.time = time
         write(frame.text)
     }
