@@ -45,6 +45,9 @@ extension [Push] {
 }
 
 extension Push.Report {
+    /// The pause after a 429 that names none, and the shortest that FCM allows.
+    static let throttledSeconds = 60
+
     /// The service has not answered.
     static func failure(of service: String, _ reason: String, advice: String) -> Self {
         Self(.failed(retryAfterSeconds: nil), reason, service: service).suspecting(advice)

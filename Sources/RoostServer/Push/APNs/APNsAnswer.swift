@@ -52,7 +52,7 @@ struct APNsAnswer {
         case (401, _), (403, _): return later().blaming(Self.checkKey)
         case (413, _): return dropped
         case (400, _) where !reason.isEmpty: return dropped
-        case (429, _): return later(60)
+        case (429, _): return later(Push.Report.throttledSeconds)
         // Apple asks for 15 minutes. Without a reason, the answer is some proxy's.
         case (500..., _): return later(reason.isEmpty ? nil : 900)
         default: return later().blaming(Self.checkAddress)

@@ -87,7 +87,7 @@ struct FCMClient {
             return report(error.isAboutToken ? .rejected : .dropped)
         case (413, _): return report(.dropped)
         case (401, _), (403, _): return report(later).blaming(checkAccount)
-        case (429, _): return report(.failed(retryAfterSeconds: max(60, asked ?? 0)))
+        case (429, _): return report(.failed(retryAfterSeconds: max(Push.Report.throttledSeconds, asked ?? 0)))
         case (500..., _): return report(later)
         default: return report(later).blaming(checkAddress)
         }

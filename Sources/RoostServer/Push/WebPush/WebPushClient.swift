@@ -66,7 +66,8 @@ final class WebPushClient: Sendable {
         let reason = "\(endpoint.origin) answered \(response.status)\(endpoint.reason(in: response.body))"
         if response.status == 404 || response.status == 410 { return Push.Report(.rejected, reason) }
         if response.status == 400 || response.status == 413 { return Push.Report(.dropped, reason) }
-        let wait = response.headers.retryAfterSeconds(now: now) ?? (response.status == 429 ? 60 : nil)
+        let usual = response.status == 429 ? Push.Report.throttledSeconds : nil
+        let wait = response.headers.retryAfterSeconds(now: now) ?? usual
         return Push.Report(.failed(retryAfterSeconds: wait), reason)
     }
 
