@@ -48,8 +48,9 @@ final class WriteAheadLog: Sendable {
                 else { return WriteAheadLog.unknown }
                 // The writer's thread checkpoints once it has reported the commit. For other callers the next one does.
                 let isLong = count >= log.checkpointPages
-                let wasLong = log.isLong.exchange(isLong, ordering: .relaxed)
-                return isLong && wasLong ? WriteAheadLog.checkpoint(connection) : SQLITE_OK
+                let isOverdue = isLong && log.needsCheckpoint
+                log.isLong.store(isLong && !isOverdue, ordering: .relaxed)
+                return isOverdue ? WriteAheadLog.checkpoint(connection) : SQLITE_OK
             }, Unmanaged.passUnretained(self).toOpaque())
         guard makeRoom(db.sqliteConnection, after: 0) else { throw DatabaseError(resultCode: .SQLITE_IOERR_FSYNC) }
     }
