@@ -54,6 +54,11 @@ import Testing
         #expect(apns(410, "Unregistered", registered: 1_001).outcome == .dropped)
     }
 
+    @Test(arguments: ["BadEnvironmentKeyIdInToken", "BadEnvironmentKeyInToken"])
+    func aKeyForTheOtherEnvironmentIsNamed(reason: String) {
+        #expect(apns(403, reason).suspicion?.advice.contains("other environment") == true)
+    }
+
     @Test func everyAnswerOfFCMHasItsReaction() {
         func fcm(_ status: Int, _ code: String?, field: String? = nil, says: String = "", wait: String? = nil) -> String
         {

@@ -46,7 +46,8 @@ struct APNsAnswer {
         case (_, "DeviceTokenNotForTopic"): return dropped.suspecting(Self.checkTopic)
         case (_, "BadTopic"), (_, "MissingTopic"), (_, "TopicDisallowed"): return later().blaming(Self.checkTopic)
         case (_, "ExpiredProviderToken"): return later().blaming("Check the clocks of the nodes.")
-        case (_, "BadEnvironmentKeyIdInToken"):
+        // Apple documents the first spelling, and sends the second.
+        case (_, "BadEnvironmentKeyIdInToken"), (_, "BadEnvironmentKeyInToken"):
             return later().blaming("The key in push.apns is limited to the other environment: use one for both.")
         case (_, "IdleTimeout"), (_, "UnrelatedKeyIdInToken"): return later().suspecting(Self.checkAddress)
         case (401, _), (403, _): return later().blaming(Self.checkKey)
