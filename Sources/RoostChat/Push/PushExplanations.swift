@@ -105,7 +105,7 @@ extension PushRules {
             (message.sentAt < mutedUntil, "the user has muted the conversation"),
             (blocked.contains(message.sender), "the user has blocked the sender"),
             (message.seq == mark.shown, "it was pushed already"),
-            (place <= mark.settled, "a newer message took its place, or the nodes no longer remember"),
+            (place <= mark.settled, "it was pushed, held back or replaced; the nodes no longer remember which"),
             (message.sentAt < now - Self.lifetime, "it is older than 24 hours"),
         ]
         return reasons.first(where: \.0)?.1
