@@ -63,6 +63,28 @@ import Testing
         }
     }
 
+    @Test func aDeletionCancelsTheSource() async throws {
+        let server = try await TestServer()
+        try await with(server) { session in
+            let (pieces, sink) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingOldest(8))
+            sink.yield("Once")
+            async let error = #expect(throws: RoostError.self) {
+                try await session.stream(pieces, to: .conversation(id))
+            }
+            let connection = try await server.connection()
+            connection.welcome()
+            connection.accept(try #require(await connection.nextSend()), seq: 7)
+            try #require(await nextPiece(connection) != nil)
+            var deletion = MachineHarness.message(8)
+            deletion.change = .init(target: 7, author: deletion.sender, kind: .delete)
+            var frame = ByteBuffer()
+            MessageFrame.write(n: 1, isChange: true, tail: MessageFrame.encodeTail(deletion), into: &frame)
+            connection.write(frame)
+            #expect(await error?.code == .unknownMessage)
+            if case .enqueued = sink.yield("more") { Issue.record("the source is still read") }
+        }
+    }
+
     @Test func anEndThatIsTooLargeIsShortened() async throws {
         let server = try await TestServer()
         try await with(server) { session in

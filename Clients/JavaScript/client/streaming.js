@@ -73,6 +73,12 @@ export class Writer {
     else this.#isWanted = false
   }
 
+  /** @param {Frame} frame */
+  isDeletedBy({ op, kind, conversation_id, target }) {
+    const { place } = this
+    return op === 'changed' && kind === 'delete' && target === place.seq && conversation_id === place.conversation_id
+  }
+
   /**
    * The piece to write now. It counts as written.
    * @param {number} now @returns {Frame | null}
@@ -141,7 +147,7 @@ function relay(core, writer, pieces, stoppable) {
     /** @param {Frame} frame */
     const hear = frame => {
       const { op, status } = frame
-      if (op === 'restored') return end({ lost: 'unknown_message' })
+      if (op === 'restored' || writer.isDeletedBy(frame)) return end({ lost: 'unknown_message' })
       if (op === 'cleared' || status === 'signedOut') return end({ lost: 'unauthorized' })
       if (op === 'closed' || status === 'replaced') return end({ lost: status ?? op })
       if (!['welcome', 'resend', 'stop', 'error'].includes(op)) return

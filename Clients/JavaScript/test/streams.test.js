@@ -94,6 +94,22 @@ describe('streamed answers', { skip, timeout: 600_000 }, () => {
     assert.deepEqual([text, interrupted], ['Once', false])
   })
 
+  test('its deletion by somebody else cancels the source', async () => {
+    const { bot, reader, pieces, streamed: first } = await begun()
+    pieces.end()
+    await first
+    const group = await reader.createGroup({ name: 'Tea', people: [bot.me.id] })
+    let aborted
+    const streamed = (await bot.open(group.id)).stream(async function* (signal) {
+      aborted = once(signal, 'abort')
+      yield 'Once'
+      yield* on(new EventTarget(), 'never', { signal })
+    })
+    await shows(group, 'Once')
+    await Promise.all([assert.rejects(streamed, { code: 'unknown_message' }), group.delete(group.messages.at(-1))])
+    await aborted
+  })
+
   test('a source that throws interrupts it', async () => {
     const { chat, pieces, streamed } = await begun()
     pieces.destroy(new Error('the model is gone'))

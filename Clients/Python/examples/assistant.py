@@ -25,7 +25,8 @@ async def main(password: str) -> None:
     async with connect(*NODES, username="assistant", password=password, register=True, store="assistant.db") as roost:
         async for question in roost.messages():
             try:
-                await roost.answer(question, think(roost, question))
+                if question.text:
+                    await roost.answer(question, think(roost, question))
             except Exception:  # The answer is marked as interrupted. Go on with the next question.
                 logging.exception("no whole answer")
 

@@ -236,7 +236,9 @@ class Roost:
             was_deleted = error.code == "unknown_message" and isinstance(content, AsyncIterable)
             if error.code not in UNANSWERABLE and not was_deleted:
                 raise
-            log.info("no other answer to message %s: %s", message.id, error)
+            # A bot that may not write would otherwise be silent for no visible reason.
+            level = logging.WARNING if error.code in ("not_allowed", "rejected") else logging.INFO
+            log.log(level, "no other answer to message %s: %s", message.id, error)
             return None
 
     async def _stream_once(
@@ -361,7 +363,7 @@ class Roost:
         self._bookmark.received(frame)
         if growing := self._growing.received(frame):
             self._deliveries.add_signal(growing)
-        if frame["op"] in ("welcome", "restored", "resend", "stop"):
+        if frame["op"] in ("welcome", "restored", "resend", "stop", "changed"):
             self._streams.received(frame)
         match frame["op"]:
             case "error" if "seq" in frame and "id" not in frame:

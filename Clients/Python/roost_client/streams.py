@@ -31,14 +31,20 @@ class Streams:
         if frame["op"] == "restored":
             self.end(RoostError("unknown_message", "the cluster was restored from a backup: send the answer again"))
         for writer, news in self._open.items():
-            if frame["op"] == "welcome" or frame.get("seq") == writer.place["seq"]:
+            if frame["op"] == "changed":
+                if writer.is_deleted_by(frame):
+                    self._give_up(writer, RoostError("unknown_message", "the answer was deleted while it was written"))
+            elif frame["op"] == "welcome" or frame.get("seq") == writer.place["seq"]:
                 writer.received(frame, self._loop.time())
                 news.set()
 
     def end(self, reason: RoostError) -> None:
-        for writer, news in self._open.items():
-            self._lost[writer] = writer.error = reason
-            news.set()
+        for writer in self._open:
+            self._give_up(writer, reason)
+
+    def _give_up(self, writer: Writer, reason: RoostError) -> None:
+        self._lost[writer] = writer.error = reason
+        self._open[writer].set()
 
     async def write(self, message: Message, pieces: AsyncIterable[str], stoppable: bool, is_shown: bool) -> Message:
         """Fills a message. Without `is_shown`, readers get only the end."""

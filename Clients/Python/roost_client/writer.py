@@ -76,6 +76,10 @@ class Writer:
             case {"op": "error"}:
                 self._is_wanted = False
 
+    def is_deleted_by(self, change: Frame) -> bool:
+        place = {"conversation_id": change["conversation_id"], "seq": change.get("target")}
+        return change.get("kind") == "delete" and place == self.place
+
     def take(self, now: float) -> Frame | None:
         """The piece to write now. It counts as written."""
         if now < self.due_at:

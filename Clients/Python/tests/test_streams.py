@@ -16,7 +16,7 @@ from aiohttp import web
 from aiohttp.test_utils import TestServer
 from yarl import URL
 
-from roost_client import Growing, Message, Roost, RoostError, connect
+from roost_client import Change, Growing, Message, Roost, RoostError, connect
 from roost_client.writer import MAX_CONTENT
 
 from .cluster import Cluster
@@ -105,6 +105,38 @@ def test_a_reader_stops_it(cluster: Cluster) -> None:
     asyncio.run(test())
 
 
+def test_its_deletion_cancels_the_source(cluster: Cluster) -> None:
+    async def test() -> None:
+        async with pair(cluster) as (bot, owner):
+            group, pieces = await owner.conversations.create("Tea", [bot.user_id]), asyncio.Queue[str | None]()
+            other = await owner.send(group.id, "Tell a story")
+            streaming = asyncio.create_task(bot.stream(group.id, source(pieces)))
+            pieces.put_nowait("Once")
+            await grown(owner, "Once")
+            await owner.delete(other)
+            async for event in bot.events():
+                if isinstance(event, Change) and event.kind == "delete":
+                    break
+            pieces.put_nowait(" upon")
+            await grown(owner, "Once upon")
+            await owner.delete(await anext(owner.history.newest(group.id)))
+            with pytest.raises(RoostError, match="unknown_message"):
+                await streaming
+
+    asyncio.run(test())
+
+
+def test_a_bot_that_may_not_answer_says_so(cluster: Cluster, caplog: pytest.LogCaptureFixture) -> None:
+    async def test() -> None:
+        async with pair(cluster) as (bot, owner):
+            group = await owner.conversations.create("Tea", [bot.user_id])
+            await owner.conversations.change_members(group.id, "silence", bot.user_id)
+            assert await bot.answer(await owner.send(group.id, "Hi"), source(asyncio.Queue())) is None
+            assert [each.levelname for each in caplog.records if "not_allowed" in each.getMessage()] == ["WARNING"]
+
+    asyncio.run(test())
+
+
 def test_a_source_that_fails_or_never_ends_interrupts_it(cluster: Cluster) -> None:
     async def failing() -> AsyncIterator[str]:
         yield "Once"
@@ -165,8 +197,10 @@ def test_the_example_answers_with_context_and_finishes_what_a_crash_has_left(clu
             bot = await start(str(server.make_url("/v1")))
             try:
                 chat = await conversation_with(ann, "assistant")
+                await ann.send(chat, {"sticker": 7})
                 await ann.send(chat, "Hi")
-                _, pieces = await model.asked.get()
+                request, pieces = await model.asked.get()
+                assert request["messages"] == [{"role": "user", "content": "Hi"}]
                 pieces.put_nowait("Hel")
                 await grown(ann, "Hel")
                 bot.kill()

@@ -362,6 +362,9 @@ package struct ConnectionMachine: Sendable {
             clock.passed(message.sentAt, now: now)
             bookmark.arrived(sentAt: message.sentAt)
             outbox.follow(message, now: now, into: &actions)
+            if let change = message.change, change.kind == .delete {
+                answers.halt(MessagePlace(message.conversation, change.target), .deleted, into: &actions)
+            }
         case .accepted(let accepted):
             if let send = outbox.accepted(accepted, into: &actions) { inbox.accepted(send, as: accepted) }
             clock.passed(accepted.sentAt, now: now)

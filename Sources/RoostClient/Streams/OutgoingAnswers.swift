@@ -10,6 +10,7 @@ struct OutgoingAnswers: Sendable {
         case tooLarge
         /// Its seq may be another message's now.
         case restored
+        case deleted
         case closed
     }
 

@@ -16,7 +16,7 @@ extension RoostSession {
     /// fails.
     /// - Parameter mayBeStopped: whether a reader's stop cancels the source and ends the message with the text so far.
     /// - Throws: the source's error, `CancellationError`, or `too_large`; the message then ends as interrupted, with
-    ///   what there is. Also whatever `send` throws.
+    ///   what there is. Also whatever `send` throws, and `unknown_message` if somebody deletes the message.
     @discardableResult
     public nonisolated func stream<Pieces: AsyncSequence & Sendable>(
         _ pieces: Pieces, to target: SendTarget, replyTo: UInt64? = nil, mayBeStopped: Bool = true,
@@ -41,6 +41,7 @@ extension RoostSession {
         }
         let (text, halt) = await endAnswer(place)
         if halt == .restored { throw RoostError(.unknownMessage, "the cluster was restored during the answer") }
+        if halt == .deleted { throw RoostError(.unknownMessage, "the answer was deleted while it was written") }
         var error: (any Error)? = halt == .tooLarge ? Self.tooLong : nil
         if halt == nil { error = failure ?? (Task.isCancelled ? CancellationError() : nil) }
         let kept: String
