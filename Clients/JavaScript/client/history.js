@@ -1,4 +1,5 @@
 import { storedMessages } from './archive.js'
+import { readsAll } from './conversation-changes.js'
 import { isEvent } from './timeline.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
@@ -51,11 +52,12 @@ export class History {
   async loadOlder(count) {
     const before = this.#timeline.first?.seq ?? null
     const size = Math.min(count, MAX_PAGE)
+    const keep = this.#keeper(before)
     const page = (await this.#page({ before, size })).reverse()
     // After a jump the page does not connect any more.
     if (before !== null && !this.#timeline.covers(before)) return
     this.#timeline.prepend(page, page.length === size)
-    this.#core.tabs.ask('keepPage', this.id, before, page)
+    keep(page)
     if (count > size && this.#timeline.hasOlder) await this.loadOlder(count - size)
   }
 
@@ -124,6 +126,7 @@ export class History {
     const [timeline, { state }] = [this.#timeline, this.#core]
     const { first, last } = timeline
     const before = timeline.hasNewer && last ? last.seq + 1 : null
+    const keep = this.#keeper(before)
     /** @type {MessageRecord[]} */
     const loaded = []
     let hasOlder
@@ -140,6 +143,17 @@ export class History {
     // After a jump it does not connect any more.
     if (last && !timeline.covers(last.seq)) return
     timeline.replace(state.upToDate(loaded), Math.max(last?.seq ?? 0, loaded.at(-1)?.seq ?? 0), hasOlder)
+    keep([...timeline.messages])
+  }
+
+  /**
+   * Stores a page that is about to be asked for, unless the user may read more or less by then.
+   * @param {number | null} before @returns {(page: MessageRecord[]) => void}
+   */
+  #keeper(before) {
+    const { state, tabs } = this.#core
+    const conversation = state.conversations.get(this.id)
+    return page => conversation && tabs.ask('keepPage', this.id, before, page, readsAll(conversation))
   }
 
   /** @param {Record<string, number | string | null>} query @returns {Promise<MessageRecord[]>} */

@@ -162,11 +162,14 @@ export class Leader {
     if (frames.some(({ op }) => op === 'conversation')) this.#watcher.update()
   }
 
-  /** @param {string} conversation @param {number | null} before @param {import('./wire').MessageRecord[]} page */
-  async keepPage(conversation, before, page) {
+  /**
+   * A page of history is stored behind all that was shown before it, which it may join or which may empty the store.
+   * @param {string} id @param {number | null} before @param {import('./wire').MessageRecord[]} page
+   * @param {boolean} readsAll as it was when the page was asked for
+   */
+  async keepPage(id, before, page, readsAll) {
     await this.#emptied
-    await this.#records.archive.addPage(conversation, before, this.#core.state.upToDate(page))
-    await this.#core.buffer.flush()
+    this.#log.push({ op: 'page', conversation_id: id, before, page, readsAll })
   }
 
   /** For a chat that is opened in this tab: the messages that are shown, and may not be in the store yet. */

@@ -99,6 +99,13 @@ export class Records {
   }
 
   /** @param {Frame} frame */
+  async #addPage({ conversation_id: id, before, page, readsAll: didReadAll }) {
+    const conversation = this.state.conversations.get(id)
+    if (!conversation || readsAll(conversation) !== didReadAll) return
+    await this.archive.addPage(id, before, this.state.upToDate(page))
+  }
+
+  /** @param {Frame} frame */
   #keepMessages(frame) {
     const { archive, state: { me } } = this
     const { operation, answer, error } = frame
@@ -106,6 +113,7 @@ export class Records {
       case 'message': return this.#add(messageIn(frame))
       case 'changed': return this.#change(frame)
       case 'skipped': return archive.remove(frame.conversation_id, frame.from, frame.to)
+      case 'page': return this.#addPage(frame)
       case 'loaded': return archive.correct(frame.conversation_id, this.state.upToDate(frame.messages))
       case 'clock': return this.buffer.put('account', 'clock', this.state.clockOffset)
       case 'expired': return archive.expire(this.state.now, frame.conversation_id)

@@ -4,7 +4,7 @@ import { after, afterEach, before, suite, test } from 'node:test'
 import { Roost } from '../client/roost.js'
 import { until } from './support/clients.js'
 import { Cluster, skip } from './support/cluster.js'
-import { Device } from './support/devices.js'
+import { contents, Device } from './support/devices.js'
 
 const names = users => users.map(({ username }) => username.slice(0, 3))
 /** A message by its text, an event as `+bob`, `-bob` or what it changed. */
@@ -15,6 +15,18 @@ const line = item => {
 }
 const shows = (chat, ...expected) => until(chat, ({ timeline }) => timeline.map(line).join() === expected.join())
 const texts = ({ messages }) => messages.map(({ text }) => text)
+
+/** Whoever calls `pass` waits until `open` is called. */
+function gate() {
+  let reach, open
+  const reached = new Promise(resolve => { reach = resolve })
+  const opened = new Promise(resolve => { open = resolve })
+  const pass = () => {
+    reach()
+    return opened
+  }
+  return { reached, pass, open }
+}
 
 suite('groups of a real cluster', { skip }, () => {
   let cluster
@@ -163,6 +175,59 @@ suite('groups of a real cluster', { skip }, () => {
     await away.restart()
     await shows(await away.roost.open(id), 'recent')
     await away.forgets('ancient')
+  })
+
+  test('keep the past that an open chat was given, for a time without a connection', async () => {
+    const { hers, id } = await group()
+    const eve = await device('eve')
+    await hers.send('ancient')
+    await hers.addPeople([eve.id])
+    await hers.send('recent')
+    const chat = await shows(await eve.roost.open(id), 'recent')
+    await hers.setRules({ history: 'all' })
+    await shows(chat, 'ancient', 'recent')
+    await hers.send('later')
+    await eve.keepsMessage('later')
+    await eve.restart({ isOffline: true })
+    assert.deepEqual(texts(await eve.roost.open(id)), ['ancient', 'recent', 'later'])
+  })
+
+  test('keep the past that was loaded before the news of joining was stored', async () => {
+    const { ann, hers, id } = await group()
+    const [eve, listener] = [await device('eve'), gate()]
+    eve.roost.on('message', listener.pass)
+    await (await ann.roost.openDirect(eve.id)).send('slowly')
+    await listener.reached
+    await hers.setRules({ history: 'all' })
+    await hers.send('ancient')
+    await hers.addPeople([eve.id])
+    await shows(await eve.roost.open(id), 'ancient')
+    listener.open()
+    await hers.send('later')
+    await eve.keepsMessage('later')
+    await eve.restart({ isOffline: true })
+    assert.deepEqual(texts(await eve.roost.open(id)), ['ancient', 'later'])
+  })
+
+  test('keep nothing of a past that was taken back while it was on its way', async () => {
+    const { ann, hers, id } = await group()
+    const [eve, answer] = [await device('eve'), gate()]
+    await hers.send('ancient')
+    await hers.addPeople([eve.id])
+    const chat = await eve.roost.open(id)
+    eve.answer = async (url, response) => {
+      if (url.includes(id) && (await response.clone().text()).includes('ancient')) await answer.pass()
+      return response
+    }
+    await hers.setRules({ history: 'all' })
+    await answer.reached
+    await hers.setRules({ history: 'joined' })
+    await until(chat, ({ conversation }) => conversation.history === 'joined')
+    answer.open()
+    await (await ann.roost.openDirect(eve.id)).send('elsewhere')
+    await eve.keepsMessage('elsewhere')
+    await shows(chat)
+    assert.doesNotMatch(await contents(eve.store), /ancient/)
   })
 
   test('leave no hole for a member who returns', async () => {
