@@ -4,6 +4,7 @@ import NIOPosix
 import NIOWebSocket
 import RoostModel
 import RoostProtocol
+import Synchronization
 
 /// A WebSocket server that a test plays: it says what the test tells it to, and nothing by itself.
 final class TestServer: Sendable {
@@ -16,7 +17,12 @@ final class TestServer: Sendable {
 
     /// - Parameter status: of the answer to an upgrade that is refused; nil accepts.
     /// - Parameter body: answers each HTTP call; nil refuses them.
-    init(refusingWith status: HTTPResponseStatus? = nil, answering body: String? = nil) async throws {
+    /// - Parameter first: answers the first call instead, once the test has given it.
+    init(
+        refusingWith status: HTTPResponseStatus? = nil, answering body: String? = nil,
+        first: EventLoopFuture<String>? = nil
+    ) async throws {
+        let first = Mutex(first)
         let (calls, callSink) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingOldest(64))
         self.calls = calls
         let (stream, sink) = AsyncStream.makeStream(of: TestConnection.self, bufferingPolicy: .bufferingOldest(64))
@@ -36,8 +42,9 @@ final class TestServer: Sendable {
                         }
                     })
                 return channel.eventLoop.makeCompletedFuture {
-                    let handler = CallHandler(
-                        status: body == nil ? status ?? .badRequest : .ok, body: body ?? "", calls: callSink)
+                    let handler = CallHandler(status: body == nil ? status ?? .badRequest : .ok, calls: callSink) {
+                        first.withLock { $0.take() } ?? channel.eventLoop.makeSucceededFuture(body ?? "")
+                    }
                     let calling = NIOLoopBound(handler, eventLoop: channel.eventLoop)
                     try channel.pipeline.syncOperations.configureHTTPServerPipeline(
                         withServerUpgrade: (
@@ -157,16 +164,23 @@ private final class CallHandler: ChannelInboundHandler, RemovableChannelHandler 
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
     private let status: HTTPResponseStatus
-    private let body: ByteBuffer
+    private let body: () -> EventLoopFuture<String>
     private let calls: AsyncStream<String>.Continuation
 
-    init(status: HTTPResponseStatus, body: String, calls: AsyncStream<String>.Continuation) {
-        (self.status, self.body, self.calls) = (status, ByteBuffer(string: body), calls)
+    init(
+        status: HTTPResponseStatus, calls: AsyncStream<String>.Continuation,
+        body: @escaping () -> EventLoopFuture<String>
+    ) {
+        (self.status, self.body, self.calls) = (status, body, calls)
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if case .head(let head) = unwrapInboundIn(data) { calls.yield(head.uri) }
         guard case .end = unwrapInboundIn(data) else { return }
+        body().hop(to: context.eventLoop).assumeIsolated().whenSuccess { self.answer(ByteBuffer(string: $0), context) }
+    }
+
+    private func answer(_ body: ByteBuffer, _ context: ChannelHandlerContext) {
         let head = HTTPResponseHead(
             version: .http1_1, status: status, headers: ["content-length": "\(body.readableBytes)"])
         context.write(wrapOutboundOut(.head(head)), promise: nil)

@@ -162,9 +162,12 @@ extension Messenger {
         -> [MessageRecord]
     {
         let events = state.hasEvents && !query.contains { $0.0 == "seqs" }
+        let didReadAll = state.conversations[id]?.readsAll
         let page: [MessageRecord.Entry] = try await call { client, token throws(RoostError) in
             try await client.page(of: id, query, size, events: events, token)
         }
+        // The user may read more or less than when it was asked for.
+        if state.conversations[id]?.readsAll != didReadAll { return try await history(of: id, query, size: size) }
         return change { $0.loaded(page.map(\.record), in: id) }
     }
 

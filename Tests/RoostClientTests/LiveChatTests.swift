@@ -1,0 +1,42 @@
+import Foundation
+import NIOCore
+import NIOPosix
+import RoostModel
+import Testing
+
+@testable import RoostClient
+
+@Suite(.timeLimit(.minutes(5))) @MainActor struct LiveChatTests {
+    private let id = MachineHarness.conversation
+
+    private func page(_ texts: [UInt64: String]) throws -> String {
+        let messages = texts.map { seq, text in
+            MessageRecord(
+                id: MachineHarness.id(seq), conversation: id, seq: seq, sender: .everybody, sentAt: 1, type: "text",
+                content: .string(text))
+        }
+        return String(decoding: try JSONEncoder().encode(messages), as: UTF8.self)
+    }
+
+    @Test func aPastThatIsTakenBackOnItsWayIsNeitherShownNorStored() async throws {
+        let past = MultiThreadedEventLoopGroup.singleton.next().makePromise(of: String.self)
+        let server = try await TestServer(answering: page([3: "recent"]), first: past.futureResult)
+        let messenger = try await Messenger(servers: [server.url], store: nil)
+        messenger.reset(for: UserID(.zero))
+        messenger.tokens.current = AccessToken(token: "t.o.k", userID: UserID(.zero), expiresIn: 60)
+        messenger.change { $0.receive(ConversationRecord(id: id, type: "group", history: "all")) }
+        let chat = try await messenger.open(id)
+
+        let loading = Task { try await chat.complete() }
+        _ = await server.call()
+        messenger.change { $0.update(id) { $0.history = "joined" } }
+        past.succeed(try page([1: "ancient", 3: "recent"]))
+        try await loading.value
+        await messenger.saved()
+
+        #expect(chat.messages.map(\.text) == ["recent"])
+        #expect(try await messenger.store.messages(in: id).map(\.seq) == [3])
+        await messenger.client.shutdown()
+        await server.close()
+    }
+}
