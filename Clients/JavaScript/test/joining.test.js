@@ -4,7 +4,7 @@ import { after, afterEach, before, suite, test } from 'node:test'
 import { Roost } from '../client/roost.js'
 import { until } from './support/clients.js'
 import { Cluster, skip } from './support/cluster.js'
-import { contents, Device } from './support/devices.js'
+import { Device } from './support/devices.js'
 
 const names = users => users.map(({ username }) => username.slice(0, 3))
 /** A message by its text, an event as `+bob`, `-bob` or what it changed. */
@@ -187,26 +187,22 @@ suite('groups of a real cluster', { skip }, () => {
     await hers.setRules({ history: 'all' })
     await shows(chat, 'ancient', 'recent')
     await hers.send('later')
-    await eve.keepsMessage('later')
+    for (const text of ['later', 'ancient']) await eve.keepsMessage(text)
     await eve.restart({ isOffline: true })
     assert.deepEqual(texts(await eve.roost.open(id)), ['ancient', 'recent', 'later'])
   })
 
-  test('keep the past that was loaded before the news of joining was stored', async () => {
-    const { ann, hers, id } = await group()
-    const [eve, listener] = [await device('eve'), gate()]
-    eve.roost.on('message', listener.pass)
-    await (await ann.roost.openDirect(eve.id)).send('slowly')
-    await listener.reached
-    await hers.setRules({ history: 'all' })
+  test('keep the past that was loaded while the message behind it was not stored yet', async () => {
+    const { bob, hers, id } = await group()
     await hers.send('ancient')
-    await hers.addPeople([eve.id])
-    await shows(await eve.roost.open(id), 'ancient')
+    await bob.dropMessages('ancient')
+    const listener = gate()
+    bob.roost.on('message', listener.pass)
+    await hers.send('recent')
+    await listener.reached
+    await shows(await bob.roost.open(id), 'ancient', 'recent')
     listener.open()
-    await hers.send('later')
-    await eve.keepsMessage('later')
-    await eve.restart({ isOffline: true })
-    assert.deepEqual(texts(await eve.roost.open(id)), ['ancient', 'later'])
+    await bob.keepsMessage('ancient')
   })
 
   test('keep nothing of a past that was taken back while it was on its way', async () => {
@@ -220,14 +216,14 @@ suite('groups of a real cluster', { skip }, () => {
       return response
     }
     await hers.setRules({ history: 'all' })
-    await answer.reached
+    await Promise.all([answer.reached, until(chat, ({ conversation }) => conversation.history === 'all')])
     await hers.setRules({ history: 'joined' })
     await until(chat, ({ conversation }) => conversation.history === 'joined')
     answer.open()
     await (await ann.roost.openDirect(eve.id)).send('elsewhere')
     await eve.keepsMessage('elsewhere')
     await shows(chat)
-    assert.doesNotMatch(await contents(eve.store), /ancient/)
+    await eve.forgets('ancient')
   })
 
   test('leave no hole for a member who returns', async () => {
