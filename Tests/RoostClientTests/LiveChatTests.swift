@@ -1,7 +1,6 @@
 import Foundation
-import NIOCore
-import NIOPosix
 import RoostModel
+import Synchronization
 import Testing
 
 @testable import RoostClient
@@ -19,19 +18,20 @@ import Testing
     }
 
     @Test func aPastThatIsTakenBackOnItsWayIsNeitherShownNorStored() async throws {
-        let past = MultiThreadedEventLoopGroup.singleton.next().makePromise(of: String.self)
-        let server = try await TestServer(answering: page([3: "recent"]), first: past.futureResult)
+        let past = try page([1: "ancient", 3: "recent"])
+        let asking = Mutex<Messenger?>(nil)
+        let server = try await TestServer(answering: page([3: "recent"])) {
+            asking.withLock { $0 }?.change { $0.update(id) { $0.history = "joined" } }
+            return past
+        }
         let messenger = try await Messenger(servers: [server.url], store: nil)
+        asking.withLock { $0 = messenger }
         messenger.reset(for: UserID(.zero))
         messenger.tokens.current = AccessToken(token: "t.o.k", userID: UserID(.zero), expiresIn: 60)
         messenger.change { $0.receive(ConversationRecord(id: id, type: "group", history: "all")) }
         let chat = try await messenger.open(id)
 
-        let loading = Task { try await chat.complete() }
-        _ = await server.call()
-        messenger.change { $0.update(id) { $0.history = "joined" } }
-        past.succeed(try page([1: "ancient", 3: "recent"]))
-        try await loading.value
+        try await chat.complete()
         await messenger.saved()
 
         #expect(chat.messages.map(\.text) == ["recent"])

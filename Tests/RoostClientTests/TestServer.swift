@@ -17,10 +17,10 @@ final class TestServer: Sendable {
 
     /// - Parameter status: of the answer to an upgrade that is refused; nil accepts.
     /// - Parameter body: answers each HTTP call; nil refuses them.
-    /// - Parameter first: answers the first call instead, once the test has given it.
+    /// - Parameter first: answers the first call instead.
     init(
         refusingWith status: HTTPResponseStatus? = nil, answering body: String? = nil,
-        first: EventLoopFuture<String>? = nil
+        first: (@MainActor () -> String)? = nil
     ) async throws {
         let first = Mutex(first)
         let (calls, callSink) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingOldest(64))
@@ -43,7 +43,13 @@ final class TestServer: Sendable {
                     })
                 return channel.eventLoop.makeCompletedFuture {
                     let handler = CallHandler(status: body == nil ? status ?? .badRequest : .ok, calls: callSink) {
-                        first.withLock { $0.take() } ?? channel.eventLoop.makeSucceededFuture(body ?? "")
+                        let answer = channel.eventLoop.makePromise(of: String.self)
+                        if let first = first.withLock({ $0.take() }) {
+                            Task { @MainActor in answer.succeed(first()) }
+                        } else {
+                            answer.succeed(body ?? "")
+                        }
+                        return answer.futureResult
                     }
                     let calling = NIOLoopBound(handler, eventLoop: channel.eventLoop)
                     try channel.pipeline.syncOperations.configureHTTPServerPipeline(
@@ -177,7 +183,7 @@ private final class CallHandler: ChannelInboundHandler, RemovableChannelHandler 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         if case .head(let head) = unwrapInboundIn(data) { calls.yield(head.uri) }
         guard case .end = unwrapInboundIn(data) else { return }
-        body().hop(to: context.eventLoop).assumeIsolated().whenSuccess { self.answer(ByteBuffer(string: $0), context) }
+        body().assumeIsolated().whenSuccess { self.answer(ByteBuffer(string: $0), context) }
     }
 
     private func answer(_ body: ByteBuffer, _ context: ChannelHandlerContext) {

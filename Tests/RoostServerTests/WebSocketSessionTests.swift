@@ -304,8 +304,7 @@ import Testing
     @Test func hangingUpDoesNotEscapeThePause() async throws {
         try await TestServer.run(node: FakeNode { $0.limits.messagesPerSecondUser = 1 }) { server in
             let (connection, session) = try await open(server)
-            try await connection.send(frame: Array(repeatElement(TestFrame.text("x"), count: 4_000).joined()))
-            try await connection.endOutput()
+            try await connection.endOutput(after: Array(repeatElement(TestFrame.text("x"), count: 4_000).joined()))
             var count = 0
             while case .received(let texts) = try await session.next() { count += texts.count }
             #expect((1..<2_000).contains(count))

@@ -55,6 +55,11 @@ final class TestConnection: Sendable {
     /// Sends no more, and goes on reading.
     func endOutput() async throws { try await channel.close(mode: .output).get() }
 
+    /// Both on the event loop, so that no time passes between them when the tests' threads are busy.
+    func endOutput(after bytes: [UInt8]) async throws {
+        try await channel.writeAndFlush(ByteBuffer(bytes: bytes)).flatMap { self.channel.close(mode: .output) }.get()
+    }
+
     /// Ends the connection as a process that dies does: the other end sees a reset, not an end.
     func reset() async throws {
         try await (channel as? any SocketOptionProvider)?.setSoLinger(linger(l_onoff: 1, l_linger: 0)).get()
