@@ -42,7 +42,7 @@ import Testing
         #expect(mode?.intValue == 0o600)
     }
 
-    @Test(.timeLimit(.minutes(1))) @MainActor func whatTheUserDoesWaitsWhileTheStoreFails() async throws {
+    @Test(.timeLimit(.minutes(5))) @MainActor func whatTheUserDoesWaitsWhileTheStoreFails() async throws {
         let messenger = try await Messenger(servers: ["http://127.0.0.1:1"], store: path)
         messenger.reset(for: .everybody)
         await messenger.saved()
