@@ -6,7 +6,7 @@ internal import RoostNode
 struct ServerFeature: Sendable {
     static let all: [ServerFeature] = [
         .cluster, .keys, .accounts, .devices, .presence, .conversations, .messages, .reactions, .search, .reports,
-        .access, .webhooks, .files, .push, .backup,
+        .access, .qrCodes, .webhooks, .files, .push, .backup,
     ]
 
     var parts: [any FeaturePart.Type]
