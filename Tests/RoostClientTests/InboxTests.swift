@@ -83,28 +83,33 @@ import Testing
         var harness = MachineHarness()
         harness.open()
         var conversation: UInt64 = 100
-        var hungUp = false
-        sessions: for _ in 0..<10 {
+        for _ in 0..<10 {
             for n in 1...4 as ClosedRange<UInt64> {
                 conversation += 1
                 harness.message(n, seq: 1, in: ConversationID(UUID128(high: 1, low: conversation)))
-                if harness.decisions.contains(.hangUp(code: 1000, reason: "the consumer is too far behind")) {
-                    hungUp = true
-                    break sessions
-                }
             }
             harness.feed(.closed(code: nil, reason: ""))
             if harness.machine.phase == .paused { break }
             harness.open()
         }
-        #expect(harness.machine.inbox.count <= 16)
+        #expect(harness.machine.inbox.count == 12)
         #expect(harness.machine.phase == .paused)
         #expect(harness.machine.deadline == nil)
-        #expect(!hungUp || harness.machine.inbox.count == 16)
         // Room again: it connects.
         while harness.machine.phase == .paused { _ = harness.take() }
         #expect(harness.decisions.contains { if case .dial = $0 { true } else { false } })
         #expect(harness.machine.inbox.count == 8)
+    }
+
+    @Test func aFullInboxHangsUp() {
+        var harness = MachineHarness()
+        harness.open()
+        for seq in 1...16 as ClosedRange<UInt64> { harness.message(seq, seq: seq) }
+        #expect(harness.decisions == [.wakeConsumer])
+        harness.message(17, seq: 17)
+        #expect(harness.decisions.contains(.hangUp(code: 1000, reason: "the consumer is too far behind")))
+        #expect(harness.machine.inbox.count == 16)
+        #expect(harness.machine.phase == .paused)
     }
 
     @Test func remembersABoundedNumberOfConversations() {

@@ -34,7 +34,11 @@ struct HybridLogicalClockTests {
     @Test("Stamps of our century are exact in a double")
     func exact() {
         let year2255: Int64 = 9_000_000_000_000_000
-        #expect(Int64(exactly: Double(year2255 - 1)) == year2255 - 1)
+        var clock = HybridLogicalClock()
+        let stamps = (0..<3).map { _ in clock.tick(wall: year2255) }
+        let throughDouble: [Int64] = stamps.map { Int64(Double($0)) }
+        #expect(throughDouble == stamps)
+        #expect(stamps.first == year2255 && Set(stamps).count == 3)
     }
 
     @Test("Clocks that talk to each other never order a reply before what it answers")

@@ -215,14 +215,17 @@ struct ClientFrameTests {
         let text = Array(
             #"{"op":"send","id":"\#(Self.id)","to_user":"z\u00eb","type":"t","content":{"a":[1,"\ud83d\ude00"]},"n":1}"#
                 .utf8)
+        var accepted = 0
         for _ in 0..<20_000 {
             var changed = text
             for _ in 0...values.below(2) { changed[values.below(changed.count)] = UInt8(values.below(256)) }
             let buffer = ByteBuffer(bytes: changed)
             guard let frame = try? ClientFrame(parsing: buffer, contentLimit: 1_000) else { continue }
+            accepted += 1
             let again = frame.text
             let read = try? ClientFrame(parsing: again, contentLimit: 1_000)
             #expect(read == frame)
         }
+        #expect(accepted > 0)
     }
 }

@@ -43,7 +43,11 @@ import Testing
 
         user.reconnects = false
         #expect(world.propose(Command(ChangeAccountCommand(user.user, .deleted(.keepMessages)))) == .done)
-        #expect(world.run(30_000) { (try? world.read(AccountRead(user.user)).get()?.cleanup) == nil })
+        func isCleanedUp() -> Bool {
+            guard case .success(let account) = world.read(AccountRead(user.user)) else { return false }
+            return account?.cleanup == nil
+        }
+        #expect(world.run(30_000) { isCleanedUp() }, "seed \(seed)")
         world.run(world.random(0...1_000))
         let home = PartitionID(of: user.user.uuid, count: world.cluster.configuration.partitions)
         let leader = try #require(world.cluster.leader(of: home))

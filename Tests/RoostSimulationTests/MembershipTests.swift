@@ -142,6 +142,7 @@ import Testing
             try world.cluster.join(id)
             world.run(10_000) { world.cluster.nodeIDs.contains(id) }
             settle(world, group, "joining of \(id)")
+            #expect(replicas(world, id) > 0, "seed \(seed): \(id)")
             world.cluster.leave(id)
             world.run(60_000) { !world.cluster.nodeIDs.contains(id) }
             settle(world, group, "leaving of \(id)")
@@ -286,7 +287,7 @@ import Testing
         let refused = world.cluster.await {
             [await node.leave("node-9"), await node.remove("node-2", force: false)]
         }
-        for result in refused ?? [] {
+        for result in try #require(refused) {
             guard case .failure(let refusal) = result else {
                 Issue.record("not refused")
                 continue

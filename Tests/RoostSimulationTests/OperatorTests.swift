@@ -50,7 +50,8 @@ import Testing
         // What is not there yet.
         var later = location
         later.index += 1_000
-        #expect(status(later, of: leader, at: node)?.term == nil)
+        let ahead = try #require(status(later, of: leader, at: node), "seed \(seed)")
+        #expect(ahead.term == nil)
         // A node without a replica says so, one that is down says nothing.
         let other = try #require(world.cluster.nodeIDs.first { id in !location.replicas.contains { $0.node == id } })
         #expect(status(location, of: other, at: node) == nil)

@@ -81,6 +81,7 @@ import Testing
 
     @Test(.timeLimit(.minutes(5)), arguments: [false, true]) func theWriterWipesByItself(isBusy: Bool) async throws {
         try write([10_000])
+        try #require(try directory.numbers(after: "mark") == [10_000])
         var options = ThreadedStorage.Options()
         (options.wipeMilliseconds, options.retryMilliseconds) = (0, 0)
         let storage = ThreadedStorage(store: store, options: options) { $0() }
