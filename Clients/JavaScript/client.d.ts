@@ -151,6 +151,11 @@ export class Roost implements Live<RoostState> {
   previewInvite(code: string): Promise<Listing | null>
   /** Joins, unless one is a member, and opens. Also rejects with `not_allowed` (banned) and `limit_exceeded` (full). */
   acceptInvite(code: string, options?: { history?: number }): Promise<Chat>
+  /**
+   * The QR code of a text, such as an invite link, as rows of modules from the top. A dark module is true. Scanners
+   * need four light modules around it. Rejects with `invalid_field` if the text has more than 512 bytes of UTF-8.
+   */
+  qrCode(text: string): Promise<boolean[][]>
   /** Open groups and channels, the largest first. */
   directory(options?: DirectoryOptions): Promise<DirectoryPage>
   /** Like `acceptInvite`, for one of the directory. Rejects with `unknown_conversation` if it is not open. */

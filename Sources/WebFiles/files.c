@@ -1096,12 +1096,6 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Web/chat/vendor/qrcodegen.js"
-        };
-        return (struct web_file){"Web/chat/vendor/qrcodegen.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
 #embed "../../Web/chat/worker.js"
         };
         return (struct web_file){"Web/chat/worker.js", bytes, sizeof bytes};

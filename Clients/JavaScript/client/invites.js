@@ -41,6 +41,12 @@ export async function previewInvite({ http }, code) {
   return conversation && listingOf(conversation)
 }
 
+/** @param {Core} core @param {string} text @returns {Promise<boolean[][]>} */
+export async function qrCode({ http }, text) {
+  const { rows } = /** @type {{ rows: string[] }} */ (await http.post('/qr-code', { text }))
+  return rows.map(row => [...row].map(digit => digit === '1'))
+}
+
 /**
  * @param {Core} core @param {import('../client').DirectoryOptions} options
  * @returns {Promise<import('../client').DirectoryPage>}

@@ -7,7 +7,7 @@ import { environment } from './environment.js'
 import { RoostError } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
-import { directory, invitePath, previewInvite } from './invites.js'
+import { directory, invitePath, previewInvite, qrCode } from './invites.js'
 import { Live } from './live.js'
 import { memoryStore } from './memory-store.js'
 import { storeName } from './nodes.js'
@@ -160,6 +160,9 @@ export class Roost extends Live {
 
   /** @param {string} code @param {{ history?: number }} [options] */
   async acceptInvite(code, options) { return this.open(await this.#core.catalog.join(invitePath(code)), options) }
+
+  /** @param {string} text */
+  qrCode(text) { return qrCode(this.#core, text) }
 
   directory(options = {}) { return directory(this.#core, options) }
 

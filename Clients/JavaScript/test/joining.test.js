@@ -46,6 +46,14 @@ suite('groups of a real cluster', { skip }, () => {
   afterEach(() => Promise.all(devices.splice(0).map(({ roost }) => roost.close())))
   after(() => cluster?.stop())
 
+  test('have links that a node turns into QR codes', async () => {
+    const { roost } = await device('ann')
+    const rows = await roost.qrCode('https://chat.example/#お茶')
+    assert.deepEqual(rows.map(row => row.length), Array(29).fill(29))
+    assert.deepEqual(rows[1].slice(0, 8), [true, false, false, false, false, false, true, false])
+    await assert.rejects(roost.qrCode('a'.repeat(513)), { code: 'invalid_field' })
+  })
+
   test('are joined by an invite, which is seen without an account, used up and revoked', async () => {
     const { hers, id } = await group()
     const { code, link, ...invite } = await hers.invites.create({ maxUses: 1, expiresIn: 60 })

@@ -44,14 +44,14 @@ function waysToPassOn(url) {
 
 /** @param {string} text */
 async function qrCode(text) {
-  const { QrCode } = /** @type {any} */ (await import('../vendor/qrcodegen.js')).qrcodegen
-  const code = QrCode.encodeText(text, QrCode.Ecc.MEDIUM)
+  const rows = await roost.qrCode(text)
+  const size = rows.length
   let squares = ''
-  for (let y = 0; y < code.size; y++) {
-    for (let x = 0; x < code.size; x++) if (code.getModule(x, y)) squares += `M${x} ${y}h1v1h-1z`
+  for (let y = 0; y < size; y++) {
+    for (let x = 0; x < size; x++) if (rows[y][x]) squares += `M${x} ${y}h1v1h-1z`
   }
   const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
-  svg.setAttribute('viewBox', `${-MARGIN} ${-MARGIN} ${code.size + 2 * MARGIN} ${code.size + 2 * MARGIN}`)
+  svg.setAttribute('viewBox', `${-MARGIN} ${-MARGIN} ${size + 2 * MARGIN} ${size + 2 * MARGIN}`)
   svg.setAttribute('role', 'img')
   svg.setAttribute('aria-label', t('The link as a QR code'))
   svg.appendChild(document.createElementNS(svg.namespaceURI, 'path')).setAttribute('d', squares)

@@ -189,6 +189,7 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     await page.click('dialog button', 'Create link')
     const link = new URL(await page.until(() => $('.link-box input')?.value))
     assert.equal(link.href.split('#')[0], `http://localhost:${shop.address().port}/chat?tab=1`)
+    await page.see('.link-box figure:has(svg)')
     await show(tokens.ann, {})
     await page.see('#app:not([open]) #sidebar')
     await page.run(place => $('roost-chat').open(place), link.hash.slice(1))

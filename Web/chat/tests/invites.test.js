@@ -41,7 +41,7 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await page.see('roost-event', `${ann.me.name} joined`)
   })
 
-  test('an empty group offers a link, whose QR code is loaded only then, with limits and revocation', async () => {
+  test('an empty group offers a link, with its QR code, limits and revocation', async () => {
     await page.showList()
     await page.click('#sidebar header [data-show=new-chat]')
     await page.click('dialog button', 'New group')
@@ -49,13 +49,15 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await page.see('dialog h2', 'Invite to Mine')
     const chat = await ann.open(await page.run(() => location.hash.slice(1)))
     await page.type('.limits label + label select', Key.ArrowDown)
-    assert.ok(await page.run(() => performance.getEntries().every(({ name }) => !name.includes('/vendor/'))))
     await page.click('dialog button', 'Create link')
     await page.see('.link-box figure:has(svg)')
     await page.see('dialog .person', 'Uses: 0 of 1')
     const [home, code] = (await page.run(() => $('.link-box input').value)).split('#invite=')
     assert.equal(home, `${scene.cluster.urls[0]}/`)
     assert.equal((await bob.previewInvite(code)).id, chat.id)
+    const rows = await bob.qrCode(`${home}#invite=${code}`)
+    const squares = rows.flatMap((row, y) => row.map((isDark, x) => isDark ? `M${x} ${y}h1v1h-1z` : '')).join('')
+    await page.until(squares => $('.link-box figure path')?.getAttribute('d') === squares, squares)
     const [{ createdAt, expiresAt }] = await chat.invites.list()
     assert.equal(Math.round((expiresAt - createdAt) / 86_400_000), 7)
     if (!noAxe) assert.deepEqual(await barriers(page), [])
@@ -143,6 +145,7 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await visitor.click('#sidebar header [data-show=new-chat]')
     await visitor.click('dialog button', 'Invite')
     await visitor.until(node => $('.link-box input')?.value.startsWith(node), scene.cluster.urls[0])
+    await visitor.see('.link-box figure:has(svg)')
   })
 
   test('a closed cluster, under a path, admits by a sign-up link and says why not by others', async context => {
