@@ -57,6 +57,8 @@ extension ProcessSuite {
                     up.output.split(separator: "\n").count { $0 == ready(node) }
                 }
                 for node in cluster.nodes { #expect(readyLines(node) == 1, "\(up.output)") }
+                let dashboard = "open http://127.0.0.1:\(cluster.nodes[1].adminPort) to watch the cluster\n"
+                try await eventually("it names the second node's dashboard") { up.output.contains(dashboard) }
                 let alice = try await cluster.account("alice", at: 2)
 
                 // A terminal that closes tells every process of its group.

@@ -85,7 +85,9 @@ final class UpRunner: @unchecked Sendable {
             Console.out("cluster \(config.cluster) ready: \(config.nodes.count) nodes")
             guard let first = readyLines.first ?? nil else { return }
             Console.out("open \(config.nodes[0].clientURL ?? first.client) to chat")
-            Console.out("open \(first.admin) to watch the cluster")
+            // The second node's dashboard keeps working when somebody kills the chat's node to try a failover.
+            let watcher = readyLines.dropFirst().compactMap { $0 }.first ?? first
+            Console.out("open \(watcher.admin) to watch the cluster")
         case .announceRestart(let node, let exit, let delay):
             Console.error("\(name(node)) \(exit); starting it again in \(Self.seconds(delay)) s")
         case .announceGivingUp(let node, let exit):

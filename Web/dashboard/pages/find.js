@@ -10,7 +10,7 @@ const { h1, p, code } = html
 export const find = {
   title: (text) => (text ? `Find ${text}` : 'Find'),
   async load({ admin }, text) {
-    if (!isID(text)) return location.replace(`#/people/${encodeURIComponent(text)}`)
+    if (!isID(text)) return location.replace(await pageOfName(admin, text))
     const kinds = ['messages', 'users', 'conversations']
     const answers = await Promise.allSettled(kinds.map((kind) => admin.get(`/admin/${kind}/${text}`)))
     const found = kinds.find((_, index) => answers[index].status === 'fulfilled')
@@ -24,4 +24,17 @@ export const find = {
       h1({ class: 'title' }, 'Looking for an id'),
       loaded && p('No message, user or conversation has the id ', code(text), '.'),
     ],
+}
+
+/**
+ * A whole username that matches nobody else leads to that user. Any other text leads to the list of matches.
+ * @param {import('../model/admin.js').Admin} admin
+ * @param {string} text
+ */
+async function pageOfName(admin, text) {
+  const query = encodeURIComponent(text)
+  /** @type {import('../model/people.js').Account[] | null} */
+  const matches = text ? await admin.getIfThere(`/admin/users?q=${query}`) : null
+  const only = matches?.length === 1 ? matches[0] : null
+  return only && only.username.toLowerCase() === text.toLowerCase() ? `#/users/${only.user_id}` : `#/people/${query}`
 }

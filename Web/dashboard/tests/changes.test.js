@@ -16,6 +16,12 @@ test('a killed node is told with who took over from it', () => {
   ])
 })
 
+test('a node that was restarted between two looks is told', () => {
+  const later = says('node-2')
+  later.cluster.members[0].epoch += 1
+  assert.deepEqual(texts(look({}), lookAt(overview(1, later), null)), ['node-1 has started again'])
+})
+
 test('a link that breaks is news before anybody is held for dead', () => {
   const cut = says('node-2')
   cut.links[0].connected = false

@@ -93,6 +93,20 @@ test('people are found by any name, also when they are disabled', options, async
   await browser.see('.people p', 'No username or display name')
 })
 
+test('a whole username leads to that user, unless it matches others too', options, async () => {
+  const search = async (text) => {
+    await browser.run(() => document.querySelector('#search').reset())
+    await browser.type('#search input', text + Key.Enter)
+  }
+  await search('Hana')
+  await browser.see('main h1', 'hana')
+  await browser.see('main h2', 'Devices')
+  await create('hanako')
+  await search('hana')
+  await browser.see('.people tbody th', 'hanako')
+  assert.deepEqual(await usernames(), ['hana', 'hanako'])
+})
+
 test('a reported message shows its count, and is deleted for everybody', options, async () => {
   await create('mallory')
   const group = { type: 'group', user_ids: ['hana', 'ali'] }
@@ -118,7 +132,7 @@ test('many people come in pages', options, async () => {
   const first = await usernames()
   await browser.click('.pages a', 'Next page')
   await browser.see('.pages a', 'Previous page')
-  assert.deepEqual([first.length, new Set([...first, ...(await usernames())]).size], [100, 104])
+  assert.deepEqual([first.length, new Set([...first, ...(await usernames())]).size], [100, 105])
 })
 
 test('the list fits a phone', options, async () => {
