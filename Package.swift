@@ -9,19 +9,28 @@ let upcoming: [SwiftSetting] = [
     .enableUpcomingFeature("InferIsolatedConformances"),
 ]
 
-/// Debug builds compile a module at once, which takes a third of the time, and optimise what the simulator runs, which then
-/// takes a third as well. Not where this package is somebody's dependency, which may not have such flags.
-let isDependency = Context.packageDirectory.contains("/checkouts/")
-func debug(_ flags: String...) -> [SwiftSetting] {
-    isDependency ? [] : [.unsafeFlags(flags, .when(configuration: .debug))]
+/// SwiftPM refuses unsafe flags in a package that somebody depends on.
+let isDependency: Bool = Context.packageDirectory.contains("/checkouts/")
+func flags(_ flags: [String], _ condition: BuildSettingCondition) -> [SwiftSetting] {
+    isDependency ? [] : [.unsafeFlags(flags, condition)]
 }
-/// Run-time checks for overlapping access and for the executor cost an eighth of the event loop. Debug builds, and so
-/// all tests, keep them.
-let unchecked = ["-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation"]
-let release: [SwiftSetting] =
-    isDependency ? [] : [.unsafeFlags(unchecked, .when(configuration: .release))]
-let settings = upcoming + release + debug("-disable-batch-mode", "-wmo", "-num-threads", "2")
-let hot = settings + debug("-O")
+
+// `./start` and `./test` share one release build: see docs/decisions/0019-what-a-build-compiles.md.
+let development: BuildSettingCondition = .when(configuration: .release, traits: ["Development"])
+let noOptimisation: [String] = ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"]
+
+/// The settings of a module in which a node spends its time.
+let optimised: [SwiftSetting] =
+    upcoming
+    // Compiling a module at once takes a third of the time.
+    + flags(["-disable-batch-mode", "-wmo", "-num-threads", "2"], .when(configuration: .debug))
+    // These run-time checks cost an eighth of the event loop. Debug builds keep them.
+    + flags(["-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation"], .when(configuration: .release))
+    + flags(["-enable-testing"], development)
+/// The settings of a module that serves no messages. Only packages optimise it, because that takes five times as long.
+let cold: [SwiftSetting] = optimised + flags(noOptimisation, development)
+/// The settings of the command line and the tests.
+let unoptimised: [SwiftSetting] = optimised + flags(noOptimisation, .when(configuration: .release))
 
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
@@ -38,6 +47,7 @@ let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhist
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 /// Apple's platforms have no OpenSSL: see docs/decisions/0035-openssl.md.
 let linuxTLS: Target.Dependency = .targetItem(name: "RoostTLS", condition: .when(platforms: [.linux]))
+let linuxSHA1: Target.Dependency = .targetItem(name: "COpenSSL", condition: .when(platforms: [.linux]))
 let apple: [Platform] = [.iOS, .macOS, .macCatalyst, .tvOS, .visionOS]
 let appleTLS: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl", condition: .when(platforms: apple))
 
@@ -49,6 +59,10 @@ let package = Package(
         .executable(name: "roost", targets: ["RoostMain"]),
         .executable(name: "roost-lab", targets: ["RoostLab"]),
         .library(name: "RoostClient", targets: ["RoostClient"]),
+    ],
+    traits: [
+        .trait(name: "Development", description: "Builds the planted faults, and lets tests use a release build."),
+        .default(enabledTraits: ["Development"]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
@@ -65,158 +79,146 @@ let package = Package(
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
     ],
     targets: [
-        .target(name: "RoostBase", dependencies: [crypto, nioCore], swiftSettings: hot),
-        .target(name: "RoostModel", dependencies: ["RoostBase", nioCore], swiftSettings: hot),
-        .target(name: "RoostProtocol", dependencies: ["RoostModel", nioCore], swiftSettings: hot),
-        .target(name: "RoostCore", dependencies: ["RoostBase", nioCore, deque], swiftSettings: hot),
+        .target(name: "RoostBase", dependencies: [linuxSHA1, nioCore], swiftSettings: optimised),
+        .target(name: "RoostModel", dependencies: ["RoostBase", nioCore], swiftSettings: optimised),
+        .target(name: "RoostProtocol", dependencies: ["RoostModel", nioCore], swiftSettings: optimised),
+        .target(name: "RoostCore", dependencies: ["RoostBase", nioCore, deque], swiftSettings: optimised),
         .target(
             name: "RoostChat", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", nioCore, deque, ordered],
-            swiftSettings: hot),
+            swiftSettings: optimised),
+        .target(
+            name: "RoostStorageAPI", dependencies: ["RoostModel", "RoostCore", "RoostChat", nioCore],
+            swiftSettings: optimised),
         .target(
             name: "RoostStorage",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", nioCore,
                 .product(name: "GRDB", package: "GRDB.swift"), .product(name: "GRDBSQLite", package: "GRDB.swift"),
-            ], swiftSettings: hot),
+            ], swiftSettings: optimised),
         .target(
             name: "RoostNode",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", nioCore, deque, ordered,
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", nioCore, deque, ordered,
                 logging,
-            ], swiftSettings: hot),
+            ], swiftSettings: optimised),
         .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
-        .target(name: "RoostTLS", dependencies: ["COpenSSL", nioCore, nioPosix, nioTLS], swiftSettings: settings),
+        .target(name: "RoostTLS", dependencies: ["COpenSSL", nioCore, nioPosix, nioTLS], swiftSettings: optimised),
         .target(
-            name: "RoostHTTP", dependencies: [linuxTLS, appleTLS, nioCore, nioPosix, nioHTTP1], swiftSettings: settings),
+            name: "RoostHTTP", dependencies: [linuxTLS, appleTLS, nioCore, nioPosix, nioHTTP1], swiftSettings: optimised
+        ),
+        .systemLibrary(name: "CQRCodeGen", providers: [.apt(["libqrcodegen-dev"])]),
         .target(name: "WebFiles", linkerSettings: [.linkedLibrary("z")]),
         .target(
             name: "RoostServer",
             dependencies: [
                 "WebFiles", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
-                "RoostTLS", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto, nioTLS,
+                "RoostTLS", "RoostHTTP", "CQRCodeGen", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto,
+                nioTLS,
                 .product(name: "NIOHTTP2", package: "swift-nio-http2"),
                 .product(name: "NIOHPACK", package: "swift-nio-http2"),
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),
                 .product(name: "CryptoExtras", package: "swift-crypto"), .product(name: "JWTKit", package: "jwt-kit"),
-            ], swiftSettings: settings),
+            ], swiftSettings: optimised),
+        .target(
+            name: "RoostOperations",
+            dependencies: [
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostServer",
+                nioCore, nioConcurrency, crypto,
+            ], swiftSettings: cold),
         .target(
             name: "RoostSimulation",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", nioCore, logging,
                 heap,
-            ], swiftSettings: hot),
+            ], swiftSettings: optimised),
         .target(
             name: "RoostClient",
             dependencies: [
                 "RoostModel", "RoostProtocol", linuxTLS, "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
                 .product(name: "GRDB", package: "GRDB.swift"),
-            ], swiftSettings: settings),
-        .target(name: "RoostImport", dependencies: ["RoostModel", "WebFiles"], swiftSettings: settings),
+            ], swiftSettings: cold),
+        .target(name: "RoostImport", dependencies: ["RoostModel", "WebFiles"], swiftSettings: cold),
         .target(
             name: "RoostCLI",
             dependencies: [
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer",
-                "RoostClient",
-                nioCore, nioPosix, logging, arguments, histogram,
-            ], swiftSettings: settings),
-        .executableTarget(name: "RoostMain", dependencies: ["RoostCLI"], swiftSettings: settings),
+                "RoostOperations", "RoostClient", nioCore, nioPosix, logging, arguments,
+            ], swiftSettings: unoptimised),
+        .executableTarget(name: "RoostMain", dependencies: ["RoostCLI"], swiftSettings: unoptimised),
         .executableTarget(
             name: "RoostLab",
             dependencies: [
-                "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer", "RoostSimulation",
-                "RoostClient", "RoostCLI", nioCore, nioPosix, arguments, histogram,
-            ], swiftSettings: settings),
-        .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: settings),
+                "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer", "RoostOperations",
+                "RoostSimulation", "RoostClient", "RoostCLI", nioCore, nioPosix, arguments, histogram,
+            ], swiftSettings: unoptimised),
+        .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: unoptimised),
         .testTarget(
-            name: "RoostModelTests", dependencies: ["RoostModel", "RoostCore"], swiftSettings: settings),
+            name: "RoostModelTests", dependencies: ["RoostModel", "RoostCore"], swiftSettings: unoptimised),
         .testTarget(
             name: "RoostProtocolTests",
             dependencies: ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore], exclude: ["Vectors"],
-            swiftSettings: settings),
+            swiftSettings: unoptimised),
         .testTarget(
             name: "RoostChatTests",
             dependencies: ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore],
-            swiftSettings: hot),
+            swiftSettings: unoptimised),
         .testTarget(
             name: "RoostCoreTests",
             dependencies: ["RoostCore", "RoostTesting", nioCore],
-            exclude: ["Raft/Transcripts"], swiftSettings: hot),
+            exclude: ["Raft/Transcripts"], swiftSettings: unoptimised),
         .testTarget(
             name: "RoostStorageTests",
             dependencies: [
                 "RoostModel", "RoostCore", "RoostChat", "RoostStorage", nioCore,
                 .product(name: "GRDB", package: "GRDB.swift"),
             ],
-            swiftSettings: settings),
+            swiftSettings: unoptimised),
         .testTarget(
             name: "RoostNodeTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", nioCore,
-            ], swiftSettings: settings),
+            ], swiftSettings: unoptimised),
         .testTarget(
             name: "RoostSimulationTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostSimulation",
                 "RoostTesting", nioCore,
-            ], swiftSettings: settings),
+            ], swiftSettings: unoptimised),
         .testTarget(
             name: "RoostServerTests",
             dependencies: [
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
-                "RoostHTTP",
-                "RoostServer", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioTLS, logging,
+                "RoostHTTP", "RoostServer", "RoostOperations", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1,
+                nioConcurrency, nioTLS, logging,
                 crypto,
                 .product(name: "NIOEmbedded", package: "swift-nio"),
-            ], swiftSettings: settings),
+            ], swiftSettings: unoptimised),
         .testTarget(
             name: "RoostClientTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostClient", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
             ],
-            swiftSettings: settings),
+            swiftSettings: unoptimised),
         .testTarget(
             name: "RoostCLITests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostNode", "RoostServer", "RoostClient", "RoostCLI", nioCore, nioPosix,
                 arguments,
             ],
-            swiftSettings: settings),
-        .testTarget(name: "RoostLabTests", dependencies: ["RoostCLI", "RoostLab"], swiftSettings: settings),
-        .testTarget(name: "RoostTidyTests", swiftSettings: settings),
+            swiftSettings: unoptimised),
+        .testTarget(
+            name: "RoostLabTests",
+            dependencies: ["RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", nioCore, arguments],
+            swiftSettings: unoptimised),
+        .testTarget(name: "RoostTidyTests", swiftSettings: unoptimised),
         .testTarget(
             name: "RoostProcessTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting", nioCore, nioPosix,
             ],
-            swiftSettings: settings),
+            swiftSettings: unoptimised),
     ],
     // For `#embed`.
     cLanguageStandard: .gnu2x
 )
-
-// `dist/compile` names the program that it builds: see docs/decisions/0027-roost-lab.md.
-switch Context.environment["ROOST_PRODUCT"] {
-case "roost":
-    package.targets.first { $0.name == "RoostCore" }?.swiftSettings?.append(.define("WITHOUT_PLANTED_FAULTS"))
-case "roost-lab":
-    // RoostCore and the modules above it, in the order of the list, get other names, and so other build products.
-    var copies: [String] = []
-    package.targets.removeAll { $0.isTest }
-    for target in package.targets {
-        var isCopied = target.name == "RoostCore"
-        target.dependencies = target.dependencies.map {
-            guard case .byNameItem(let name, _) = $0, copies.contains(name) else { return $0 }
-            isCopied = true
-            return .target(name: name + "ForLab")
-        }
-        guard isCopied else { continue }
-        if target.type == .regular {
-            copies.append(target.name)
-            target.path = "Sources/" + target.name
-            target.name += "ForLab"
-        }
-        target.swiftSettings?.append(.unsafeFlags(copies.flatMap { ["-module-alias", "\($0)=\($0)ForLab"] }))
-    }
-default: break
-}

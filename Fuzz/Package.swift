@@ -26,7 +26,8 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     ],
     targets: [
-        .target(name: "RoostBase", dependencies: [nio("NIOCore"), crypto], swiftSettings: settings),
+        .systemLibrary(name: "COpenSSL"),
+        .target(name: "RoostBase", dependencies: [nio("NIOCore"), "COpenSSL"], swiftSettings: settings),
         .target(name: "RoostModel", dependencies: ["RoostBase", nio("NIOCore")], swiftSettings: settings),
         .target(name: "RoostProtocol", dependencies: ["RoostModel", nio("NIOCore")], swiftSettings: settings),
         .target(

@@ -24,7 +24,8 @@ def swift_ran(folder, *kinds, said=()):
     for kind in kinds:
         issue = {"issue": {"isFailure": True}} if kind == "issueRecorded" else {}
         messages = [{"text": text} for text in said]
-        records.append({"kind": "event", "payload": {"kind": kind, "testID": test, "messages": messages, **issue}})
+        event = {"kind": kind, "testID": test, "messages": messages, "instant": {"absolute": 10 * len(records)}, **issue}
+        records.append({"kind": "event", "payload": event})
     (folder / "swift.jsonl").write_text("\n".join(map(json.dumps, records)))
 
 
@@ -82,7 +83,7 @@ def test_python_tests_that_fail_or_are_not_found_fail(tmp_path, body):
     ("said", "cause"),
     [
         (["Expectation failed: a == b"], "Expectation failed: a == b"),
-        (["exited with 1", "✔ one\n✖ failing tests:\n\n✖ two\n  Error: stale"], "✖ two Error: stale"),
+        (["Caught error:", "first line\n  second line"], "Caught error: first line second line"),
         (["x" * 1000], "x" * 400),
     ],
 )
@@ -91,3 +92,15 @@ def test_the_summary_says_why_a_swift_test_failed(tmp_path, said, cause):
     (tmp_path / "steps.tsv").touch()
     summary = subprocess.run([TALLY, tmp_path], capture_output=True, text=True).stdout
     assert f"failed: Module.Suite/test() ({cause})\n" in summary
+
+
+def test_all_times_are_kept_and_the_ten_slowest_are_shown(tmp_path):
+    swift_ran(tmp_path, "testStarted", "testEnded")
+    cases = "".join(f'<testcase classname="test" name="number {n}" time="{n}.5"/>' for n in range(12))
+    (tmp_path / "some.test.js.xml").write_text(f"<testsuites>{cases}</testsuites>")
+    (tmp_path / "steps.tsv").touch()
+    summary = subprocess.run([TALLY, tmp_path], capture_output=True, text=True).stdout
+    shown = [line.strip() for line in summary.splitlines() if " s  " in line]
+    assert shown[:3] == ["11.5 s  some.test.js: number 11", "10.5 s  some.test.js: number 10", "10.0 s  Module.Suite/test()"]
+    assert len(shown) == 10
+    assert len((tmp_path / "times.tsv").read_text().splitlines()) == 13

@@ -1,5 +1,6 @@
 // The system's OpenSSL, and those of its macros that Swift cannot import.
 #include <openssl/err.h>
+#include <openssl/sha.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
@@ -27,3 +28,14 @@ static inline int roost_SSL_set_server_name(SSL *ssl, const char *name) { return
 static inline const GENERAL_NAME *roost_GENERAL_NAMES_at(const GENERAL_NAMES *names, int index) {
     return sk_GENERAL_NAME_value(names, index);
 }
+
+// Unlike their replacement, these deprecated functions cannot fail, and they neither allocate nor take a lock.
+#pragma clang diagnostic push
+#pragma clang diagnostic ignored "-Wdeprecated-declarations"
+static inline void roost_SHA1(const unsigned char *bytes, size_t count, unsigned char *digest) {
+    SHA_CTX context;
+    SHA1_Init(&context);
+    SHA1_Update(&context, bytes, count);
+    SHA1_Final(digest, &context);
+}
+#pragma clang diagnostic pop

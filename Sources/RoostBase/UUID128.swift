@@ -1,5 +1,3 @@
-internal import Crypto
-
 /// A 128-bit UUID (RFC 9562) held as two integers in network order: hashable and comparable without Foundation.
 public struct UUID128: Hashable, Sendable, Comparable {
     public let high: UInt64
@@ -71,12 +69,9 @@ public struct UUID128: Hashable, Sendable, Comparable {
 
     /// A name-based UUID, version 5 (RFC 9562, section 5.5: SHA-1 of namespace and name).
     public static func version5(namespace: UUID128, name: some Sequence<UInt8>) -> UUID128 {
-        var hash = Insecure.SHA1()
-        hash.update(data: namespace.bytes)
-        hash.update(data: Array(name))
         var high: UInt64 = 0
         var low: UInt64 = 0
-        for (index, byte) in hash.finalize().enumerated() where index < 16 {
+        for (index, byte) in sha1(namespace.bytes + name).enumerated() where index < 16 {
             if index < 8 { high = high << 8 | UInt64(byte) } else { low = low << 8 | UInt64(byte) }
         }
         return UUID128(

@@ -13,7 +13,7 @@ struct Roost: AsyncParsableCommand {
             RemoveCommand.self, ReplicationCommand.self, UsersCommand.self, KeysCommand.self, APIKeysCommand.self,
             BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self,
             RegisterCommand.self, LoginCommand.self,
-            WebSocketCommand.self, CallCommand.self, BenchCommand.self, RecoverCommand.self, SimulateEntry.self,
+            WebSocketCommand.self, CallCommand.self, BenchEntry.self, RecoverCommand.self, SimulateEntry.self,
             TortureEntry.self, PopulateCommand.self,
         ])
 }

@@ -5,12 +5,12 @@
     @inlinable package init(rawValue: UInt128) { self.rawValue = rawValue }
     @inlinable package init(bit: UInt64) { self.init(rawValue: 1 << bit) }
 
-    /// Inlinable, so that no module of the `roost` that ships keeps the code behind a check.
+    /// Inlinable, so that no module of a packaged `roost` keeps the code behind a check.
     @inlinable package func contains(_ fault: Self) -> Bool {
-        #if WITHOUT_PLANTED_FAULTS
-        false
-        #else
+        #if Development
         rawValue & fault.rawValue == fault.rawValue
+        #else
+        false
         #endif
     }
 

@@ -1,5 +1,5 @@
 internal import RoostChat
-import RoostStorage
+import RoostStorageAPI
 
 /// `assumeIsolated` without its allocations, for actors that enter each other dozens of times for every message.
 ///

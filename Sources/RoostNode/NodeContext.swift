@@ -1,6 +1,6 @@
 package import Logging
 package import RoostCore
-package import RoostStorage
+package import RoostStorageAPI
 import Synchronization
 
 /// What a node is given from outside, shared by its actors. Everything that is not deterministic comes through here.

@@ -1,5 +1,6 @@
 internal import Logging
 internal import NIOCore
+internal import RoostChat
 internal import RoostNode
 
 /// What a feature brings to the server. Each declares itself in its own folder.
@@ -12,12 +13,10 @@ struct ServerFeature: Sendable {
     var parts: [any FeaturePart.Type]
     /// Takes its keys from the root of `cluster.json`.
     var readKeys: @Sendable (ConfigSection, inout ClusterConfig) throws(ConfigError) -> Void = { _, _ in }
-    /// Needed if it keeps bytes beside the log.
-    var archive: (any BlobArchive)?
+    /// Whether `roost import` makes this command for the feature, so that `/admin/data` must accept it.
+    var imports: @Sendable (Command) -> Bool = { _ in false }
     /// Whether no user controls where a host name leads, so that a proxy may resolve it for an HTTPS call.
     var vouchesForHost: @Sendable (String) -> Bool = { _ in false }
-
-    static let archives = all.compactMap(\.archive)
 
     /// Makes the parts of all features. None is started yet.
     static func parts(with services: Services) throws(NodeRunError) -> [any FeaturePart] {

@@ -15,8 +15,6 @@ extension CheckedTable {
 
     static let applied = CheckedTable(3, "applied", key: ["partition"], values: ["idx", "last_stamp"])
     static let conversationKeys = CheckedTable(8, "conversation_keys", key: ["key"], values: ["partition", "id"])
-    static let totals = CheckedTable(
-        31, "totals", key: ["partition"], values: ["accounts", "conversations", "last_sent_at"])
     static let installations = CheckedTable(33, "installations", key: ["partition"], values: ["header", "pieces"])
 
     /// Ascending by number.
@@ -31,9 +29,6 @@ extension CheckedTable {
         ]
     /// The names of those that hold it under a column `conversation`.
     static let ofConversations = all.filter(\.isByConversation).map(\.name)
-
-    /// What a snapshot copies. The others are local to a database, or follow from these.
-    static let inSnapshots = (Features.tables + [totals]).filter { $0 != names }.sorted { $0.number < $1.number }
 
     /// The condition for the rows of the partition ?1.
     var isOfPartition: String {

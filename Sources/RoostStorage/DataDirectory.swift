@@ -7,6 +7,8 @@ package enum DataDirectory {
     static let database = "roost.db"
     private static let mark = "set-aside"
     private static let prefix = "damaged-"
+    /// The reason with which `roost restore` condemns a database until it is complete.
+    package static let unfinishedRestore: String = "roost restore did not finish"
 
     /// The next start sets the database aside.
     package static func condemn(_ directory: String, reason: String) {
@@ -21,6 +23,9 @@ package enum DataDirectory {
         let text = String(decoding: data, as: UTF8.self)
         return text.split(separator: "\n").first.map(String.init) ?? "no reason was written"
     }
+
+    /// Whether `roost restore` began to fill the directory and has not finished.
+    package static func hasUnfinishedRestore(in directory: String) -> Bool { condemned(directory) == unfinishedRestore }
 
     /// Removes the marker, because an operator has chosen to keep the database.
     package static func pardon(_ directory: String) throws(StoreError) {

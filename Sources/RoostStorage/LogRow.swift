@@ -1,15 +1,7 @@
 import GRDB
 import NIOCore
 internal import RoostChat
-package import RoostCore
-
-/// The checksum of a log row. It also travels with entries sent for a repair.
-package enum EntryChecksum {
-    package static func of(_ entry: RaftEntry, partition: PartitionID) -> UInt32 {
-        LogRow.checksum(
-            LogPosition(partition, entry.index).rowID, entry.term, entry.kind.rawValue, entry.payload)
-    }
-}
+internal import RoostCore
 
 /// A row of `log`. Its CRC-32C covers position, term, kind and body.
 enum LogRow {
@@ -101,7 +93,7 @@ enum LogRow {
     static func read(_ row: Row, position: LogPosition, first: Int = 0) throws(StoreError) -> RaftEntry {
         guard let entry = unchecked(row, position: position, first: first), (try? row.integer(first)) == position.rowID,
             (try? row.integer(first + 3))
-                == Int64(checksum(position.rowID, entry.term, entry.kind.rawValue, entry.payload))
+                == Int64(EntryChecksum.of(entry, partition: position.partition))
         else { throw .damagedEntry(LogDamage(position.partition, position.index, .checksum)) }
         return entry
     }
@@ -116,14 +108,5 @@ enum LogRow {
 
     static func missing(_ position: LogPosition) -> StoreError {
         .damagedEntry(LogDamage(position.partition, position.index, .missing))
-    }
-
-    fileprivate static func checksum(_ position: Int64, _ term: UInt64, _ kind: UInt8, _ body: ByteBuffer) -> UInt32 {
-        var crc = CRC32C()
-        crc.add(UInt64(bitPattern: position))
-        crc.add(term)
-        crc.add(UInt64(kind))
-        body.withUnsafeReadableBytes { crc.add($0) }
-        return crc.value
     }
 }

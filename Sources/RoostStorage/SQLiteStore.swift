@@ -9,7 +9,7 @@ package import Synchronization
 /// Writes go by one connection and are synced when they return; reads by a few read-only ones, and `knownMessage` by
 /// one of its own, so that it never waits for a long read. In WAL mode none of them waits for another. A connection
 /// serialises its callers on their own threads: there is no thread here.
-package final class SQLiteStore: NodeStore {
+package final class SQLiteStore: TableStore {
     package struct Options: Sendable {
         /// Connections for reads beside the writer's and that of `knownMessage`.
         package var readers = 2

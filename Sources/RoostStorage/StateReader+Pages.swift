@@ -4,7 +4,7 @@ package import RoostCore
 package import RoostModel
 
 /// Lists and sweeps read the tables a page at a time, and leave the cache alone.
-extension NodeStore {
+extension TableStore {
     package func accounts(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [AccountRecord]
     {
         try readState(of: partition) { try $0.accounts(after: user, limit: limit) }

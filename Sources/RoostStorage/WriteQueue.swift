@@ -99,10 +99,3 @@ struct WriteQueue: Sendable {
         return batch
     }
 }
-
-extension PartitionWrite {
-    /// Approximate size in memory.
-    package var approximateBytes: Int {
-        entries.reduce(128 + changes.count * MemoryLayout<StateChange>.stride) { $0 + $1.heldBytes }
-    }
-}

@@ -13,7 +13,7 @@ from urllib.request import ProxyHandler, Request, build_opener
 
 from stand_ins import KEY_ID, PATIENCE, TEAM_ID, TOPIC, pem
 
-ROOST = Path(os.environ.get("ROOST", Path(__file__).parents[2] / ".build/debug/roost")).resolve()
+ROOST = Path(os.environ.get("ROOST", Path(__file__).parents[2] / ".build/release/roost")).resolve()
 
 
 def until(condition):

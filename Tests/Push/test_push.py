@@ -1,4 +1,4 @@
-"""ROOST=.build/debug/roost python3 -m pytest Tests/Push"""
+"""ROOST=.build/release/roost python3 -m pytest Tests/Push"""
 
 import asyncio
 import json

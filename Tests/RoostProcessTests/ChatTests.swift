@@ -4,6 +4,7 @@ import RoostModel
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("Chat")

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     /// Disks, or parts of what is on them, that are gone when the node comes back.

@@ -3,6 +3,7 @@ import RoostTesting
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     /// What happens to a node whose disk is full or damaged, and to the cluster around it.

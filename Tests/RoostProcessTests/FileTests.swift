@@ -5,6 +5,7 @@ import RoostTesting
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("Files") struct FileTests {

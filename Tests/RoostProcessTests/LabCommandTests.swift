@@ -25,6 +25,14 @@ import Testing
         return child
     }
 
+    private func install(_ commands: String, as path: String) async throws {
+        let script = directory + "/script"
+        try Data("#!/bin/sh\n\(commands)\n".utf8).write(to: URL(fileURLWithPath: script))
+        // A child that another test starts meanwhile inherits the file, and one that is open for writing can't be run.
+        let copy = try ChildProcess("install", ["-D", script, path], log: directory + "/install")
+        try #require(try await copy.exited() == .code(0))
+    }
+
     @Test func withoutTheLabItSaysHowToBuildIt() async throws {
         let child = try await run(["simulate", "--seed", "1"])
         #expect(child.status == .code(69))
@@ -33,23 +41,29 @@ import Testing
         #expect(help.status == .code(0) && help.output.contains("simulate") && help.output.contains("torture"))
     }
 
+    @Test func inACheckoutAMissingLabIsBuilt() async throws {
+        let release = directory + "/.build/some-triple/release"
+        try FileManager.default.createDirectory(atPath: release, withIntermediateDirectories: true)
+        try FileManager.default.linkItem(atPath: roost, toPath: release + "/roost")
+        try await install("echo building $1; ln -s /bin/echo '\(release)/roost-lab'", as: directory + "/dist/compile")
+        let child = try ChildProcess(release + "/roost", ["bench", "two  words"], log: directory + "/run")
+        #expect(try await child.exited() == .code(0))
+        #expect(child.output == "bench two  words\n" && child.errors.contains("building roost-lab"))
+    }
+
     @Test func theProcessBecomesTheLabBesideTheRealProgram() async throws {
-        let script = directory + "/script"
-        try Data("#!/bin/sh\necho \"$$ $ROOST_PROGRAM $# $*\"\nkill -PIPE $$\n".utf8).write(
-            to: URL(fileURLWithPath: script))
-        // A child that another test starts meanwhile inherits the file, and one that is open for writing can't be run.
-        let copy = try ChildProcess("install", [script, directory + "/roost-lab"], log: directory + "/install")
-        try #require(try await copy.exited() == .code(0))
+        try await install("echo \"$$ $ROOST_PROGRAM $# $*\"\nkill -PIPE $$", as: directory + "/roost-lab")
         let child = try await run(["torture", "--directory", "two words"])
         #expect(child.output == "\(child.pid) \(roost) 3 torture --directory two words\n", "\(child.errors)")
         #expect(child.status == .signal(SIGPIPE))
     }
 
-    @Test(arguments: ["simulate", "torture"]) func theHelpIsThatOfTheLab(command: String) async throws {
+    @Test(arguments: [("bench", "--pairs"), ("simulate", "--seed"), ("torture", "--seed")])
+    func theHelpIsThatOfTheLab(command: String, option: String) async throws {
         for arguments in [["help", command], [command, "--help"]] {
             let child = try await RoostProgram.run(arguments, in: directory)
             #expect(child.status == .code(0))
-            #expect(child.output.contains("USAGE: roost \(command)") && child.output.contains("--seed"))
+            #expect(child.output.contains("USAGE: roost \(command)") && child.output.contains(option))
         }
     }
 }

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     /// Three nodes; alice is on the first, bob's two devices on the others.

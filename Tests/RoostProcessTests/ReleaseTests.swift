@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 private let releases = URL(fileURLWithPath: #filePath).appending(path: "../../Releases").standardized
 private let newRelease = ProcessInfo.processInfo.environment["ROOST_KEEP_RELEASE"]

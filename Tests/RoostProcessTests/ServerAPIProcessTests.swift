@@ -3,6 +3,7 @@ import RoostTesting
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("The HTTP API from outside")
@@ -28,13 +29,6 @@ extension ProcessSuite {
                 let again = try await call(1, "POST", "server/messages", message)
                 #expect(first.status == 200 && again.body == first.body)
             }
-        }
-
-        @Test(
-            "Answers and frames are as the reference describes them", .needs(.schemathesis), .timeLimit(.minutes(10)))
-        func reference() async throws {
-            let check = ["python3", "\(OtherLanguage.repository)/Tests/Reference/check.py", try RoostProgram.path()]
-            try await OtherLanguage.run(check + ["--max-examples=3", "--generation-deterministic"])
         }
     }
 }

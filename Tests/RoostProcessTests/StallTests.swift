@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     /// SIGSTOP, and SIGCONT after a while: the node wakes up with the belief of a former time.

@@ -5,6 +5,7 @@ import RoostProtocol
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("The Swift client") struct SwiftClientTests {

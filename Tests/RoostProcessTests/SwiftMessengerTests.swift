@@ -6,6 +6,7 @@ import Synchronization
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("The Swift client in an app") @MainActor struct SwiftMessengerTests {

@@ -3,6 +3,7 @@ import RoostModel
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     /// Tokens of a cluster of processes: whose ends at one node ends at all within a second.

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("Tracing") struct TraceTests {

@@ -8,6 +8,7 @@ import RoostStorage
 import Testing
 
 @testable import RoostChat
+@testable import RoostOperations
 @testable import RoostServer
 
 @Suite("Backups of a scripted cluster") struct BackupTests {

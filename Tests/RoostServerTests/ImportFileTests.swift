@@ -5,6 +5,7 @@ import RoostModel
 import RoostProtocol
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 private func id(_ number: Int) -> String { "00000000-0000-4000-8000-" + "\(1_000_000_000_000 + number)".dropFirst() }

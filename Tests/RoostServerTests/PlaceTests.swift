@@ -1,6 +1,7 @@
 import RoostNode
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 /// What commands take for a directory or a bucket.

@@ -4,6 +4,7 @@ import RoostCore
 import RoostModel
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 @Suite("roost backup --keep") struct PruningTests {

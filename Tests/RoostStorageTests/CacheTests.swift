@@ -49,7 +49,7 @@ import Testing
         }
 
         func read(_ request: StateRequest) throws -> (rows: StateRows, index: UInt64) {
-            try store.readState(of: 0) { (try $0.rows(for: request), try $0.applied().index) }
+            try store.loadRows(request, of: 0)
         }
     }
 

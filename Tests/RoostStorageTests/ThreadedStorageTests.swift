@@ -15,7 +15,7 @@ final class Collector<Value: Sendable>: Sendable {
 }
 
 /// A store whose commits a test lets through one by one, or makes fail.
-private final class GatedStore: NodeStore {
+private final class GatedStore: TableStore {
     private let gate = DispatchSemaphore(value: 0)
     let batches = Collector<[UInt64]>()
     let events = Collector<String>()

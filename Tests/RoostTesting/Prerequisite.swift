@@ -6,15 +6,8 @@ package struct Prerequisite: Sendable {
     package static let chromium = Self(
         "Debian's chromium and chromium-driver", "test -x /usr/bin/chromium && test -x /usr/bin/chromedriver")
     package static let minio = Self("MinIO and curl", "command -v minio && command -v curl")
-    package static let node = Self("Node 20.14 or newer", "node --test-force-exit --version")
     package static let openssl = Self("Debian's openssl", "test -x /usr/bin/openssl")
     package static let prlimit = Self("prlimit", "prlimit --pid=$$ --fsize=65536")
-    package static let pytest = Self("Python's aiohttp and pytest", "python3 -c 'import aiohttp, pytest'")
-    package static let pushLibraries = Self(
-        "Python's aioapns, firebase-admin and h2", "python3 -c 'import aioapns, firebase_admin, h2, pytest'")
-    package static let schemathesis = Self(
-        "Python's schemathesis and websockets", "python3 -c 'import schemathesis, websockets'")
-    package static let tsc = Self("Debian's node-typescript", "command -v tsc")
 
     // What these mount ends with their namespace.
     package static let tmpfs = Self("root, to mount a tmpfs", "unshare --mount mount -t tmpfs none /tmp")

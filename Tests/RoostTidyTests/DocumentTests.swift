@@ -62,10 +62,11 @@ import Testing
     }
 
     @Test func contributingNamesRealFiles() throws {
-        let paths = try SourceTree.text("CONTRIBUTING.md").matches(of: /`(Roost\w+\/[\w+\/]+\.swift)`/)
+        let pages = try SourceTree.text("CONTRIBUTING.md") + SourceTree.text("docs/recipes.md")
+        let paths = pages.matches(of: /`(Roost\w+\/[\w+\/]+\.swift)`/)
         #expect(paths.count > 20)
         for path in paths {
-            #expect((try? SourceTree.text("Sources/\(path.1)")) != nil, "CONTRIBUTING.md: \(path.1) does not exist")
+            #expect((try? SourceTree.text("Sources/\(path.1)")) != nil, "\(path.1) does not exist")
         }
     }
 }

@@ -6,18 +6,20 @@ import Testing
     private static let node = chat.union(["RoostStorage", "RoostNode"])
     private static let collections: Set = ["NIOCore", "DequeModule", "OrderedCollections"]
     private static let program: Set = [
-        "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "Logging", "Foundation", "Dispatch", "Synchronization",
+        "ArgumentParser", "NIOCore", "NIOPosix", "Logging", "Foundation", "Dispatch", "Synchronization",
     ]
 
     private static let below: [(module: String, ours: Set<String>, others: Set<String>)] = [
-        ("RoostBase", [], ["NIOCore", "Crypto"]),
+        ("RoostBase", [], ["NIOCore", "COpenSSL", "CryptoKit"]),
         // Conversations are in `RoostModel`, so the engine cannot name one.
         ("RoostCore", ["RoostBase"], collections),
         ("RoostModel", ["RoostBase"], ["NIOCore"]),
         ("RoostProtocol", ["RoostModel"], ["NIOCore"]),
         ("RoostChat", ["RoostModel", "RoostProtocol", "RoostCore"], collections),
-        ("RoostStorage", chat, ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]),
-        ("RoostNode", chat.union(["RoostStorage"]), collections.union(["Logging", "Synchronization"])),
+        ("RoostStorageAPI", chat, ["NIOCore"]),
+        ("RoostStorage", chat.union(["RoostStorageAPI"]), ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]),
+        // A node knows no SQL, so it is compiled at the same time as `RoostStorage`.
+        ("RoostNode", chat.union(["RoostStorageAPI"]), collections.union(["Logging", "Synchronization"])),
         ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
         ("RoostTLS", [], ["COpenSSL", "NIOCore", "NIOPosix", "NIOTLS", "Foundation", "Synchronization"]),
         ("RoostHTTP", ["RoostTLS"], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
@@ -27,9 +29,10 @@ import Testing
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
                 "FoundationEssentials", "Dispatch", "Synchronization", "NIOTLS", "X509", "SwiftASN1",
-                "WebFiles", "NIOHTTP2", "NIOHPACK",
+                "WebFiles", "NIOHTTP2", "NIOHPACK", "CQRCodeGen",
             ]
         ),
+        ("RoostOperations", node.union(["RoostServer"]), ["Foundation", "Crypto", "NIOCore", "NIOConcurrencyHelpers"]),
         // Logs, peers and reads are in `RoostCore` and `RoostChat`, so an app sees none of them.
         (
             "RoostClient", ["RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTP"],
@@ -40,11 +43,11 @@ import Testing
         ),
         // It knows other products' formats, and nothing of a node.
         ("RoostImport", ["RoostModel"], ["Foundation", "WebFiles"]),
-        ("RoostCLI", chat.union(["RoostImport", "RoostClient", "RoostServer", "RoostNode", "RoostHTTP"]), program),
+        ("RoostCLI", chat.union(["RoostImport", "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostHTTP"]), program),
         ("RoostMain", ["RoostCLI"], []),
         (
             "RoostLab",
-            chat.union(["RoostClient", "RoostServer", "RoostNode", "RoostSimulation", "RoostHTTP", "RoostCLI"]), program
+            chat.union(["RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostHTTP", "RoostCLI"]), program.union(["Histogram"])
         ),
     ]
 
@@ -64,7 +67,7 @@ import Testing
 
     /// What comes with the toolchain.
     private static let toolchain: Set = [
-        "Foundation", "FoundationEssentials", "Dispatch", "Synchronization", "Observation", "Testing",
+        "Foundation", "FoundationEssentials", "Dispatch", "Synchronization", "Observation", "Testing", "CryptoKit",
     ]
 
     /// What a target imports it declares: what another target happens to bring along may go away with it. What it

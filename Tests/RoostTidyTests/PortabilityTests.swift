@@ -4,7 +4,7 @@ import Testing
 @Suite struct PortabilityTests {
     /// Each of these says in its manifest or its documentation that it runs on Apple's platforms.
     private static let everywhere: Set = [
-        "Foundation", "Dispatch", "Synchronization", "Observation", "Crypto", "GRDB", "NIOCore", "NIOPosix",
+        "Foundation", "Dispatch", "Synchronization", "Observation", "CryptoKit", "GRDB", "NIOCore", "NIOPosix",
         "NIOHTTP1", "NIOWebSocket", "NIOSSL",
     ]
     /// Calls that only Linux has, and those that an app may not make.

@@ -1,4 +1,4 @@
-"""Runs the files of deploy/ against real nodes: ROOST=.build/debug/roost python3 -m unittest discover deploy/tests"""
+"""Runs the files of deploy/ against real nodes: ROOST=.build/release/roost python3 -m unittest discover deploy/tests"""
 
 import http.client
 import json
@@ -12,7 +12,7 @@ import unittest
 from pathlib import Path
 
 DEPLOY = Path(__file__).resolve().parent.parent
-ROOST = Path(os.environ.get("ROOST", DEPLOY.parent / ".build/debug/roost")).resolve()
+ROOST = Path(os.environ.get("ROOST", DEPLOY.parent / ".build/release/roost")).resolve()
 PATIENCE = 120
 TOKEN = "a-token-for-the-tests"
 

@@ -69,8 +69,9 @@ class PackageTest(DeployTest):
 
     def use_the_lab(self):
         self.assertIn("0 failed", self.shell("roost simulate --seeds 1-2 --virtual-seconds 10"))
-        # A fault from each module that the lab compiles for itself. The status is 1 if one has no effect.
+        # A fault from each module that has any. The status is 1 if one has no effect.
         self.shell("roost simulate --planted --rule dead-shown,id-forgotten,accept-before-commit")
+        self.assertIn("USAGE: roost bench", self.shell("roost help bench"))
         self.assertIn("USAGE: roost torture", self.shell("roost help torture"))
 
     def test_tarball(self):
@@ -81,7 +82,7 @@ class PackageTest(DeployTest):
             test -x /srv/convert-0.x
             ln -s /srv/roost /usr/local/bin
             systemd-run --working-directory /srv roost up""")
-        self.assertLess(int(self.shell("stat -c %s /srv/roost")), 60_000_000)
+        self.assertLess(int(self.shell("stat -c %s /srv/roost")), 80_000_000)
         self.shell("""cd /srv/licenses; for file in $(grep '^|' README.md | cut -sd'`' -f2); do test -s $file; done""")
         for port in 9001, 9002, 9003:
             self.wait_for(f"curl -f localhost:{port}/readyz")

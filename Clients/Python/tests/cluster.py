@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 from typing import Self
 
-BINARY = Path(os.environ.get("ROOST", Path(__file__).parents[3] / ".build/debug/roost"))
+BINARY = Path(os.environ.get("ROOST", Path(__file__).parents[3] / ".build/release/roost"))
 PORT = 19_100
 
 

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Foundation
 internal import RoostModel
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 struct BackupCommand: AsyncParsableCommand {
@@ -117,7 +118,7 @@ struct BackupPlaceOptions: ParsableArguments {
 
 extension BackupManifest {
     fileprivate var summary: String {
-        let size = bytes < 1_000_000 ? "\(bytes) bytes" : "\(BenchReport.number(Double(bytes) / 1e6, 2)) MB"
+        let size = bytes < 1_000_000 ? "\(bytes) bytes" : String(format: "%.2f MB", Double(bytes) / 1e6)
         return "backup \(number) of \(moment), \(isFull ? "full" : "incremental"): "
             + "\(size) written, new attachments: \(newBlobs)"
     }

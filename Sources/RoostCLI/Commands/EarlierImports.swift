@@ -1,6 +1,7 @@
 internal import RoostImport
 internal import RoostModel
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 /// Compares an export with what the cluster has of it, before anything is written: an import cannot be undone.

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Foundation
 internal import RoostModel
+internal import RoostOperations
 internal import RoostServer
 
 struct ExportCommand: AsyncParsableCommand {

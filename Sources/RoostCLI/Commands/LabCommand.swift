@@ -3,6 +3,7 @@ internal import Foundation
 
 /// The commands of `roost-lab`, the program beside `roost` (docs/decisions/0027-roost-lab.md).
 package enum LabCommand: String {
+    case bench
     case simulate
     case torture
 
@@ -21,6 +22,7 @@ package enum LabCommand: String {
     package func configuration(discussion: String = "") -> CommandConfiguration {
         let abstract =
             switch self {
+            case .bench: "Put load on a running cluster, and check that nothing is lost."
             case .simulate: "Run whole clusters in virtual time, with faults, and check that they keep their promises."
             case .torture: "Start a cluster, break it over and over, and check that it keeps its promises."
             }
@@ -34,16 +36,37 @@ package enum LabCommand: String {
         guard let command = name.flatMap(Self.init) else { return }
         let lab = beside("roost-lab")
         setenv(variable, ownPath, 1)
-        execv(lab, ([lab] + arguments).map { strdup($0) } + [nil])
-        let code = errno
+        let code = replaceProcess(with: [lab] + arguments)
         guard code == ENOENT else {
             throw Failure("\(lab) can't be started: \(String(cString: strerror(code)))", .unavailable)
+        }
+        if let compile = compileScript {
+            Console.note("\(command) needs roost-lab, which is being built now. That takes a few minutes, once.")
+            _ = replaceProcess(with: ["/bin/sh", "-c", #""$0" roost-lab >&2 && exec "$@""#, compile, lab] + arguments)
         }
         let build = lab.hasSuffix("/debug/roost-lab") ? "swift build --product roost-lab" : "dist/compile roost-lab"
         throw Failure(
             "\(command) needs \(lab), which is missing. Every package has it. In a checkout, build it with: \(build)",
             .unavailable)
     }
+
+    /// The script that builds the lab, if this is the program that `./start` has built in a checkout.
+    private static var compileScript: String? {
+        guard let checkout = ownPath.wholeMatch(of: /(.*)\/\.build\/[^\/]+\/release\/roost/)?.1 else { return nil }
+        let script: String = checkout + "/dist/compile"
+        return FileManager.default.isExecutableFile(atPath: script) ? script : nil
+    }
+
+    /// Returns only if the program cannot be started, and then with the error's number.
+    private static func replaceProcess(with command: [String]) -> Int32 {
+        execv(command[0], command.map { strdup($0) } + [nil])
+        return errno
+    }
+}
+
+/// A line of `roost --help`.
+struct BenchEntry: ParsableCommand {
+    static let configuration: CommandConfiguration = LabCommand.bench.configuration()
 }
 
 /// A line of `roost --help`.

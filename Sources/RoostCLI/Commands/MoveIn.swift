@@ -3,6 +3,7 @@ internal import Foundation
 internal import RoostImport
 internal import RoostModel
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 extension History.Product: ExpressibleByArgument {}

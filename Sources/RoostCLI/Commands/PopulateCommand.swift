@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import RoostOperations
 internal import RoostServer
 
 /// For `Benchmarks/accounts`.

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Foundation
 internal import RoostCore
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 struct RecoverCommand: AsyncParsableCommand {

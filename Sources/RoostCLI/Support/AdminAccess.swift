@@ -1,18 +1,20 @@
-internal import ArgumentParser
+package import ArgumentParser
 internal import RoostClient
 internal import RoostNode
 internal import RoostServer
 
 /// How a command reaches the admin ports.
-struct AdminAccess: ParsableArguments {
+package struct AdminAccess: ParsableArguments {
     @Option(help: "A node's admin endpoint, as http://host:port; may be repeated (default: from the cluster file).")
     var admin: [String] = []
 
     @OptionGroup var token: AdminToken
-    @OptionGroup var config: ConfigOptions
+    @OptionGroup package var config: ConfigOptions
+
+    package init() {}
 
     /// As the command line gives them, or else the cluster file.
-    func endpoints() throws -> (urls: [String], token: String?) {
+    package func endpoints() throws -> (urls: [String], token: String?) {
         guard admin.isEmpty else {
             let urls = try ServerAddress.urls(in: admin, of: "--admin")
             let file = try config.loadIfPresent(for: .caller)

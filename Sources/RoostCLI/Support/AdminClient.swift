@@ -33,9 +33,9 @@ package struct AdminClient {
         return try await ensuring(http.shutdown) { try await reporting { try await body(client) } }
     }
 
-    func get(_ target: String) async throws -> JSONValue { try await call("GET", target) }
+    package func get(_ target: String) async throws -> JSONValue { try await call("GET", target) }
 
-    func post(_ target: String, _ body: [String: String]) async throws -> JSONValue {
+    package func post(_ target: String, _ body: [String: String]) async throws -> JSONValue {
         try await post(target, encoding: body)
     }
 
@@ -47,7 +47,7 @@ package struct AdminClient {
         try await call("PUT", target, body: Array(JSONEncoder().encode(body)))
     }
 
-    func delete(_ target: String) async throws -> JSONValue { try await call("DELETE", target) }
+    package func delete(_ target: String) async throws -> JSONValue { try await call("DELETE", target) }
 
     private func call(_ method: String, _ target: String, body: [UInt8]? = nil) async throws -> JSONValue {
         let answer = try await transport.call(method, target, token: token, body: body, repeatable: method != "POST")

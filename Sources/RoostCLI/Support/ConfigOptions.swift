@@ -2,13 +2,13 @@ internal import ArgumentParser
 internal import Foundation
 internal import NIOCore
 internal import NIOPosix
-internal import RoostClient
+package import RoostClient
 internal import RoostModel
-internal import RoostNode
-internal import RoostServer
+package import RoostNode
+package import RoostServer
 
 /// How every command finds the cluster file.
-struct ConfigOptions: ParsableArguments {
+package struct ConfigOptions: ParsableArguments {
     private static let localPath = "cluster.json"
     private static let installedPath = "/etc/roost/cluster.json"
 
@@ -19,7 +19,7 @@ struct ConfigOptions: ParsableArguments {
     var caFile: String?
 
     /// Nil: the system's CAs alone.
-    func tls() throws -> ClientTLS? {
+    package func tls() throws -> ClientTLS? {
         guard let path = caFile ?? ProcessInfo.processInfo.environment["ROOST_CA_FILE"] else { return nil }
         do throws(RoostError) {
             return try ClientTLS(caFile: path)
@@ -40,7 +40,7 @@ struct ConfigOptions: ParsableArguments {
 
     var path: String { named ?? (isInstalled ? Self.installedPath : Self.localPath) }
 
-    func load(for reader: ConfigFile.Reader = .node) throws -> ClusterConfig {
+    package func load(for reader: ConfigFile.Reader = .node) throws -> ClusterConfig {
         guard named != nil || isInstalled || FileManager.default.fileExists(atPath: path) else {
             throw Failure("there is no cluster.json here or in /etc/roost: name the file with --config", .configuration)
         }

@@ -36,11 +36,11 @@ package enum Console {
         }.joined()
     }
 
-    static func write(_ text: String, to descriptor: Int32) { write(Array(text.utf8), to: descriptor) }
+    package static func write(_ text: String, to descriptor: Int32) { write(Array(text.utf8), to: descriptor) }
 
     /// Returns whether everything was written. For the console, a failure can be ignored.
     @discardableResult
-    static func write(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
+    package static func write(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
         switch descriptor {
         case STDOUT_FILENO: Outlet.output.write(bytes)
         case STDERR_FILENO: Outlet.errors.write(bytes)

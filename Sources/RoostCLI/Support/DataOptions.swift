@@ -1,6 +1,7 @@
 internal import ArgumentParser
 package import RoostClient
-package import RoostServer
+package import RoostOperations
+internal import RoostServer
 
 /// How `backup`, `export` and `import` reach the cluster.
 struct DataOptions: ParsableArguments {

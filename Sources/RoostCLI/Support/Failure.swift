@@ -1,6 +1,7 @@
 package import ArgumentParser
 internal import Foundation
 internal import RoostClient
+internal import RoostOperations
 internal import RoostServer
 
 /// Ends a command: one line for a person, one code for a script (sysexits.h).
@@ -14,7 +15,7 @@ package struct Failure: Error {
     }
 
     /// Nil for an error that is not Roost's own.
-    init?(describing error: any Error) {
+    package init?(describing error: any Error) {
         switch error {
         case let failure as Failure: self = failure
         case let error as RoostError: self.init(error)
@@ -56,11 +57,11 @@ extension ExitCode {
     /// EX_USAGE
     package static let usage = ExitCode(64)
     /// EX_UNAVAILABLE
-    static let unavailable = ExitCode(69)
+    package static let unavailable = ExitCode(69)
     /// EX_CANTCREAT
     package static let cantCreate = ExitCode(73)
     /// EX_NOPERM
-    static let noPermission = ExitCode(77)
+    package static let noPermission = ExitCode(77)
     /// EX_CONFIG
     static let configuration = ExitCode(78)
 }

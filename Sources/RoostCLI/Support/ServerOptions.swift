@@ -41,7 +41,7 @@ struct ServerOptions: ParsableArguments {
 
 extension ServerAddress {
     /// The addresses of an option. Each value may be a list with commas, and `http://` may be left out.
-    static func urls(in values: [String], of option: String) throws -> [String] {
+    package static func urls(in values: [String], of option: String) throws -> [String] {
         try values.flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }.map { text in
             let url = text.contains("://") ? String(text) : "http://\(text)"
             guard ServerAddress(url) != nil, text.contains(":") else {

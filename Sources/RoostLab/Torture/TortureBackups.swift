@@ -3,6 +3,7 @@ internal import RoostCLI
 internal import RoostClient
 internal import RoostModel
 internal import RoostNode
+internal import RoostOperations
 internal import RoostProtocol
 internal import RoostServer
 

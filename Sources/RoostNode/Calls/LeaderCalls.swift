@@ -1,7 +1,7 @@
 import NIOCore
 import RoostChat
 import RoostCore
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// Sends this node's proposals and reads to the leader, and retries until they are answered or time out.
 final class LeaderCalls: NodePart {

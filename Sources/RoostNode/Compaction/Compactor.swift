@@ -1,6 +1,6 @@
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Moves the base of each log here forward, and has the storage sweep away what is below it.
 ///

@@ -1,6 +1,6 @@
 internal import RoostChat
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Decides the steps by which a replica that lacks state gets it from another one. One step is under way at a time.
 ///

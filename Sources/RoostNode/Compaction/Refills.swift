@@ -2,7 +2,7 @@ import Logging
 import NIOCore
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Fills the replicas here that lack state, each with a snapshot from another replica. See `Refill`.
 final class Refills: NodePart {

@@ -1,6 +1,6 @@
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Keeps the indexes of messages and names up to date, in the background.
 final class Indexer: NodePart {

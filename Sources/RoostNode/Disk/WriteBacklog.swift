@@ -1,5 +1,5 @@
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Writes that are not on disk yet. Keeps each partition's writes in order, even if the storage refuses some.
 struct WriteBacklog: Sendable {

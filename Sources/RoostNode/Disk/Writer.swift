@@ -1,7 +1,7 @@
 import Logging
 internal import RoostChat
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Gives the writes of a turn to the storage together, and retries those that a full disk has refused.
 final class Writer: NodePart {

@@ -1,5 +1,5 @@
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Creates a cluster. The node with the lowest id proposes a founding record, and each blank node promises, on disk, to
 /// accept only that one. The cluster exists once every node in `cluster.json` has promised. A node that lost its disk

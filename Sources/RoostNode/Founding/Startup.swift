@@ -1,7 +1,7 @@
 import Logging
 internal import RoostChat
 import RoostCore
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// From a blank database to a node that is ready.
 ///

@@ -1,7 +1,7 @@
 import Logging
 internal import RoostChat
 import RoostCore
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// SWIM and the presence table: who is reachable, and who is connected where.
 final class Gossip: NodePart {

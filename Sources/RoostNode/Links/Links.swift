@@ -1,7 +1,7 @@
 import NIOCore
 import RoostChat
 import RoostCore
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// The other nodes: which of them can be reached, and the frames that go to them when the turn ends.
 ///

@@ -1,7 +1,7 @@
 package import RoostChat
 package import RoostCore
 package import RoostModel
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// Inspection for simulations and tests. Too slow for production.
 extension Node {

@@ -1,7 +1,7 @@
 internal import RoostChat
 internal import RoostCore
 internal import RoostModel
-import RoostStorage
+import RoostStorageAPI
 
 /// The node's part of `/metrics`.
 extension Node {

@@ -1,6 +1,6 @@
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// What operators see of the node.
 extension Node {

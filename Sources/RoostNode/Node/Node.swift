@@ -1,7 +1,7 @@
 import Logging
 import RoostChat
 import RoostCore
-package import RoostStorage
+package import RoostStorageAPI
 
 /// This process as a member of the cluster. It owns the parts that do its work, and routes between them: frames in
 /// `Node+Peers`, devices that come and go in `Node+Devices`, and time in `Node+Turn`.

@@ -1,6 +1,6 @@
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// One run of a node, from its start to its stop: who it is, how far it has got, and whether it can go on.
 final class NodeLife {

@@ -1,6 +1,6 @@
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// One responsibility of a node, with the state that it needs.
 ///

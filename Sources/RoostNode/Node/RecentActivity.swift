@@ -1,5 +1,5 @@
 import DequeModule
-import RoostStorage
+import RoostStorageAPI
 
 /// What a node's counters have done lately, so that one look at it shows whether it is struggling.
 struct RecentActivity {

@@ -2,7 +2,7 @@ internal import RoostChat
 internal import RoostCore
 import RoostModel
 internal import RoostProtocol
-import RoostStorage
+import RoostStorageAPI
 
 extension Partition {
     /// Applies committed entries in the log's order, answers proposals, streams messages.

@@ -1,7 +1,7 @@
 internal import RoostChat
 internal import RoostCore
 import RoostModel
-import RoostStorage
+import RoostStorageAPI
 import Synchronization
 
 /// What waits for a replica's cache.
@@ -46,7 +46,7 @@ extension Partition {
         let own = keys.filter { loads.waiting[$0] == nil }
         for key in own { loads.waiting[key] = [] }
         let job = { @Sendable [id] (store: any NodeStore) throws(StoreError) -> (StateRows, UInt64) in
-            try store.readState(of: id) { (try $0.rows(for: missing), try $0.applied().index) }
+            try store.loadRows(missing, of: id)
         }
         fromStore(for: user, .asTheyAre, job, failed: { $0.endLoading(own, failed) }) { partition, found in
             if partition.abandonsDistrusted() { return partition.endLoading(own, failed) }

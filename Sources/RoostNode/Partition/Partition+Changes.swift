@@ -1,7 +1,7 @@
 internal import RoostChat
 internal import RoostCore
 import RoostModel
-import RoostStorage
+import RoostStorageAPI
 
 /// The leader's side of changing a message: read its current state, decide, and propose the result.
 extension Partition {

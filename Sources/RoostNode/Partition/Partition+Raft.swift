@@ -2,7 +2,7 @@ import Logging
 import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Passes events to the Raft group and performs its actions.
 extension Partition {

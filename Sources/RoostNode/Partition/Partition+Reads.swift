@@ -1,6 +1,6 @@
 internal import RoostChat
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Identifies a read: the node that asked, and its id there.
 struct ReadOrigin: Hashable, Sendable {

@@ -1,6 +1,6 @@
 internal import RoostChat
 import RoostModel
-import RoostStorage
+import RoostStorageAPI
 
 /// Runs reads of the database on a reader thread.
 extension Partition {

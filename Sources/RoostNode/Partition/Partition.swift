@@ -1,6 +1,6 @@
 internal import RoostChat
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// A local replica: a Raft group, its state machine and, on the leader, the streams to the nodes.
 ///

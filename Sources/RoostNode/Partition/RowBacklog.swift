@@ -1,5 +1,5 @@
 import RoostChat
-import RoostStorage
+import RoostStorageAPI
 
 /// A replica's state rows on their way to the tables, and who waits for them. Indexes are those of applied entries.
 struct RowBacklog: Sendable {

@@ -1,6 +1,6 @@
 package import RoostChat
 package import RoostCore
-package import RoostStorage
+package import RoostStorageAPI
 
 /// What one surviving node holds: the input to `UnsafeRecovery`.
 package struct SurvivorSurvey: Sendable, Equatable {

@@ -1,6 +1,6 @@
 import NIOCore
 package import RoostCore
-package import RoostStorage
+package import RoostStorageAPI
 
 /// The operator's last resort when a partition has permanently lost a majority of its stores. The survivors continue
 /// under a new cluster id, which locks out the old nodes. Blank nodes join as learners.

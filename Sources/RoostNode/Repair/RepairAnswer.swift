@@ -1,7 +1,7 @@
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// What a replica can say about rows that are damaged at another one.
 ///

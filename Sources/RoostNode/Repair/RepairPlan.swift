@@ -1,6 +1,6 @@
 internal import RoostChat
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Decides how to repair a stopped replica's log with committed entries from another replica.
 ///

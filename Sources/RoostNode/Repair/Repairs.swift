@@ -2,7 +2,7 @@ import Logging
 internal import NIOCore
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Fetches damaged log rows from other replicas, verifies and rewrites them. Until then they are never served.
 final class Repairs: NodePart {

@@ -1,7 +1,7 @@
 import Logging
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Scrubbing: slowly reads every row, to find damage in rarely read data before a second copy is lost too.
 final class Scrub: NodePart {

@@ -1,5 +1,5 @@
 internal import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// The pace and progress of scrubbing. Each run starts at a random partition and wraps around, so that a node that
 /// restarts often does not keep checking the same rows.

@@ -1,7 +1,7 @@
 import Logging
 internal import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 /// Loads, rebuilds and deletes local replicas. Only the founding or a leader creates one, and only a committed entry
 /// removes it.

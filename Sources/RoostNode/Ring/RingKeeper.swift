@@ -1,7 +1,7 @@
 import Logging
 import RoostChat
 import RoostCore
-import RoostStorage
+import RoostStorageAPI
 
 typealias NodeAddress = (node: NodeID, address: String)
 

@@ -3,7 +3,7 @@ import RoostChat
 import RoostCore
 internal import RoostModel
 import RoostProtocol
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// The receiving side of the leaders' streams: knows who leads each partition, opens the streams, checks for gaps, and
 /// passes messages to devices.

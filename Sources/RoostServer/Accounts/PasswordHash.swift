@@ -4,7 +4,7 @@ internal import Foundation
 internal import RoostModel
 
 /// A password's scrypt hash (RFC 7914) as text: `scrypt$logN$r$p$salt$hash`, salt and hash in base64.
-struct PasswordHash: Sendable, Equatable {
+package struct PasswordHash: Sendable, Equatable {
     var logN: Int
     var r: Int
     var p: Int
@@ -44,12 +44,12 @@ struct PasswordHash: Sendable, Equatable {
 }
 
 extension PasswordHash: LosslessStringConvertible {
-    var description: String {
+    package var description: String {
         "scrypt$\(logN)$\(r)$\(p)$\(Data(salt).base64EncodedString())$\(Data(hash).base64EncodedString())"
     }
 
     /// Nil for malformed text, and for parameters that need more than 1 GiB.
-    init?(_ text: String) {
+    package init?(_ text: String) {
         let parts = text.split(separator: "$", omittingEmptySubsequences: false)
         guard parts.count == 6, parts[0] == "scrypt",
             let logN = Int(parts[1]), (1...20).contains(logN), let r = Int(parts[2]), (1...8).contains(r),

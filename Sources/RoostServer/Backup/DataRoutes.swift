@@ -144,15 +144,15 @@ extension Command {
         case .other(let change as ChangeInvitesCommand):
             if case .create = change.step { change.conversation == nil } else { false }
         default:
-            sending?.importedTime != nil || readMarks != nil || ServerFeature.archives.contains { $0.imports(self) }
+            sending?.importedTime != nil || readMarks != nil || ServerFeature.all.contains { $0.imports(self) }
         }
     }
 }
 
 extension BinaryCodable {
-    var base64URL: String { Base64URL.encode(Array(encoded.readableBytesView)) }
+    package var base64URL: String { Base64URL.encode(Array(encoded.readableBytesView)) }
 
-    init?(base64URL text: String) {
+    package init?(base64URL text: String) {
         guard let bytes = Base64URL.decode(text.utf8), let value = try? Self.decoded(ByteBuffer(bytes: bytes)) else {
             return nil
         }

@@ -1,5 +1,5 @@
 /// Text files as editors and shells save them.
-enum TextEncoding {
+package enum TextEncoding {
     /// The same text in UTF-8, without a byte order mark, and with \n at the ends of lines. Windows PowerShell
     /// writes UTF-16.
     static func utf8(from bytes: [UInt8]) -> [UInt8] {
@@ -11,7 +11,7 @@ enum TextEncoding {
 
     /// Nil unless the text is in UTF-16. Without a byte order mark, that is known by the zero in its first character,
     /// which is ASCII.
-    static func utf16Units<Bytes: Collection<UInt8>>(of bytes: Bytes) -> LazyMapSequence<StrideTo<Int>, UInt16>?
+    package static func utf16Units<Bytes: Collection<UInt8>>(of bytes: Bytes) -> LazyMapSequence<StrideTo<Int>, UInt16>?
     where Bytes.Index == Int {
         guard bytes.count >= 2 else { return nil }
         let high = bytes.starts(with: [0xff, 0xfe]) || bytes[1] == 0 ? 1 : 0

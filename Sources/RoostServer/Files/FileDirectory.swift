@@ -1,8 +1,8 @@
 internal import Dispatch
 internal import Foundation
-internal import NIOCore
+package import NIOCore
 internal import RoostCore
-internal import RoostModel
+package import RoostModel
 internal import RoostStorage
 
 /// The copies on this node's disk, at `{partition}/{file id}`. A copy is the file's bytes followed by a CRC-32C of each
@@ -10,11 +10,11 @@ internal import RoostStorage
 ///
 /// One thread reads and one writes, so files never occupy the threads of the log or have more than one sync under way.
 /// Both give way to messages, like the tasks that call them.
-final class FileDirectory: Sendable {
+package final class FileDirectory: Sendable {
     /// In the data directory.
-    static let name = "files"
+    package static let name = "files"
     /// The unit of checksums, of transfers between nodes, and of taking turns.
-    static let blockSize = 64 << 10
+    package static let blockSize = 64 << 10
     /// A sync of the log may have to wait for all unsynced data on the file system, so there is never much of it.
     private static let blocksPerSync = 8
 
@@ -26,7 +26,7 @@ final class FileDirectory: Sendable {
     }
 
     /// A copy that is being written. It must be either kept or discarded.
-    struct Draft: Sendable {
+    package struct Draft: Sendable {
         fileprivate let path: String
         fileprivate var checksums = ByteBuffer()
     }
@@ -37,7 +37,7 @@ final class FileDirectory: Sendable {
     private let reader = DispatchQueue(label: "roost.files.read", qos: .background)
     private let writer = DispatchQueue(label: "roost.files.write", qos: .background)
 
-    init(_ root: String, partitions: Int, minFreeBytes: Int) {
+    package init(_ root: String, partitions: Int, minFreeBytes: Int) {
         self.root = root
         self.partitions = partitions
         self.minFreeBytes = minFreeBytes
@@ -88,7 +88,7 @@ final class FileDirectory: Sendable {
 
     // MARK: Writing
 
-    func makeDraft(size: Int) async throws -> Draft {
+    package func makeDraft(size: Int) async throws -> Draft {
         try await writer.run {
             for folder in [self.root, self.drafts] { try Disk.makeFolder(folder) }
             try self.requireRoom(for: size)
@@ -97,7 +97,7 @@ final class FileDirectory: Sendable {
     }
 
     /// All blocks but the last must be whole.
-    func append(_ block: ByteBuffer, to draft: inout Draft) async throws {
+    package func append(_ block: ByteBuffer, to draft: inout Draft) async throws {
         let (path, number) = (draft.path, draft.checksums.readableBytes / 4)
         let checksum = try await writer.run {
             try self.requireRoom(for: block.readableBytes)
@@ -108,7 +108,7 @@ final class FileDirectory: Sendable {
     }
 
     /// Returns once bytes and name are synced.
-    func keep(_ draft: Draft, as file: FileID) async throws {
+    package func keep(_ draft: Draft, as file: FileID) async throws {
         try await writer.run {
             try Disk.append(draft.checksums, to: draft.path, syncs: true)
             try Disk.makeFolder(self.folder(of: file))

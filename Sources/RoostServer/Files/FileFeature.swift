@@ -1,9 +1,11 @@
+internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 
 extension ServerFeature {
     static let files = ServerFeature(
-        parts: [FileRoutes.self, TransferRoutes.self], readKeys: FileKeys.read, archive: FileArchive())
+        parts: [FileRoutes.self, TransferRoutes.self], readKeys: FileKeys.read,
+        imports: { $0.as(FileCommand.self) != nil })
 }
 
 /// The section `files`.

@@ -94,7 +94,7 @@ extension Attachment {
         try checkPlayback()
     }
 
-    func checkPlayback() throws(Problem) {
+    package func checkPlayback() throws(Problem) {
         guard (0...Attachment.maxDuration).contains(duration ?? 0) else {
             throw .invalid("duration must be seconds from 0 to \(Int(Attachment.maxDuration))")
         }

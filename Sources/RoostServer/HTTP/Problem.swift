@@ -1,14 +1,14 @@
 internal import NIOHTTP1
-internal import RoostChat
+package import RoostChat
 internal import RoostProtocol
 
 /// An error as RFC 9457 ("Problem Details for HTTP APIs") has it, with a `code` for programs.
-struct Problem: Error, Sendable, Equatable {
+package struct Problem: Error, Sendable, Equatable {
     var status: HTTPResponseStatus
     /// Lower-case words joined by `_`; stable.
     var code: String
     /// For people; says what to change.
-    var detail: String
+    package var detail: String
     var retryAfterSeconds: Int?
     /// Further headers.
     private var headers = HTTPHeaders()
@@ -43,7 +43,7 @@ struct Problem: Error, Sendable, Equatable {
 }
 
 extension Problem {
-    static func invalid(_ detail: String) -> Problem { Problem(.badRequest, "invalid_field", detail) }
+    package static func invalid(_ detail: String) -> Problem { Problem(.badRequest, "invalid_field", detail) }
 
     static func missing(_ field: String) -> Problem {
         Problem(.badRequest, "missing_field", "\(field) is missing")
@@ -82,7 +82,7 @@ extension Problem {
     }
 
     /// What a partition's refusal means over HTTP.
-    init(_ rejection: Rejection) {
+    package init(_ rejection: Rejection) {
         switch rejection {
         case .unknownConversation:
             self.init(.notFound, "unknown_conversation", "there is no such conversation")

@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Logging
+package import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
@@ -7,7 +7,7 @@ internal import RoostHTTP
 internal import RoostStorage
 
 /// Makes outbound calls on threads of its own, which start with the first call.
-struct OutboundClient: OutboundHTTP {
+package struct OutboundClient: OutboundHTTP {
     /// Two pools, so that a connection that was allowed into a private network is never reused by a call that is not.
     private struct Pools {
         let anywhere, publicOnly: HTTPClient
@@ -46,7 +46,7 @@ struct OutboundClient: OutboundHTTP {
     }
 
     /// Reports at once what would make every call fail, and logs the proxies.
-    static func checkEnvironment(logger: Logger? = nil) throws(NodeRunError) {
+    package static func checkEnvironment(logger: Logger? = nil) throws(NodeRunError) {
         let proxies: ProxySettings
         do { proxies = try options.get().proxies } catch { throw NodeRunError(.configuration, "\(error)") }
         for proxy in proxies.all { logger?.info("calls to other servers go through \(proxy)") }
@@ -63,7 +63,7 @@ struct OutboundClient: OutboundHTTP {
         if host == "localhost" || literal?.isPublic == false { throw .privateAddress(host) }
     }
 
-    func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse {
+    package func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse {
         try Self.check(request.url, allowPrivate: request.allowPrivate)
         var headers = request.headers
         if !headers.contains(name: "user-agent") { headers.add(name: "user-agent", value: "Roost") }

@@ -2,13 +2,13 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// Calls from a node to servers outside the cluster. `OutboundClient` makes them; tests supply their own answers.
-protocol OutboundHTTP: Sendable {
+package protocol OutboundHTTP: Sendable {
     /// Makes one attempt, and a second only if the server had given up the kept connection. Every status is a response,
     /// and redirects are not followed.
     func send(_ request: OutboundRequest) async throws(OutboundError) -> OutboundResponse
 }
 
-struct OutboundRequest: Sendable {
+package struct OutboundRequest: Sendable {
     var method: HTTPMethod
     var url: String
     var headers: HTTPHeaders = [:]
@@ -20,7 +20,7 @@ struct OutboundRequest: Sendable {
     var allowPrivate = false
 }
 
-struct OutboundResponse: Sendable {
+package struct OutboundResponse: Sendable {
     var status: Int
     var headers: HTTPHeaders = [:]
     var body = ByteBuffer()
@@ -28,7 +28,7 @@ struct OutboundResponse: Sendable {
     var isSuccess: Bool { (200..<300).contains(status) }
 }
 
-enum OutboundError: Error, Equatable, CustomStringConvertible {
+package enum OutboundError: Error, Equatable, CustomStringConvertible {
     case invalidURL
     case privateAddress(String)
     case timedOut
@@ -36,7 +36,7 @@ enum OutboundError: Error, Equatable, CustomStringConvertible {
     case responseTooLarge(status: Int)
     case failed(String)
 
-    var description: String {
+    package var description: String {
         switch self {
         case .invalidURL: "the URL must start with http:// or https:// and name a host"
         case .privateAddress(let address): "\(address) is a private address; set allow_private to call it"

@@ -3,7 +3,7 @@ internal import RoostModel
 /// A name for display that need not be unique, such as a group's or a file's. It appears inline, so it must not break
 /// the line or reverse other text. People paste names, and Windows puts direction marks into those of files, so a name
 /// is cleaned rather than refused.
-enum DisplayName {
+package enum DisplayName {
     /// Characters, and bytes of UTF-8.
     static let maxLength = 256
     static let maxBytes = 1_024
@@ -17,13 +17,13 @@ enum DisplayName {
     }
 
     /// Nil if nothing visible is left.
-    static func cleaned(_ name: String) -> String? {
+    package static func cleaned(_ name: String) -> String? {
         let short = trimmed(prefix(of: oneLine(name).prefix(maxLength), bytes: maxBytes))
         return isVisible(short) ? String(short) : nil
     }
 
     /// Like `cleaned`, but a long name is shortened before its extension, by which systems open the file.
-    static func cleaned(fileName name: String) -> String? {
+    package static func cleaned(fileName name: String) -> String? {
         let whole = oneLine(name)
         let ending = whole.suffix(2 * maxExtension).firstMatch(of: /(\.tar)?\.[A-Za-z0-9]+$/.ignoresCase())?.0 ?? ""
         let kept = ending.count <= maxExtension && ending.utf8.count <= 4 * maxExtension ? ending : ""

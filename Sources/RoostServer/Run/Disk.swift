@@ -1,16 +1,16 @@
-internal import Foundation
-internal import NIOCore
+package import Foundation
+package import NIOCore
 
 /// The system calls for files that must be durable. They block.
-enum Disk {
-    enum Failure: Error, Equatable {
+package enum Disk {
+    package enum Failure: Error, Equatable {
         case full
         case damaged
         case failed(String)
     }
 
     /// Writes any file durably, all or nothing, and readable by its owner only.
-    static func replace(_ file: URL, with bytes: ByteBuffer) throws {
+    package static func replace(_ file: URL, with bytes: ByteBuffer) throws {
         let folders = sequence(first: file.absoluteURL) { $0.deletingLastPathComponent() }.dropFirst()
         for folder in try folders.prefix(while: { try !exists($0.path) }).reversed() { try makeFolder(folder.path) }
         let draft = "\(file.path).\(UUID()).tmp"
@@ -20,7 +20,7 @@ enum Disk {
         try sync(folder: file.deletingLastPathComponent().path)
     }
 
-    static func exists(_ path: String) throws -> Bool {
+    package static func exists(_ path: String) throws -> Bool {
         let result = access(path, F_OK)
         if result != 0, errno == ENOENT { return false }
         try check(result, path)
@@ -46,7 +46,7 @@ enum Disk {
         try sync(folder: path + "/..")
     }
 
-    static func sync(folder: String) throws { try withFile(folder, O_RDONLY) { try check(fsync($0), folder) } }
+    package static func sync(folder: String) throws { try withFile(folder, O_RDONLY) { try check(fsync($0), folder) } }
 
     static func withFile<Value>(_ path: String, _ flags: CInt, _ body: (CInt) throws -> Value) throws -> Value {
         let descriptor = open(path, flags | O_CLOEXEC, 0o600)
@@ -55,7 +55,7 @@ enum Disk {
         return try body(descriptor)
     }
 
-    static func check(_ result: some SignedInteger, _ path: String) throws {
+    package static func check(_ result: some SignedInteger, _ path: String) throws {
         let code = errno
         guard result < 0 else { return }
         throw code == ENOSPC || code == EDQUOT ? Failure.full : .failed("\(path): \(String(cString: strerror(code)))")

@@ -18,7 +18,9 @@ package enum LocalPath {
     }
 
     /// - Parameter literal: how to write the path if it is meant as it is.
-    static func refusal(_ path: String, for option: String, _ mistake: String, literal: String? = nil) -> NodeRunError {
+    package static func refusal(_ path: String, for option: String, _ mistake: String, literal: String? = nil)
+        -> NodeRunError
+    {
         let meant = literal ?? (path.hasPrefix("//") ? String(path.dropFirst()) : "./" + path)
         let hint = path.contains("://") ? "" : ". For a local path of that name, write \(meant)"
         return NodeRunError(.usage, "\(option) \(withoutSecrets(path)): \(mistake)\(hint)")

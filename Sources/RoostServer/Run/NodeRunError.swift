@@ -1,6 +1,6 @@
 internal import Foundation
 internal import NIOCore
-internal import RoostChat
+package import RoostChat
 internal import RoostModel
 
 /// Why a node could not start or continue: one line for the operator, and the process's exit code (sysexits.h).
@@ -11,12 +11,12 @@ package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible
     package var startsAgain = false
     package var description: String { message }
 
-    init(_ code: Code, _ message: String) {
+    package init(_ code: Code, _ message: String) {
         self.message = message
         exitCode = code.rawValue
     }
 
-    enum Code: Int32 {
+    package enum Code: Int32 {
         case usage = 64
         case damaged = 65
         case noInput = 66
@@ -48,7 +48,7 @@ package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible
     }
 
     /// The database could not be opened.
-    static func opening(_ error: StoreError, directory: String) -> NodeRunError {
+    package static func opening(_ error: StoreError, directory: String) -> NodeRunError {
         switch error {
         case .full(let reason), .failed(let reason):
             NodeRunError(.cannotCreate, "data_dir \(directory): \(reason)")

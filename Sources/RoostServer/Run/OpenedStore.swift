@@ -17,7 +17,7 @@ struct OpenedStore {
     ) async throws(NodeRunError) -> OpenedStore? {
         let directory = own.dataDirectory
         // Starting blank would found an empty cluster.
-        guard !Restore.isUnfinished(in: directory) else {
+        guard !DataDirectory.hasUnfinishedRestore(in: directory) else {
             throw NodeRunError(
                 .configuration,
                 "data_dir \(directory): roost restore has not finished; if it was interrupted, run it again")

@@ -3,7 +3,7 @@ package import RoostChat
 package import RoostCore
 internal import RoostModel
 
-extension NodeStore {
+extension TableStore {
     /// A search looks at no more than this many open conversations of a partition, the largest first.
     private static var maxListingsRead: Int { 5_000 }
 

@@ -41,7 +41,7 @@ struct SignedEvents {
     }
 }
 
-extension NodeStore {
+extension TableStore {
     /// Bytes of entries in one search, and so in one `UnsignCommand`.
     private static var searchedBytes: Int { 128 << 10 }
 

@@ -3,7 +3,7 @@ package import RoostChat
 package import RoostCore
 internal import RoostModel
 
-extension NodeStore {
+extension TableStore {
     package func members(partition: PartitionID, after user: UserID?, limit: Int) throws(StoreError) -> [UserID] {
         let sql = CheckedTable.memberships.select("partition = ? AND user > coalesce(?, x'') ORDER BY user LIMIT ?")
         return try readState(of: partition) { reader in

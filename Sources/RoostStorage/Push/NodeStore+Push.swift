@@ -3,7 +3,7 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
-extension NodeStore {
+extension TableStore {
     package func conversationsToPush(
         partition: PartitionID, activeSince stamp: Int64, after id: ConversationID?, limit: Int
     ) throws(StoreError) -> (ids: [ConversationID], next: ConversationID?) {

@@ -3,7 +3,7 @@ package import RoostChat
 package import RoostCore
 package import RoostModel
 
-extension NodeStore {
+extension TableStore {
     package func ages(in stretch: Stretch, of partition: PartitionID, by cutoffs: RetentionCutoffs) throws(StoreError)
         -> (ages: [ConversationAge], cut: ConversationID?)
     {

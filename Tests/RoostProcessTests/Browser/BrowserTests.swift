@@ -3,6 +3,7 @@ import RoostTesting
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     /// What browsers make of a real cluster.

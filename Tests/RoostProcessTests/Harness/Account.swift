@@ -1,4 +1,5 @@
 @testable import RoostCLI
+@testable import RoostLab
 
 /// A user with a token.
 struct Account: Sendable {

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// A real S3 server on loopback, with the bucket `chat`. The tests look at it through curl.
 struct MinIO {

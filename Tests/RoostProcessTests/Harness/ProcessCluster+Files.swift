@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessCluster {
     func data(of node: Int) -> String { "\(directory)/data/\(nodes[node].id)" }

@@ -4,7 +4,8 @@ import NIOPosix
 import RoostTesting
 import Testing
 
-/// All suites are within it, so that one test runs at a time: each starts processes and measures times.
+/// All suites are within it, so that one test runs at a time in a process: each starts nodes and measures times.
+/// `./test` runs several such processes side by side.
 @Suite("The real program", .serialized, .onOwnThreads)
 struct ProcessSuite {}
 

@@ -1,6 +1,7 @@
 import Foundation
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// A TCP connection to this machine. Every call blocks, for a bounded time.
 final class Wire: Sendable {

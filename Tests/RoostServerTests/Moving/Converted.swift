@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostImport
+@testable import RoostOperations
 @testable import RoostServer
 
 /// An export as records, all of which `roost import` has accepted.

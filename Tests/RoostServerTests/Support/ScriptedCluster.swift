@@ -9,6 +9,7 @@ import RoostStorage
 import Testing
 
 @testable import RoostChat
+@testable import RoostOperations
 @testable import RoostServer
 
 /// One partition in a real database, which answers a backup as a node does, and a place for its backups.

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { skipUnless } from './skip.js'
 
 const repository = fileURLToPath(new URL('../../../..', import.meta.url))
-const built = join(repository, '.build/debug/roost')
+const built = join(repository, '.build/release/roost')
 export const binary = resolve(process.env.ROOST ?? built)
 
 /** For `test(name, { skip }, …)`: why there can be no cluster here. */

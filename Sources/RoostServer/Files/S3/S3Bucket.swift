@@ -1,11 +1,11 @@
 internal import Foundation
-internal import NIOCore
+package import NIOCore
 internal import NIOHTTP1
 internal import RoostModel
-internal import RoostNode
+package import RoostNode
 
 /// An S3-compatible store for attachments, which are named by their ids, or for backups.
-struct S3Bucket: Sendable {
+package struct S3Bucket: Sendable {
     /// Of one request while a file is downloaded, unless it reads ahead.
     static let readSize = 256 << 10
     /// Two attempts fit into the minute that a download has for each part.
@@ -23,7 +23,7 @@ struct S3Bucket: Sendable {
     /// - Parameters:
     ///   - environment: supplies the endpoint, the region and the keys if they are empty in `settings`.
     ///   - now: microseconds since 1970.
-    init(
+    package init(
         _ settings: S3Config, environment: [String: String], outbound: any OutboundHTTP = OutboundClient(),
         now: @escaping @Sendable () -> Int64 = { Date().microseconds },
         pause: @escaping S3Client.Pause = { try await Task.sleep(for: $0) }
@@ -49,21 +49,23 @@ struct S3Bucket: Sendable {
     }
 
     /// A whole object. Nil if there is none.
-    func get(_ key: String, maxBytes: Int) async throws -> ByteBuffer? {
+    package func get(_ key: String, maxBytes: Int) async throws -> ByteBuffer? {
         let response = try await client.send(S3Request(method: .GET, key: prefix + key, maxResponseBytes: maxBytes))
         return response.status == 404 ? nil : response.body
     }
 
-    func put(_ key: String, _ body: ByteBuffer) async throws {
+    package func put(_ key: String, _ body: ByteBuffer) async throws {
         try await client.send(S3Request(method: .PUT, key: prefix + key, body: body))
     }
 
     func delete(_ file: FileID) async throws { try await delete(key: file.description) }
 
-    func delete(key: String) async throws { try await client.send(S3Request(method: .DELETE, key: prefix + key)) }
+    package func delete(key: String) async throws {
+        try await client.send(S3Request(method: .DELETE, key: prefix + key))
+    }
 
     /// Passes on the keys that begin with `beginning`, up to a thousand at a time.
-    func list(_ beginning: String, _ body: ([String]) async throws -> Void) async throws {
+    package func list(_ beginning: String, _ body: ([String]) async throws -> Void) async throws {
         var continuation = ""
         repeat {
             let query = "\(continuation)list-type=2&prefix=\(PercentEncoding.encode(prefix + beginning))"

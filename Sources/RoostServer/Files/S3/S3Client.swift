@@ -19,8 +19,8 @@ struct S3Request {
 }
 
 /// Signs requests and sends them. S3 fails now and then, and expects callers to try again.
-struct S3Client: Sendable {
-    typealias Pause = @Sendable (Duration) async throws -> Void
+package struct S3Client: Sendable {
+    package typealias Pause = @Sendable (Duration) async throws -> Void
 
     /// It doubles with each attempt, to about six seconds in all.
     private static let firstPause = Duration.milliseconds(100)

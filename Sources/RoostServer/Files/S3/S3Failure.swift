@@ -2,8 +2,8 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// Why a request to S3, or for its keys, failed.
-struct S3Failure: Error, Equatable, CustomStringConvertible {
-    enum Kind {
+package struct S3Failure: Error, Equatable, CustomStringConvertible {
+    package enum Kind {
         /// Another attempt may succeed.
         case temporary
         /// Newer keys may succeed.
@@ -22,8 +22,8 @@ struct S3Failure: Error, Equatable, CustomStringConvertible {
     ]
     private static let maxQuotedCharacters = 400
 
-    let kind: Kind
-    let description: String
+    package let kind: Kind
+    package let description: String
     /// The `Code` of the answer.
     private(set) var code = ""
 

@@ -1,0 +1,62 @@
+"""However a job fails, the summary has a failure, and it names the test if there is one."""
+
+import runpy
+import sys
+from pathlib import Path
+
+import pytest
+
+CI = Path(__file__).resolve().parents[1]
+sys.path.append(str(CI))
+from jobs import REPORT, Job, Runner  # noqa: E402
+from results import results_of  # noqa: E402
+
+RUN_TESTS = runpy.run_path(str(CI / "run-tests"))
+
+
+def run(job, folder):
+    runner = Runner(folder, cores=1)
+    runner.start("a step", [job])
+    runner.finish()
+    return [result for report in sorted(folder.glob("*.xml")) for result in results_of(report)]
+
+
+def test_a_javascript_failure_is_that_of_its_test(tmp_path, capsys):
+    file = tmp_path / "sums.test.mjs"
+    file.write_text("""
+        import test from 'node:test'
+        test('fine', () => {})
+        test('сумма <1>', () => { console.log('what it printed'); throw new Error('it is off by one') })""")
+    fine, wrong = run(RUN_TESTS["node"](file), tmp_path)
+    assert (fine.outcome, wrong.outcome, wrong.reason) == ("passed", "failed", "it is off by one")
+    assert wrong.test.endswith("sums.test.mjs: сумма <1>")
+    assert "what it printed" in capsys.readouterr().out
+
+
+def test_a_python_failure_is_that_of_its_test(tmp_path, capsys):
+    file = tmp_path / "test_sums.py"
+    file.write_text("def test_sum():\n    print('what it', 'printed')\n    assert 1 + 1 == 3\n")
+    (wrong,) = run(RUN_TESTS["pytest"](str(file)), tmp_path)
+    assert (wrong.outcome, wrong.reason) == ("failed", "assert (1 + 1) == 3")
+    assert wrong.test.endswith("test_sums: test_sum")
+    assert "what it printed" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("script", "report", "outcomes"),
+    [
+        ("true", None, ["passed"]),
+        ("printf '\\033[31mred'; exit 3", None, ["failed"]),
+        ("true", ".xml", ["failed"]),
+        ("""echo '<testcase name="fine"/>' >"$0"; kill -SEGV $$""", ".xml", ["failed", "passed"]),
+    ],
+)
+def test_a_command_that_fails_outside_a_test_fails(tmp_path, script, report, outcomes):
+    results = run(Job("a job", ["sh", "-c", script, REPORT], report), tmp_path)
+    assert [result.outcome for result in results] == outcomes
+
+
+def test_a_job_that_cannot_run_here_is_skipped(tmp_path):
+    (result,) = run(Job("a job", ["true"], probe="command -v no-such-program"), tmp_path)
+    assert result.outcome == "skipped"
+    assert "no-such-program" in result.reason

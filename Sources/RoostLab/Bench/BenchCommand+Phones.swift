@@ -1,0 +1,71 @@
+internal import ArgumentParser
+internal import RoostCLI
+internal import RoostServer
+
+struct PhoneOptions: ParsableArguments {
+    @Flag(help: "Short visits of many users, instead of a stream of messages.")
+    var phones = false
+    @Option(help: "Users with a phone (default: 10000, or with --compare up to 600).")
+    var users: Int?
+    @Option(help: "Direct conversations of each (default: 20, or with --compare 1).")
+    var conversations: Int?
+    @Option(
+        help: """
+            What a visit consists of, separated by commas: connect, list, history, search, sync, presence, send \
+            (default: the first three, or with --compare all).
+            """)
+    var steps: String?
+
+    var isGiven: Bool { phones || users != nil || conversations != nil || steps != nil }
+
+    /// In the order of a visit. Nil if none are named.
+    func namedSteps() throws -> [PhoneStep]? {
+        guard let names = steps?.split(separator: ",", omittingEmptySubsequences: false) else { return nil }
+        if let unknown = names.first(where: { PhoneStep(rawValue: String($0)) == nil }) {
+            let known = PhoneStep.allCases.map(\.rawValue).joined(separator: ", ")
+            throw Failure("--steps: \"\(unknown)\" is none of \(known)", .usage)
+        }
+        return PhoneStep.allCases.filter { names.contains($0.rawValue[...]) }
+    }
+
+    /// - Parameter isBrief: for a comparison, which sets up several clusters.
+    func book(isBrief: Bool) throws -> PhoneBook {
+        let conversations = conversations ?? (isBrief ? 1 : 20)
+        try require("--conversations", conversations, in: 1...5_000)
+        let users = users ?? (isBrief ? min(600, max(40, 20_000 / conversations)) : 10_000)
+        try require("--users", users, in: 1...1_000_000)
+        return PhoneBook(users: users, conversations: conversations)
+    }
+}
+
+extension BenchCommand {
+    func runPhones(comparing programs: [String]?) async throws {
+        try require(phone.phones, "--users, --conversations and --steps need --phones")
+        try require(
+            pairs == nil && groups == 0 && idle == 0 && storm == nil && messages == nil && usersFile == nil
+                && !reacting,
+            "--phones does not go with --pairs, --groups, --idle, --storm, --messages, --reacting or --users-file"
+        )
+        try checkPace()
+        try require(rate ?? 1 <= 100_000, "--rate must be at most 100000 visits a second")
+        let (book, steps) = (try phone.book(isBrief: programs != nil), try phone.namedSteps())
+        ProcessSetup.raiseFileLimit()
+        if let programs {
+            let comparison = PhoneComparison(
+                programs: programs, book: book, steps: steps ?? PhoneStep.allCases, rate: rate ?? 40,
+                seconds: duration ?? 5)
+            guard try await comparison.run() else { throw ExitCode.failure }
+            return
+        }
+        let (addresses, names) = try cluster()
+        let processes = try processes(addresses, names)
+        let report = try await Phones.with(book, on: addresses, admin: access) { phones in
+            let (run, duration) = (PhoneRun(phones: phones, processes: processes), duration ?? 30)
+            return try await run.measure(
+                steps ?? PhoneStep.usual, rate: rate ?? 100, warmup: warmup ?? 2, duration: duration,
+                drainTimeout: drainTimeout, idle: run.idle(after: PhoneRun.settling(forRunsOf: duration)))
+        }
+        if json { Console.out(Console.json(report, isPretty: true)) } else { report.lines.forEach { Console.out($0) } }
+        if !report.isClean { throw ExitCode.failure }
+    }
+}

@@ -1,0 +1,164 @@
+internal import Foundation
+internal import Histogram
+internal import RoostCLI
+internal import RoostServer
+
+/// Visits at a steady rate, and what they cost the servers beyond what those use when idle.
+struct PhoneRun {
+    private struct Visits {
+        /// Of those that succeeded, in microseconds from when each was due.
+        var durations: [UInt64] = []
+        var failed = 0
+        var lastError: String?
+    }
+
+    /// Visits under way. If the servers are slower than that allows, the rate falls.
+    private static let maxAtOnce = 1_024
+    /// Seconds for the work of opening all sessions to end.
+    private static let settlingOfSessions = 4.0
+
+    let phones: Phones
+    /// Of servers on this machine.
+    let processes: [ProcessMeters.Server]
+
+    /// The servers' CPU seconds per second while `body` runs, and how long that took.
+    private func metered(_ body: () async throws -> Void) async rethrows -> (cpu: Double, seconds: Double) {
+        var meters = ProcessMeters(processes)
+        meters.begin()
+        let start = BenchLoop.now
+        try await body()
+        meters.observe()
+        let seconds = BenchLoop.seconds(since: start)
+        return (meters.servers.map(\.meter.cpuSeconds).reduce(0, +) / seconds, seconds)
+    }
+
+    /// What the servers use when idle, in CPU seconds per second. Work from before, such as indexing and compaction,
+    /// comes in waves that fade out, so this waits for `pause` seconds, and then until the figure stops falling.
+    func idle(after pause: Double) async throws -> Double {
+        guard !processes.isEmpty else { return 0 }
+        Console.progress("measuring idle servers")
+        try await Task.sleep(for: .seconds(pause))
+        var former = Double.infinity
+        for _ in 0..<30 {
+            let cpu = try await metered { try await Task.sleep(for: .seconds(2)) }.cpu
+            guard cpu < 0.9 * former else { return (cpu + former) / 2 }
+            former = cpu
+        }
+        return former
+    }
+
+    /// The pause that lets the work of setting up end. A run of a second or two is too rough to be worth it.
+    static func settling(forRunsOf seconds: Double) -> Double { min(25, seconds * seconds) }
+
+    /// - Parameter idle: the result of `idle(after:)`.
+    func measure(
+        _ steps: [PhoneStep], rate: Double, warmup: Double, duration: Double, drainTimeout: Double, idle: Double
+    ) async throws -> PhoneReport {
+        let keepsSessions = steps.contains(where: \.needsSession) && !steps.contains(.connect)
+        let kept = keepsSessions ? try await phones.connectAll() : []
+        defer { for session in kept { session.close() } }
+        // Open sessions add to what the servers use when idle.
+        let idle = kept.isEmpty ? idle : try await self.idle(after: Self.settlingOfSessions)
+
+        Console.progress("visiting")
+        let first = Int.random(in: 0..<phones.book.visitors)
+        _ = try await visit(steps, from: first, rate: rate, for: warmup, kept)
+        var visits = Visits()
+        let (cpu, seconds) = try await metered {
+            visits = try await visit(steps, from: first + Int(rate * warmup), rate: rate, for: duration, kept)
+        }
+        try await phones.deliver(within: drainTimeout)
+        Console.progress("")
+
+        var durations = Histogram<UInt64>(numberOfSignificantValueDigits: .three)
+        for duration in visits.durations { durations.record(duration) }
+        let (count, messages) = (visits.durations.count, phones.ledger.counts)
+        let isMetered = !processes.isEmpty && count > 0
+        return PhoneReport(
+            users: phones.book.visitors, conversations: phones.book.conversations, steps: steps.map(\.rawValue),
+            visits: count, visitsPerSecond: BenchReport.rounded(Double(count) / seconds), failed: visits.failed,
+            lastError: visits.lastError, visitMs: .init(durations), accepted: messages.accepted, lost: messages.owed,
+            faults: phones.ledger.faults, idleCpuMsPerSecond: isMetered ? BenchReport.rounded(idle * 1e3) : nil,
+            cpuMsPerSecond: isMetered ? BenchReport.rounded(cpu * 1e3) : nil,
+            cpuMsPerVisit: isMetered ? BenchReport.rounded((cpu - idle) * seconds * 1e3 / Double(count)) : nil)
+    }
+
+    /// Users take turns, beginning with `first`. Each belongs to one lane, so that their visits never overlap.
+    private func visit(_ steps: [PhoneStep], from first: Int, rate: Double, for seconds: Double, _ kept: [PhoneSession])
+        async throws -> Visits
+    {
+        let (phones, users, start) = (phones, phones.book.visitors, BenchLoop.now)
+        let (lanes, total, end) = (min(users, Self.maxAtOnce), Int(rate * seconds), start + UInt64(seconds * 1e9))
+        let parts = try await concurrently(0..<lanes, width: lanes) { lane in
+            var visits = Visits()
+            let turns = stride(from: 0, to: total, by: users).lazy.flatMap { round in
+                stride(from: round + lane, to: min(round + users, total), by: lanes)
+            }
+            for turn in turns {
+                let (user, due, now) = (
+                    (first + turn) % users, start + UInt64(Double(turn) / rate * 1e9), BenchLoop.now
+                )
+                guard now < end else { break }
+                if due > now { try await Task.sleep(for: .nanoseconds(due - now)) }
+                do {
+                    try await phones.visit(as: user, steps, kept: kept.isEmpty ? nil : kept[user])
+                    visits.durations.append((max(due, BenchLoop.now) - due) / 1_000)
+                } catch {
+                    visits.failed += 1
+                    visits.lastError = Failure(describing: error)?.message ?? "\(error)"
+                }
+            }
+            return visits
+        }
+        return Visits(
+            durations: parts.flatMap(\.durations), failed: parts.map(\.failed).reduce(0, +),
+            lastError: parts.compactMap(\.lastError).last)
+    }
+}
+
+/// The outcome of a run, as text or JSON. CPU is that of all servers together, and nil if they are elsewhere.
+struct PhoneReport: Encodable {
+    var users: Int
+    var conversations: Int
+    var steps: [String]
+    var visits: Int
+    var visitsPerSecond: Double
+    /// Visits that were refused or not answered.
+    var failed: Int
+    var lastError: String?
+    var visitMs: BenchReport.Latency
+    /// Messages, with those of the setup.
+    var accepted: Int
+    var lost: Int
+    var faults: [String]
+    var idleCpuMsPerSecond: Double?
+    var cpuMsPerSecond: Double?
+    /// Without the idle share.
+    var cpuMsPerVisit: Double?
+
+    private enum CodingKeys: String, CodingKey {
+        case users, conversations, steps, visits, failed, accepted, lost, faults
+        case visitsPerSecond = "visits_per_second", lastError = "last_error", visitMs = "visit_ms"
+        case idleCpuMsPerSecond = "idle_cpu_ms_per_second", cpuMsPerSecond = "cpu_ms_per_second"
+        case cpuMsPerVisit = "cpu_ms_per_visit"
+    }
+
+    var isClean: Bool { lost == 0 && faults.isEmpty && visits > 0 }
+
+    var lines: [String] {
+        var lines = [
+            "users           \(users), with \(conversations) conversations each",
+            "a visit         \(steps.joined(separator: ", "))",
+            "visits          \(BenchReport.number(visitsPerSecond, 0)) a second (\(visits), and \(failed) failed)", "",
+        ]
+        lines += Console.table(["ms", "p50", "p90", "p99", "p99.9", "max"], [["a visit"] + visitMs.cells(decimals: 1)])
+        lines += ["", "accepted \(accepted) messages, lost \(lost)"] + faults
+        if let lastError { lines.append("the last failure: \(lastError)") }
+        guard let idleCpuMsPerSecond, let cpuMsPerSecond, let cpuMsPerVisit else { return lines }
+        return lines + [
+            "all servers: \(BenchReport.number(cpuMsPerSecond, 0)) ms of CPU a second, and "
+                + "\(BenchReport.number(idleCpuMsPerSecond, 0)) when idle",
+            "all servers: \(BenchReport.number(cpuMsPerVisit, 2)) ms of CPU per visit, without the idle share",
+        ]
+    }
+}

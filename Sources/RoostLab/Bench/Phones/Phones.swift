@@ -1,0 +1,194 @@
+internal import Foundation
+internal import NIOCore
+internal import RoostCLI
+internal import RoostClient
+internal import RoostModel
+internal import RoostProtocol
+internal import RoostServer
+
+/// Users with one phone each and their conversations, in a running cluster.
+struct Phones: Sendable {
+    /// Messages in a page of history.
+    private static let page = 20
+    private static let listed = 50
+    private static let attempts = 12
+    /// Phones that are set up at a time.
+    static let width = 96
+
+    let book: PhoneBook
+    let ledger = PhoneLedger()
+    /// One for each server.
+    private let clients: [RoostClient]
+    private let tokens: [AccessToken]
+    /// By user: the conversation with their first partner.
+    private var histories: [ConversationID?] = []
+    /// UNIX seconds.
+    private var preparedAt = 0.0
+    private let tls: ClientTLS?
+
+    /// Makes new accounts, and writes in all their conversations. A temporary API key spares the cost of passwords.
+    static func with<Value>(
+        _ book: PhoneBook, on servers: [ServerAddress], admin: AdminAccess, _ body: (Phones) async throws -> Value
+    ) async throws -> Value {
+        let tls = servers.contains(where: \.isSecure) ? try admin.config.tls() ?? ClientTLS() : nil
+        let clients = try RoostClient.each(of: servers, tls: tls)
+        let shutDown = { for client in clients { await client.shutdown() } }
+        return try await ensuring(shutDown) {
+            var phones = Phones(
+                book: book, clients: clients, tokens: try await makeAccounts(book.accounts, clients, admin), tls: tls)
+            phones.histories = try await concurrently(0..<book.accounts, width: width) { [phones] in
+                try await phones.greet(as: $0)
+            }
+            try await phones.deliver(within: 600)
+            phones.preparedAt = Date().timeIntervalSince1970
+            return try await body(phones)
+        }
+    }
+
+    private static func makeAccounts(_ count: Int, _ clients: [RoostClient], _ admin: AdminAccess) async throws
+        -> [AccessToken]
+    {
+        let name = "bench-\(String(UInt32.random(in: 0...(.max)), radix: 36))"
+        let (urls, token) = try admin.endpoints()
+        return try await AdminClient.with(urls: urls, token: token, tls: admin.config.tls()) { admin in
+            let key = try await admin.post("/admin/apikeys", ["name": name, "scope": "write"])["key"]?.stringValue
+            let revoke: () async -> Void = { _ = try? await admin.delete("/admin/apikeys/\(name)") }
+            return try await ensuring(revoke) {
+                // Until all nodes know the key.
+                try await Task.sleep(for: .seconds(1))
+                return try await concurrently(0..<count, width: width) { number in
+                    if number % 100 == 0 { Console.progress("creating \(number) of \(count) accounts") }
+                    let client = clients[number % clients.count]
+                    return try await again { try await makeAccount("\(name)-\(number)", client, key: key) }
+                }
+            }
+        }
+    }
+
+    private static func makeAccount(_ name: String, _ client: RoostClient, key: String?) async throws -> AccessToken {
+        func call(_ method: String, _ target: String, _ body: String) async throws -> Data {
+            let answer = try await client.call(method, target, token: key, body: Array(body.utf8))
+            guard answer.isSuccess else { throw APICoding.error(of: answer) }
+            return Data(answer.body)
+        }
+        _ = try await call("PUT", "/server/users/\(name)", "{}")
+        let token = try await call("POST", "/server/tokens", #"{"user":"\#(name)"}"#)
+        return try JSONDecoder().decode(AccessToken.self, from: token)
+    }
+
+    /// Setting up goes as fast as the cluster allows, so it meets its limits.
+    private static func again<Value>(_ body: () async throws -> Value) async throws -> Value {
+        for attempt in 1..<attempts {
+            if let value = try? await body() { return value }
+            try await Task.sleep(for: .milliseconds(Int.random(in: 100...300) * attempt))
+        }
+        return try await body()
+    }
+
+    // MARK: Messages
+
+    private typealias Letter = (id: MessageID, receiver: Int)
+
+    private static func letter(to receiver: Int) -> Letter { (MessageID(ClientIDs.uuid()), receiver) }
+
+    /// Writes to every partner, who may then see the user's presence. Returns the conversation with the first.
+    private func greet(as user: Int) async throws -> ConversationID? {
+        if user % 100 == 0 { Console.progress("writing for \(user) of \(book.accounts) accounts") }
+        let partners = book.partners(of: user)
+        let history = Array(repeating: partners[0], count: book.writesHistory(user) ? Self.page - 1 : 0)
+        var letters = (partners + history).map(Self.letter)
+        var conversations: [Int: ConversationID] = [:]
+        try await Self.again {
+            let session = try await connect(user)
+            defer { session.close() }
+            while !letters.isEmpty {
+                try await send(Array(letters.prefix(PhoneSession.maxPending)), in: session) { letter, conversation in
+                    letters.removeAll { $0.id == letter.id }
+                    conversations[letter.receiver] = conversation
+                }
+            }
+        }
+        return conversations[partners[0]]
+    }
+
+    private func send(
+        _ letters: [Letter], in session: PhoneSession, accepted: (Letter, ConversationID) -> Void = { _, _ in }
+    ) async throws {
+        let frames = letters.map {
+            let content = ByteBuffer(string: #""Hello, shall we meet at the station at \#(Int.random(in: 1...12))?""#)
+            return ClientSend(id: $0.id, conversation: nil, toUser: "\(tokens[$0.receiver].userID)", content: content)
+                .text
+        }
+        var open = letters
+        try await session.ask(frames) { frame in
+            if case .accepted(let answer) = frame, let place = open.firstIndex(where: { $0.id == answer.id }) {
+                ledger.accepted(answer.id, for: open[place].receiver)
+                accepted(open.remove(at: place), answer.conversation)
+            }
+            return open.isEmpty
+        }
+    }
+
+    /// Connects the phones that lack an accepted message, until none does or the time is up.
+    func deliver(within seconds: Double) async throws {
+        let start = BenchLoop.now
+        repeat {
+            let waiting = ledger.waiting
+            if waiting.isEmpty { return }
+            Console.progress("delivering to \(waiting.count) phones")
+            _ = try await concurrently(waiting, width: Self.width) { try? await connect($0).close() }
+            try await Task.sleep(for: .milliseconds(200))
+        } while BenchLoop.seconds(since: start) < seconds
+    }
+
+    // MARK: Visits
+
+    /// At any server, as behind a load balancer.
+    private var anyClient: RoostClient { clients[Int.random(in: clients.indices)] }
+
+    private func connect(_ user: Int, by client: RoostClient? = nil) async throws -> PhoneSession {
+        try await PhoneSession(tokens[user], at: (client ?? anyClient).servers[0], tls: tls, ledger: ledger)
+    }
+
+    /// A session for each visitor, which the caller must close.
+    func connectAll() async throws -> [PhoneSession] {
+        try await concurrently(0..<book.visitors, width: Self.width) { user in
+            try await Self.again { try await connect(user) }
+        }
+    }
+
+    /// - Parameter kept: the user's session, if the steps need one and open none.
+    func visit(as user: Int, _ steps: [PhoneStep], kept: PhoneSession?) async throws {
+        let (client, token, partners) = (anyClient, tokens[user].token, book.partners(of: user))
+        var opened: PhoneSession?
+        defer { opened?.close() }
+        for step in steps {
+            switch step {
+            case .connect: opened = try await connect(user, by: client)
+            case .list:
+                let found = try await client.conversations(limit: Self.listed, token: token).conversations.count
+                expect(found, min(partners.count, Self.listed), "conversations in the list of", user)
+            case .history:
+                guard let conversation = histories[user] else { continue }
+                let found = try await client.history(of: conversation, size: Self.page, token: token).count
+                expect(found, Self.page, "messages in the history of", user)
+            case .search: _ = try await client.search("station", token: token)
+            case .sync: _ = try await client.sync(user: tokens[user].userID, since: preparedAt, token: token)
+            case .presence:
+                let watched = partners.prefix(Self.listed).map { tokens[$0].userID }
+                try await (opened ?? kept)?.ask([ClientSubscription(users: watched).text]) { frame in
+                    guard case .subscribed(let answer) = frame else { return false }
+                    expect(watched.count - answer.refused.count, watched.count, "partners are visible to", user)
+                    return true
+                }
+            case .send:
+                guard let session = opened ?? kept, let partner = partners.randomElement() else { continue }
+                try await send([Self.letter(to: partner)], in: session)
+            }
+        }
+    }
+
+    private func expect(_ found: Int, _ wanted: Int, _ what: String, _ user: Int) {
+        if found != wanted { ledger.broke("\(found) of \(wanted) \(what) \(tokens[user].userID)") }
+    }
+}

@@ -1,0 +1,90 @@
+internal import RoostChat
+internal import RoostModel
+internal import RoostProtocol
+internal import RoostServer
+
+/// As a line of its own, an invite to sign up. A conversation's invites are listed in its line.
+struct InviteLine: ExportLine {
+    static let record = "sign_up_invite"
+
+    var id: String
+    var createdBy: String?
+    var createdAt: Double?
+    var expiresAt: Double?
+    var maxUses: UInt32?
+    var uses: UInt32?
+
+    init(_ invite: Invite) {
+        (id, createdBy, createdAt) = (
+            invite.id.description, invite.creator?.description, Self.seconds(invite.createdAt)
+        )
+        (expiresAt, maxUses, uses) = (invite.expiresAt.map(Self.seconds), invite.maxUses, invite.uses)
+    }
+
+    func invite() throws -> Invite {
+        try Invite(
+            id: uuid(id, "an invite's id"), creator: createdBy.map { try userID($0, "created_by") },
+            createdAt: time(createdAt, "created_at") ?? 0, expiresAt: time(expiresAt, "expires_at"), maxUses: maxUses,
+            uses: uses ?? 0)
+    }
+}
+
+extension ExportLine {
+    fileprivate func time(_ seconds: Double?, _ field: String) throws -> Int64? {
+        try seconds.map { try valid(Timestamps.microseconds($0), "\(field) must be UNIX seconds") }
+    }
+}
+
+/// The rules, invites and restrictions in a conversation's line of an export.
+extension ConversationLine {
+    struct RestrictionItem: Codable {
+        var userId: String
+        var banned: Bool?
+        var silencedUntil: Double?
+    }
+
+    /// Leaves out what has its default.
+    mutating func add(_ access: ArchivedAccess) {
+        if access.rules != ConversationRules() {
+            (visibility, history) = (access.rules.visibility.name, access.rules.history.name)
+            slowSeconds = access.rules.slowSeconds
+        }
+        let items = access.invites.map { InviteLine($0) }
+        let restricted = access.restrictions.map {
+            RestrictionItem(
+                userId: $0.user.description, banned: $0.isBanned, silencedUntil: $0.silencedUntil.map(Self.seconds))
+        }
+        (invites, restrictions) = (items.isEmpty ? nil : items, restricted.isEmpty ? nil : restricted)
+    }
+
+    func access(of conversation: ArchivedConversation) throws -> ArchivedAccess {
+        var access = ArchivedAccess(of: conversation.id)
+        access.rules = ConversationRules(
+            visibility: try choice(visibility ?? "private", "visibility"),
+            history: try choice(history ?? "joined", "history"), slowSeconds: slowSeconds ?? 0)
+        access.invites = try (invites ?? []).map { try $0.invite() }
+        access.restrictions = try (restrictions ?? []).map {
+            try Restraint(
+                of: userID($0.userId, "restrictions"), isBanned: $0.banned == true,
+                silencedUntil: time($0.silencedUntil, "silenced_until"))
+        }
+        try require(access.rules.slowSeconds <= ConversationRules.maxSlowSeconds, "slow_seconds is too large")
+        try require(access.invites.count <= Invite.maxOfConversation, "invites is too long")
+        try require(access.restrictions.count <= Restraint.maxRestrictions, "restrictions is too long")
+        try require(
+            !conversation.isDirect || access.commands.isEmpty,
+            "only groups and channels have visibility, history, slow_seconds, invites and restrictions")
+        return access
+    }
+}
+
+extension ArchivedAccess {
+    /// What imports it, in parts of a moderate size. None if everything has its default.
+    var commands: [Command] {
+        guard self != ArchivedAccess(of: conversation) else { return [] }
+        let parts = restrictions.chunks(of: 500).map {
+            ArchivedAccess(of: conversation, rules: rules, restrictions: $0)
+        }
+        return ([ArchivedAccess(of: conversation, rules: rules, invites: invites)] + parts).map { Command($0) }
+    }
+}

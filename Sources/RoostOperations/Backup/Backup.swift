@@ -1,0 +1,77 @@
+internal import Foundation
+internal import RoostChat
+internal import RoostCore
+internal import RoostProtocol
+internal import RoostServer
+
+/// `roost backup`: copies a snapshot of each partition of a running cluster, and the attachments. Decision 18 explains
+/// the order.
+package struct Backup {
+    private let client: DataClient
+    private let store: BackupStore
+    package private(set) var manifest: BackupManifest
+    /// Attachments that were left out because the cluster could not supply them.
+    package private(set) var unreadable: Set<String> = []
+    private var copies: [PartitionCopy] = []
+
+    /// - Parameter isFull: copy everything again, even if there is a backup to build on.
+    package static func take(from client: DataClient, to store: BackupStore, isFull: Bool = false) async throws
+        -> Backup
+    {
+        let previous = try await store.newest()
+        let last = if let previous { try await store.manifest(previous) } else { BackupManifest?.none }
+        let cluster = try await client.begin("backup")
+        if let other = last?.cluster.name, other != cluster.name {
+            throw NodeRunError(
+                .cannotCreate, "\(store.location) has backups of the cluster \(other): use another place")
+        }
+        try await client.requireUpgraded()
+        let earlier = isFull || last?.cluster != cluster ? [] : last?.parts ?? []
+        var backup = Backup(
+            client: client, store: store,
+            manifest: BackupManifest(number: (last?.number ?? 0) + 1, isFull: earlier.isEmpty, cluster: cluster))
+        do {
+            try await backup.copy(buildingOn: earlier)
+            try await store.commit(backup.manifest, after: previous)
+        } catch let error as NodeRunError where error.exitCode != NodeRunError.Code.unavailable.rawValue {
+            // A run that finished first may have pruned what this one was reading or writing.
+            let hasRival = try? await store.newest().map { $0 != previous && $0 != backup.name }
+            throw hasRival == true ? store.overtaken : error
+        }
+        if backup.unreadable.isEmpty { try? await client.noteBackup() }
+        return backup
+    }
+
+    private var name: ObjectName? { try? ObjectName(of: manifest.json, in: manifest.number) }
+
+    private mutating func copy(buildingOn earlier: [BackupManifest.Part]) async throws {
+        copies = manifest.cluster.partitionIDs.map { partition in
+            PartitionCopy(
+                partition, from: client, to: store, in: manifest.number,
+                earlier: earlier.isEmpty ? .init() : earlier[Int(partition.value)])
+        }
+        try await copyBlobs()
+        manifest.moment = Timestamps.rfc3339(Date().microseconds)
+        // A snapshot is closed if it waits a minute for its turn at the rate.
+        try await eachPartition(atOnce: client.bytesPerSecond < 1e5 ? 1 : 3) { try await $0.copySnapshot() }
+        try await eachPartition(atOnce: 8) { try await $0.copyNewAccounts() }
+        try await copyBlobs()
+        manifest.parts = copies.map(\.part)
+        manifest.bytes = copies.reduce(0) { $0 + $1.writer.bytes }
+    }
+
+    private mutating func eachPartition(
+        atOnce: Int, _ body: @escaping @Sendable (inout PartitionCopy) async throws -> Void
+    ) async throws {
+        copies = try await concurrently(copies, width: atOnce) {
+            var copy = $0
+            try await body(&copy)
+            return copy
+        }
+    }
+
+    /// One partition at a time, so that only its list is in memory.
+    private mutating func copyBlobs() async throws {
+        for place in copies.indices { manifest.newBlobs += try await copies[place].copyBlobs(unreadable: &unreadable) }
+    }
+}

@@ -1,0 +1,79 @@
+internal import RoostServer
+
+/// `roost backup --keep`: removes older backups, and then the objects that no other backup needs.
+///
+/// It takes no lock. A run that began before the newest backup was finished will not count. One that began afterwards
+/// shares only objects that the newest needs, and writes its own under a higher number, where nothing is removed.
+package struct Pruning {
+    private let store: BackupStore
+    private let newest: BackupManifest
+    /// Hashes of keys, to save memory. A collision only keeps an object longer.
+    private var needed: Set<Int> = []
+    private var keepsFormat1 = false
+
+    /// Returns the numbers of the backups that it has removed.
+    /// - Parameter newest: the backup that this run has finished. It is one of the `count`.
+    package static func keep(_ count: Int, through newest: BackupManifest, in store: BackupStore) async throws -> [Int]
+    {
+        var pruning = Pruning(store: store, newest: newest)
+        do { return try await pruning.run(keeping: count) } catch let error as NodeRunError {
+            var error = error
+            error.message = "backup \(newest.number) counts, but older ones could not be removed: \(error.message)"
+            throw error
+        }
+    }
+
+    private mutating func run(keeping count: Int) async throws -> [Int] {
+        // In a tie, the other backup may need any object. The next run catches up.
+        var claims = 0
+        try await store.medium.list("claims/\(newest.number)") { claims += $0.count { !$0.hasSuffix(".tmp") } }
+        guard claims <= 1 else { return [] }
+
+        let numbers = try await store.numbers().filter { $0 <= newest.number }
+        // Even if a later run has removed it meanwhile: that one shares its objects.
+        try await mark(newest)
+        guard try await hasAllThatIsNeeded() else {
+            if try await store.numbers().last != newest.number { return [] }
+            throw store.medium.damage("snapshots", "lacks files that it shares with them; take a backup with --full")
+        }
+        for number in numbers.suffix(max(1, count)) {
+            guard let name = try await store.name(in: "backups/\(number)") else { continue }
+            mark([name])
+            if number < newest.number { try await mark(store.manifest(name)) }
+        }
+        // Backups of format 1 build on each other, so they go together, and the newest first.
+        let old = keepsFormat1 ? [] : Array(numbers.dropLast(max(1, count)))
+        for number in old.reversed() { try await store.medium.remove(["backups/\(number)"]) }
+        for folder in ["snapshots", "claims"] + (keepsFormat1 ? [] : ["objects"]) {
+            try await store.medium.list(folder) { [self] in try await store.medium.remove($0.filter(isGarbage)) }
+        }
+        return old
+    }
+
+    /// The newest backup has not read what it shares, and an older one may be the last that is whole.
+    private func hasAllThatIsNeeded() async throws -> Bool {
+        var missing = needed
+        try await store.medium.list("snapshots") { missing.subtract($0.lazy.map(\.hashValue)) }
+        return missing.isEmpty
+    }
+
+    private mutating func mark(_ manifest: BackupManifest) async throws {
+        if manifest.increment != nil { keepsFormat1 = true }
+        for part in manifest.parts {
+            mark(part.snapshot + part.accounts + part.blobs)
+            for list in part.blobs { mark(try await store.list(list, of: SavedBlob.self).flatMap { $0.objects ?? [] }) }
+        }
+    }
+
+    private mutating func mark(_ names: [ObjectName]) { needed.formUnion(names.lazy.map(\.key.hashValue)) }
+
+    /// Only what a backup has written is, including the drafts that a killed one leaves.
+    private func isGarbage(_ key: String) -> Bool {
+        let path = key.split(separator: "/")
+        guard path.count == 3, !needed.contains(key.hashValue), path[2].count == 64 || key.hasSuffix(".tmp"),
+            let digest = ObjectName(String(path[2].prefix(64)))?.digest
+        else { return false }
+        if path[0] == "objects" { return path[1] == digest.prefix(2) && digest != BackupStore.noticeName.digest }
+        return ObjectName.number(path[1]).map { $0 <= newest.number } ?? false
+    }
+}

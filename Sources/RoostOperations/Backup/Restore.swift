@@ -1,0 +1,129 @@
+internal import Foundation
+internal import NIOCore
+internal import RoostChat
+internal import RoostCore
+package import RoostNode
+internal import RoostServer
+internal import RoostStorage
+
+/// `roost restore`: makes one node the only voter of a new cluster. The others start blank and are filled, as they are
+/// after `roost recover`.
+package struct Restore {
+    private let store: BackupStore
+    package let manifest: BackupManifest
+    private let contents: any BackupContents
+
+    /// - Parameter number: nil for the newest backup.
+    package init(from store: BackupStore, number: Int? = nil) async throws {
+        self.store = store
+        manifest = try await store.manifest(numbered: number)
+        if let increment = manifest.increment {
+            contents = try await LogBackup(endingWith: increment, in: store)
+        } else {
+            contents = SnapshotBackup(store: store, parts: manifest.parts)
+        }
+    }
+
+    /// Reads every object of the backup.
+    package func check() async throws { try await contents.check() }
+
+    package func write(to own: ClusterConfig.Node, of config: ClusterConfig) async throws {
+        guard config.partitions == manifest.cluster.partitions else {
+            throw NodeRunError(
+                .configuration,
+                "set \"partitions\": \(manifest.cluster.partitions) in the cluster file, as in the backup's cluster")
+        }
+        let directory = own.dataDirectory
+        do {
+            if DataDirectory.hasUnfinishedRestore(in: directory) {
+                // Fails if the other restore is still running.
+                try SQLiteStore.openOrSetAside(directory: directory).store.close()
+                Self.clear(directory)
+            }
+            for node in config.nodes where node.host == own.host { try Self.requireEmpty(node.dataDirectory) }
+            // First of all, so that no node starts with what is left if this process is killed.
+            try FileManager.default.createDirectory(
+                atPath: directory, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+            DataDirectory.condemn(directory, reason: DataDirectory.unfinishedRestore)
+            let database = try SQLiteStore(directory: directory)
+            do {
+                try await fill(database, own, config)
+                try database.close()
+                try DataDirectory.pardon(directory)
+            } catch {
+                try? database.close()
+                Self.clear(directory)
+                throw error
+            }
+        } catch let error as StoreError {
+            throw NodeRunError.opening(error, directory: directory)
+        } catch {
+            throw NodeRunError(accessing: "data_dir \(directory)", error)
+        }
+    }
+
+    private func fill(_ database: SQLiteStore, _ own: ClusterConfig.Node, _ config: ClusterConfig) async throws {
+        var generator = SystemRandomNumberGenerator()
+        let me = RaftPeer(node: own.id, store: StoreID(generator.next()))
+        // The stores that it names for the other nodes never existed, so their real ones join as learners.
+        let members = config.nodes.sorted { $0.id < $1.id }.map {
+            FoundingMember(
+                node: $0.id, store: $0.id == own.id ? me.store : StoreID(generator.next()), address: $0.peerAddress)
+        }
+        let record = FoundingRecord(
+            clusterID: .version4(using: &generator), cluster: config.cluster, configurationHash: config.foundingHash,
+            partitions: manifest.cluster.partitions, replication: UInt16(config.replication), members: members)
+        let ring = manifest.increment == nil ? Self.upgraded(Ring(founding: record, config)) : nil
+        try database.saveFacts(NodeFacts(store: me.store, epoch: 1, founded: record, ring: ring))
+
+        for partition in manifest.cluster.partitionIDs {
+            try await contents.install(partition, into: database, voter: me)
+            var replay = try LogReplay(
+                partition, of: config.partitions, into: database, cacheBytes: config.durability.cacheBytes)
+            let objects = try await contents.complete(&replay)
+            if let ring, partition == 0 { try replay.apply([Command(ring)]) }
+            try replay.end(voter: me)
+            for archive in blobArchives {
+                try await archive.restore(
+                    replay, of: config.partitions, from: store, objects: objects, in: own.dataDirectory)
+            }
+        }
+    }
+
+    /// No node of 1.0 could be filled from a snapshot, so the cluster does not wait to learn what its nodes speak.
+    private static func upgraded(_ founding: Ring) -> Ring {
+        var members = founding.members
+        for place in members.indices { members[place].speaks = DataClient.leastVersion }
+        return Ring(version: founding.version + 1, members: members)
+    }
+
+    // MARK: The data directory
+
+    private static func clear(_ directory: String) {
+        for path in contents(of: directory) { try? FileManager.default.removeItem(atPath: path) }
+    }
+
+    /// Everything but what an operator prepares: certificates, mounted disks, and a link to the disk for attachments.
+    private static func contents(of directory: String) -> [String] {
+        let prepared = blobArchives.map(\.folder)
+        return ([directory] + prepared.map { "\(directory)/\($0)" }).flatMap { folder in
+            ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted()
+                .filter { !(["tls", "lost+found"] + prepared).contains($0) }.map { "\(folder)/\($0)" }
+        }
+    }
+
+    private static func requireEmpty(_ directory: String) throws {
+        guard !contents(of: directory).isEmpty else { return }
+        throw NodeRunError(
+            .cannotCreate, "data_dir \(directory) is not empty: stop its node and move the directory away")
+    }
+}
+
+/// What one backup has, in one of the formats.
+protocol BackupContents: Sendable {
+    func check() async throws
+    /// Writes the partition's snapshot, if it has one.
+    func install(_ partition: PartitionID, into database: SQLiteStore, voter: RaftPeer) async throws
+    /// Applies what follows that. Returns the objects of the partition's blobs, by their ids.
+    func complete(_ replay: inout LogReplay) async throws -> [String: [ObjectName]]
+}

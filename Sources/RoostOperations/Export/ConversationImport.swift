@@ -1,0 +1,226 @@
+internal import Foundation
+internal import NIOConcurrencyHelpers
+internal import NIOCore
+internal import RoostChat
+internal import RoostModel
+internal import RoostProtocol
+internal import RoostServer
+
+/// Carries out a `ConversationPlan`. The cluster chooses the seqs, and gives some to edits, so everything that names a
+/// message by its number in the plan is translated.
+struct ConversationImport {
+    private typealias Place = ConversationPlan.Place
+
+    private let job: Import
+    private let plan: ConversationPlan
+    /// The cluster's seqs by the plan's numbers.
+    private var seqs: [UInt64: UInt64] = [:]
+    private var batch: [(send: SendCommand, place: Place)] = []
+    private var time: Int64 = 0
+    /// The conversation's last event, while nobody else can add one. Then a reply need not wait for its original's seq.
+    private var end: (seq: UInt64, time: Int64)?
+
+    init(job: Import, plan: ConversationPlan) {
+        self.job = job
+        self.plan = plan
+    }
+
+    private var subject: String { "\(plan.subject) (line \(plan.line))" }
+
+    /// Returns how many of its messages the cluster has.
+    mutating func run(in cluster: Import.Cluster) async throws -> Int {
+        let present = try await job.client.ask(ArchivedConversationRead(plan.head.id, after: nil))
+        try await job.apply([Command(plan.head)] + plan.access.commands, subject)
+        end = job.ends.withLockedValue { [id = plan.head.id] in $0.removeValue(forKey: id) }
+        if present == nil, job.role != .whole { end = (0, .max) }
+        for event in plan.events { try await add(event) }
+        // Their times are not known.
+        for place in plan.messages where place.hasMarkings { try await addMarkings(at: place) }
+        try await flush()
+        if job.role == .earlierPart {
+            job.ends.withLockedValue { [id = plan.head.id, end] in $0[id] = end }
+            return seqs.count
+        }
+        let members = translatedMembers()
+        let parts = members.chunks(of: 20).map {
+            var part = plan.head
+            part.members = $0
+            return Command(part)
+        }
+        try await job.apply(parts, subject)
+        noteSeqs()
+        noteLimits(of: cluster)
+        if job.role == .lastPart {
+            let marks = members.map {
+                CursorAdvance(user: $0.user, device: .reader, conversation: plan.head.id, seq: $0.readSeq)
+            }
+            try await job.apply(
+                marks.filter { $0.seq > 0 }.chunks(of: 500).map { Command(AdvanceCursorsCommand($0)) }, subject)
+        } else if let present {
+            try await noteDifferences(to: present, members: members)
+            try await noteDifferentMessages()
+        }
+        return seqs.count
+    }
+
+    // MARK: Messages
+
+    private mutating func add(_ event: ConversationPlan.Event) async throws {
+        let place = plan.messages[event.index]
+        let send = try await send(at: place).command
+        if event.isEdit { return try await add(.edit, "edit \(event.earliest)", of: send, place, at: event.time) }
+        if let target = place.replyTo, place.original != nil, send.details?.replyTo == nil {
+            job.note(.replies, line: place.line, "reply_to \(target) is left out, as that message is")
+        }
+        for archive in blobArchives { try await archive.import(of: send, line: place.line, in: job) }
+        try await add(send, place, at: event.time)
+    }
+
+    private mutating func send(at place: Place) async throws -> (command: SendCommand, item: ArchivedMessage) {
+        var item = try job.file.message(at: place.bytes)
+        item.message.conversation = plan.head.id
+        if let original = place.original {
+            var details = item.message.details ?? MessageDetails()
+            details.replyTo = try await seq(of: original)
+            item.message.details = details
+        }
+        return (SendCommand(importing: item.message), item)
+    }
+
+    private mutating func addMarkings(at place: Place) async throws {
+        var (send, item) = try await send(at: place)
+        (send.type, send.content, send.details) = ("", ByteBuffer(), nil)
+        if item.message.state?.isPinned == true { try await add(.pin(true), "pin", of: send, place, at: time) }
+        let counts = ReactionCount.of(item.reactions)
+        for (number, users) in item.reactions.chunks(of: 250).enumerated() {
+            let change = ReactionChange(users: users, counts: counts)
+            try await add(.reactions(change), "reactions \(number)", of: send, place, at: time)
+        }
+    }
+
+    /// - Parameter name: tells the change from others of the same message.
+    private mutating func add(
+        _ kind: MessageChange.Kind, _ name: String, of message: SendCommand, _ place: Place, at time: Int64
+    ) async throws {
+        guard let target = try await seq(of: place.number) else { return }
+        var send = message
+        send.id = MessageID(.version5(namespace: message.id.uuid, name: name.utf8))
+        send.change = MessageChange(target: target, author: message.sender, kind: kind)
+        try await add(send, place, at: time)
+    }
+
+    private mutating func add(_ send: SendCommand, _ place: Place, at wanted: Int64) async throws {
+        var send = send
+        time = max(time + 1, wanted)
+        send.importedTime = time
+        batch.append((send, place))
+        if let end, send.change == nil, batch[0].send.importedTime ?? 0 > end.time {
+            seqs[place.number] = end.seq + UInt64(batch.count)
+        }
+        if batch.count >= 250 { try await flush() }
+    }
+
+    private mutating func seq(of number: UInt64) async throws -> UInt64? {
+        if seqs[number] == nil { try await flush() }
+        return seqs[number]
+    }
+
+    private mutating func flush() async throws {
+        let results = try await job.apply(batch.map { .send($0.send) }, allowing: .conflict, "a message of \(subject)")
+        for (entry, result) in zip(batch, results) {
+            let (isMessage, place) = (entry.send.change == nil, entry.place)
+            if case .sent(_, let seq, let sentAt) = result {
+                if isMessage { seqs[place.number] = seq }
+                if seq > end?.seq ?? .max { end = (seq, sentAt) }
+            } else {
+                if isMessage { seqs[place.number] = nil }
+                let what = (isMessage ? "" : "an edit, pin or reaction of ") + "message \(place.id)"
+                job.note(
+                    .tooOld, line: place.line, "\(what) is left out: the cluster has later ones in \(plan.subject)")
+            }
+        }
+        batch = []
+    }
+
+    // MARK: Members
+
+    private func translatedMembers() -> [ArchivedMember] {
+        let numbers = seqs.keys.sorted()
+        /// The seq of the last message up to `number`.
+        func place(of number: UInt64) -> UInt64 {
+            numbers[..<numbers.lowerBound { $0 <= number }].last.flatMap { seqs[$0] } ?? 0
+        }
+        return plan.members.map(\.member).map { old in
+            var new = old
+            new.memberships = old.memberships.map { .init(after: place(of: $0.after), through: $0.through.map(place)) }
+            new.readSeq = place(of: old.readSeq)
+            new.settings.clearedTo = place(of: old.settings.clearedTo)
+            new.settings.hiddenAbove = old.settings.hiddenAbove.map(place)
+            new.settings.hidden = Set(old.settings.hidden.compactMap { seqs[$0] }).sorted()
+            return new
+        }
+    }
+
+    // MARK: The report
+
+    private func noteSeqs() {
+        let moved = plan.messages.compactMap { place -> (line: Int, old: Int128, new: UInt64)? in
+            guard let old = place.seq, let new = seqs[place.number], old != Int128(new) else { return nil }
+            return (place.line, old, new)
+        }
+        guard let first = moved.first else { return }
+        let more = moved.count > 1 ? ", and \(moved.count - 1) later messages get new seqs too" : ""
+        job.note(.renumbered, line: first.line, "seq \(first.old) becomes \(first.new) in \(plan.subject)\(more)")
+    }
+
+    private func noteLimits(of cluster: Import.Cluster) {
+        let members = plan.members.count { $0.member.isCurrent }
+        if let limit = cluster.maxMembers, members > limit {
+            job.note(
+                .limits, line: plan.line,
+                "\(plan.subject) has \(members) members, more than max_members (\(limit)): nobody can be added")
+        }
+        guard let seconds = cluster.retentionSeconds, seconds > 0 else { return }
+        let cutoff = Date().microseconds - seconds * 1_000_000
+        let old = plan.events.count { !$0.isEdit && $0.time < cutoff }
+        guard old > 0 else { return }
+        job.note(
+            .limits, line: plan.line,
+            "\(plan.subject) has \(old) messages older than retention_seconds: the cluster will remove them")
+    }
+
+    /// - Parameter members: in the order of the plan's.
+    private func noteDifferences(to present: ArchivedConversation, members: [ArchivedMember]) async throws {
+        if (present.name, present.avatar, present.ttl) != (plan.head.name, plan.head.avatar, plan.head.ttl) {
+            job.note(.present, line: plan.line, "\(plan.subject) keeps the name, avatar and ttl that the cluster has")
+        }
+        var (stored, page) = ([UserID: ArchivedMember](), [ArchivedMember]())
+        repeat {
+            page = try await job.client.ask(ArchivedConversationRead(present.id, after: page.last?.user))?.members ?? []
+            for member in page { stored[member.user] = member }
+        } while page.count == ArchivedConversationRead.limit
+        for (entry, wanted) in zip(plan.members, members) {
+            guard let member = stored[wanted.user] else { continue }
+            let hasRole = member.isCurrent == wanted.isCurrent && (member.role == wanted.role || !wanted.isCurrent)
+            if hasRole, member.settings == wanted.settings { continue }
+            job.note(.present, line: entry.line, "\(entry.subject) has another role or other settings in the cluster")
+        }
+    }
+
+    private func noteDifferentMessages() async throws {
+        var places: [UInt64: Place] = [:]
+        for place in plan.messages { if let seq = seqs[place.number] { places[seq] = place } }
+        var after = (places.keys.min() ?? 1) - 1
+        while !places.isEmpty {
+            let page = try await job.client.ask(ArchivedMessagesRead(of: plan.head.id, for: nil, after: after))
+            guard let last = page.last else { return }
+            after = last.message.seq
+            for stored in page.map(\.message) {
+                guard let place = places.removeValue(forKey: stored.seq) else { continue }
+                let wanted = try job.file.message(at: place.bytes).message
+                if (stored.type, stored.content) == (wanted.type, wanted.content) { continue }
+                job.note(.present, line: place.line, "message \(place.id) keeps the content that the cluster has")
+            }
+        }
+    }
+}

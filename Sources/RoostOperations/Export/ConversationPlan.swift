@@ -1,0 +1,242 @@
+internal import Foundation
+internal import RoostChat
+internal import RoostModel
+internal import RoostProtocol
+internal import RoostServer
+
+/// A conversation of an import file. `complete` puts its messages in order and numbers them 1, 2, 3 …, whatever seqs
+/// the file gave them. Replies and the members' marks then refer to those numbers.
+struct ConversationPlan: Sendable {
+    /// What is known of a message without reading its line again.
+    struct Place: Sendable {
+        var line: Int
+        var bytes: Range<Int>
+        /// As in the file, like `replyTo`.
+        var seq: Int128?
+        var replyTo: Int128?
+        var id: MessageID
+        var sender: UserID
+        var sentAt: Int64
+        var editedAt: Int64?
+        var hasMarkings: Bool
+        var number: UInt64 = 0
+        /// The number of the message that it answers.
+        var original: UInt64?
+    }
+
+    struct Member: Sendable {
+        var line: Int
+        var given: MemberLine
+        var member: ArchivedMember
+
+        var subject: String { "member \(ImportReport.quoted(given.userId))" }
+    }
+
+    /// The sending or the last edit of a message.
+    struct Event: Sendable {
+        var index: Int
+        var isEdit: Bool
+        /// Never before the message that precedes it.
+        var earliest: Int64
+        /// Unlike `earliest`, unique.
+        var time: Int64 = 0
+    }
+
+    let line: Int
+    let given: ConversationLine
+    var head: ArchivedConversation
+    let access: ArchivedAccess
+    var members: [Member] = []
+    var messages: [Place] = []
+    private(set) var events: [Event] = []
+    /// For each message, the seq by which it is sorted.
+    private var keys: [Int128] = []
+
+    init(line: Int, given: ConversationLine, head: ArchivedConversation, access: ArchivedAccess) {
+        (self.line, self.given, self.head, self.access) = (line, given, head, access)
+    }
+
+    var subject: String { "conversation \(given.name.map(ImportReport.quoted) ?? given.id)" }
+
+    /// - Throws: what completes a sentence about the conversation.
+    mutating func complete(from data: Data, report: inout ImportReport) throws(Problem) {
+        try dropRepeatedMessages(in: data, &report)
+        sortMessages()
+        findOriginals(&report)
+        schedule(&report)
+        for index in members.indices { translateMarks(at: index, &report) }
+        try dropRepeatedMembers(&report)
+        try settleOwner(&report)
+        noteUnreadable(&report)
+    }
+
+    // MARK: Messages
+
+    private mutating func dropRepeatedMessages(in data: Data, _ report: inout ImportReport) throws(Problem) {
+        var (indexes, kept) = ([[UUID128]: Int](), [Place]())
+        for place in messages {
+            let identity = [place.sender.uuid, place.id.uuid]
+            guard let first = indexes[identity].map({ kept[$0] }) else {
+                indexes[identity] = kept.count
+                kept.append(place)
+                continue
+            }
+            // The cluster would take the second message for a retry of the first.
+            guard data[first.bytes] == data[place.bytes] else {
+                throw .invalid("has a message id twice: \(place.id), in line \(first.line) and line \(place.line)")
+            }
+            report.note(.repeated, line: place.line, "message \(place.id) is merged with that in line \(first.line)")
+        }
+        messages = kept
+    }
+
+    /// By seq, then by time. A message without a seq goes where its time belongs.
+    private mutating func sortMessages() {
+        var numbered = messages.compactMap { place in place.seq.map { (seq: $0, time: place.sentAt) } }
+        numbered.sort { ($0.seq, $0.time) < ($1.seq, $1.time) }
+        for index in numbered.indices.dropFirst() {
+            numbered[index].time = max(numbered[index].time, numbered[index - 1].time)
+        }
+        func key(_ place: Place) -> Int128 {
+            if let seq = place.seq { return seq }
+            return numbered.isEmpty ? 0 : numbered[max(0, numbered.lowerBound { $0.time <= place.sentAt } - 1)].seq
+        }
+        messages.sort { (key($0), $0.sentAt, $0.line) < (key($1), $1.sentAt, $1.line) }
+        keys = numbered.isEmpty ? messages.indices.map { Int128($0 + 1) } : messages.map(key)
+        for index in messages.indices { messages[index].number = UInt64(index + 1) }
+    }
+
+    private mutating func findOriginals(_ report: inout ImportReport) {
+        var earlier: [Int128: (number: UInt64, line: Int)] = [:]
+        for index in messages.indices {
+            let place = messages[index]
+            if let target = place.replyTo {
+                messages[index].original = earlier[target]?.number
+                if earlier[target] == nil {
+                    let text = "reply_to \(target) is left out: no earlier message that is imported has this seq"
+                    report.note(.replies, line: place.line, text)
+                }
+            }
+            if let seq = place.seq, earlier[seq] == nil {
+                earlier[seq] = (place.number, place.line)
+            } else {
+                let cause = place.seq.map { "has the seq \($0) of line \(earlier[$0]?.line ?? 0)" } ?? "has no seq"
+                report.note(.unnumbered, line: place.line, "message \(place.id) \(cause), and is placed by its sent_at")
+            }
+        }
+    }
+
+    /// In a conversation, every event is later than the one before it. History and retention depend on that.
+    private mutating func schedule(_ report: inout ImportReport) {
+        var latest: Int64 = 0
+        for (index, place) in messages.enumerated() {
+            latest = max(latest, place.sentAt)
+            events.append(Event(index: index, isEdit: false, earliest: latest))
+            if let edited = place.editedAt {
+                events.append(Event(index: index, isEdit: true, earliest: max(latest, edited)))
+            }
+        }
+        events.sort { $0.earliest < $1.earliest }
+        var time: Int64 = 0
+        for (position, event) in events.enumerated() {
+            time = max(time + 1, event.earliest)
+            events[position].time = time
+            let place = messages[event.index]
+            let wanted = event.isEdit ? place.editedAt ?? 0 : place.sentAt
+            guard time != wanted else { continue }
+            let falls = wanted < event.earliest
+            report.note(
+                falls ? .fallingTimes : .equalTimes, line: place.line,
+                "\(event.isEdit ? "edited_at" : "sent_at") \(ImportReport.seconds(wanted)) becomes "
+                    + "\(ImportReport.seconds(time)): "
+                    + (falls ? "times must rise with seq" : "no two times in a conversation may be equal"))
+        }
+    }
+
+    // MARK: Members
+
+    /// The number of the last message up to a seq of the file.
+    private func number(upTo seq: Int128) -> UInt64 { UInt64(keys.lowerBound { $0 <= seq }) }
+
+    /// For marks whose 0 stands for the beginning, even in a file that counts from 0 or below.
+    private func number(ofMark seq: Int128) -> UInt64 { seq == 0 ? 0 : number(upTo: seq) }
+
+    private mutating func translateMarks(at index: Int, _ report: inout ImportReport) {
+        let (entry, given) = (members[index], members[index].given)
+        func note(_ text: String) { report.note(.marks, line: entry.line, "\(entry.subject): \(text)") }
+        var member = entry.member
+        if let memberships = given.memberships {
+            member.memberships = memberships.map {
+                .init(after: number(ofMark: $0.after), through: $0.through.map(number(upTo:)))
+            }
+            let edges = memberships.flatMap { [$0.after, $0.through ?? .max] }
+            if edges != edges.sorted() { note("memberships overlap or are out of order, and are cut") }
+        }
+        member.readSeq = given.readSeq.map(number(ofMark:)) ?? UInt64(messages.count)
+        member.settings.clearedTo = number(ofMark: given.clearedTo ?? 0)
+        member.settings.hiddenAbove = given.blockedAfter.map(number(upTo:))
+        member.settings.hidden = (given.hidden ?? []).flatMap { seq -> [UInt64] in
+            let numbers = messages[keys.lowerBound { $0 < seq }..<Int(number(upTo: seq))].filter { $0.seq == seq }
+            if numbers.isEmpty { note("hidden \(seq) is left out: no message that is imported has this seq") }
+            return numbers.map(\.number)
+        }
+        if let until = given.mutedUntil, member.settings.mutedUntil == .max {
+            note("muted_until \(until) is out of range for UNIX seconds, and mutes for good")
+        }
+        members[index].member = member
+    }
+
+    private mutating func dropRepeatedMembers(_ report: inout ImportReport) throws(Problem) {
+        var (indexes, kept) = ([UserID: Int](), [Member]())
+        for entry in members {
+            guard let first = indexes[entry.member.user].map({ kept[$0] }) else {
+                indexes[entry.member.user] = kept.count
+                kept.append(entry)
+                continue
+            }
+            let other = "\(first.subject) in line \(first.line)"
+            guard first.member == entry.member else {
+                throw .invalid("has a member twice: \(other) differs from \(entry.subject) in line \(entry.line)")
+            }
+            report.note(.repeated, line: entry.line, "\(entry.subject) is merged with \(other)")
+        }
+        members = kept
+    }
+
+    /// Puts the one owner first, and fills in what follows from the members.
+    private mutating func settleOwner(_ report: inout ImportReport) throws(Problem) {
+        let current = members.indices.filter { members[$0].member.isCurrent }
+        if let owner = current.first(where: { members[$0].member.role == .owner }) ?? current.first {
+            for index in current where (index == owner) != (members[index].member.role == .owner) {
+                let (entry, role) = (members[index], index == owner ? MemberRole.owner : .admin)
+                members[index].member.role = role
+                guard !head.isDirect || entry.given.role != nil else { continue }
+                report.note(.roles, line: entry.line, "\(entry.subject) becomes \(role.name): \(subject) has one owner")
+            }
+            members.swapAt(0, owner)
+        }
+        guard let first = members.first?.member.user, let last = members.last?.member.user else {
+            throw .invalid("has no members")
+        }
+        head.creator = first
+        guard head.isDirect else { return }
+        let count = head.type == .direct ? 2 : 1
+        guard members.count == count, current.count == count else { throw .invalid("needs \(count) members") }
+        let id = ConversationID(direct: first, last)
+        if id != head.id { report.note(.ids, line: line, "\(subject) gets the id \(id), which follows from its users") }
+        head.id = id
+    }
+
+    private func noteUnreadable(_ report: inout ImportReport) {
+        var ranges = members.flatMap(\.member.memberships).sorted { $0.after < $1.after }[...]
+        var end: UInt64 = 0
+        for place in messages {
+            while let range = ranges.first, range.after < place.number {
+                end = max(end, range.through ?? .max)
+                ranges.removeFirst()
+            }
+            guard place.number > end else { continue }
+            report.note(.unreadable, line: place.line, "nobody can read message \(place.id): no membership covers it")
+        }
+    }
+}

@@ -1,0 +1,171 @@
+internal import Foundation
+internal import NIOCore
+internal import RoostChat
+package import RoostCore
+package import RoostModel
+internal import RoostProtocol
+internal import RoostServer
+
+/// `roost export`: writes accounts, conversations and messages as JSON Lines. Messages are read as clients read them, so
+/// what was deleted, replaced or has expired cannot appear.
+package struct Export {
+    package enum Scope {
+        case cluster
+        /// The user's account, and what they can read.
+        case user(UserID)
+        case conversation(ConversationID)
+    }
+
+    private let client: DataClient
+    private let withPasswords: Bool
+    private let filesDirectory: String?
+    private let output: ([UInt8]) throws -> Void
+    private let encoder = JSONEncoder()
+    /// False until a cluster is upgraded from 1.0, whose conversations have no rules.
+    private var hasAccess = true
+    private var writtenUsers: Set<UserID> = []
+    /// The number of lines of each kind.
+    package private(set) var counts: [String: Int] = [:]
+
+    /// - Parameter filesDirectory: where to save attachments, if at all.
+    package init(
+        from client: DataClient, withPasswords: Bool = false, filesDirectory: String? = nil,
+        output: @escaping ([UInt8]) throws -> Void
+    ) {
+        self.client = client
+        self.withPasswords = withPasswords
+        self.filesDirectory = filesDirectory
+        self.output = output
+        encoder.keyEncodingStrategy = .convertToSnakeCase
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    }
+
+    package mutating func write(_ scope: Scope) async throws {
+        let partitions = try await client.begin("export of \(scope)").partitionIDs
+        if case .cluster = scope {
+            try await client.requireUpgraded()
+        } else {
+            hasAccess = try await client.isUpgraded()
+        }
+        switch scope {
+        case .cluster:
+            for partition in partitions { try await writeAccounts(of: partition) }
+            for invite in try await client.ask(InvitesRead(of: nil, for: ChangeMembersCommand.theOperator)) {
+                try write(line: InviteLine(invite))
+            }
+            for partition in partitions {
+                for id in try await conversations(in: partition) { try await write(id, for: nil) }
+            }
+        case .user(let user):
+            guard let account = try await client.ask(AccountRead(user)) else {
+                throw NodeRunError(.noInput, "there is no such user")
+            }
+            try write(account)
+            for partition in partitions {
+                for id in try await conversations(of: user, in: partition) { try await write(id, for: user) }
+            }
+        case .conversation(let id):
+            try await write(id, for: nil)
+            if counts.isEmpty { throw NodeRunError(.noInput, "there is no conversation \(id)") }
+        }
+    }
+
+    // MARK: Users
+
+    private mutating func writeAccounts(of partition: PartitionID) async throws {
+        var page: [AccountRecord] = []
+        repeat {
+            page = try await client.ask(AccountsRead(after: page.last?.user, limit: 250), of: partition)
+            for account in page { try write(account) }
+        } while !page.isEmpty
+    }
+
+    private mutating func write(_ account: AccountRecord) throws {
+        writtenUsers.insert(account.user)
+        try write(line: UserLine(account, withPassword: withPasswords))
+    }
+
+    /// Every member and sender gets a line with their name, before their id is used.
+    private mutating func introduce(_ user: UserID) async throws {
+        guard writtenUsers.insert(user).inserted, let account = try await client.ask(AccountRead(user)) else { return }
+        try write(line: UserLine(naming: account))
+    }
+
+    // MARK: Conversations
+
+    private func conversations(in partition: PartitionID) async throws -> [ConversationID] {
+        var (found, page) = ([ConversationID](), [ConversationID]())
+        repeat {
+            page = try await client.ask(ConversationIDsRead(after: page.last), of: partition)
+            found += page
+        } while !page.isEmpty
+        return found
+    }
+
+    private func conversations(of user: UserID, in partition: PartitionID) async throws -> [ConversationID] {
+        var (found, page) = (Set<ConversationID>(), [ConversationID]())
+        repeat {
+            page = try await client.ask(ReadableConversationsRead(of: user, from: page.last), of: partition)
+            found.formUnion(page)
+        } while page.count == ReadableConversationsRead.limit
+        return found.sorted()
+    }
+
+    private mutating func write(_ id: ConversationID, for reader: UserID?) async throws {
+        guard var conversation = try await client.ask(ArchivedConversationRead(id, after: nil)) else { return }
+        var members = conversation.members
+        // An unfinished import left it. Nobody can read it, and it would make the file invalid.
+        if members.isEmpty { return }
+        while members.count == ArchivedConversationRead.limit {
+            members = try await client.ask(ArchivedConversationRead(id, after: members.last?.user))?.members ?? []
+            conversation.members += members
+        }
+        // A former member does not learn what has become of the conversation.
+        let isCurrent = reader == nil || conversation.members.contains { $0.user == reader && $0.isCurrent }
+        if !isCurrent { (conversation.name, conversation.avatar, conversation.ttl) = (nil, nil, 0) }
+        var line = ConversationLine(conversation)
+        if isCurrent, !conversation.isDirect, hasAccess {
+            let access = try await client.ask(ArchivedAccessRead(of: id))
+            line.add(reader == nil ? access : ArchivedAccess(of: id, rules: access.rules))
+        }
+        try write(line: line)
+        for member in conversation.members {
+            let isOwn = reader == nil || member.user == reader
+            guard isOwn || isCurrent && member.isCurrent else { continue }
+            try await introduce(member.user)
+            try write(line: isOwn ? MemberLine(member, of: conversation) : MemberLine(naming: member, of: conversation))
+        }
+        var page: [ArchivedMessage] = []
+        repeat {
+            page = try await client.ask(ArchivedMessagesRead(of: id, for: reader, after: page.last?.message.seq ?? 0))
+            for item in page { try await write(item) }
+        } while !page.isEmpty
+    }
+
+    private mutating func write(_ item: ArchivedMessage) async throws {
+        try await introduce(item.message.sender)
+        var object = Array(JSONText { $0.value(item.message) }.bytes.readableBytesView)
+        if !item.reactions.isEmpty {
+            let reactions = item.reactions.map { MessageLine.Reaction(userId: $0.user.description, emoji: $0.emoji) }
+            let field = Data(#","reactions_by_user":"#.utf8) + (try encoder.encode(reactions))
+            object.insert(contentsOf: field, at: object.count - 1)
+        }
+        // Content is stored as it was sent, which may be with line breaks between its values.
+        try write(MessageLine.record, object.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 })
+        guard let filesDirectory else { return }
+        for archive in blobArchives {
+            try await archive.export(of: item.message, from: client, to: filesDirectory)
+        }
+    }
+
+    // MARK: Lines
+
+    private mutating func write<Line: ExportLine>(line: Line) throws {
+        try write(Line.record, Array(encoder.encode(line)))
+    }
+
+    private mutating func write(_ record: String, _ object: [UInt8]) throws {
+        counts[record, default: 0] += 1
+        try output(Array(#"{"record":"\#(record)","#.utf8) + object.dropFirst() + [0x0a])
+    }
+}

@@ -1,0 +1,108 @@
+internal import NIOConcurrencyHelpers
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostServer
+
+/// `roost import`: adds what a running cluster lacks. The same file always leads to the same commands, and each of them
+/// takes effect once, so an import can be repeated.
+package struct Import: Sendable {
+    /// Nodes of 1.0 do not tell their limits.
+    struct Cluster: Decodable {
+        var partitions: UInt16
+        var maxMembers: Int?
+        var retentionSeconds: Int64?
+    }
+
+    /// Whether the file is a whole export, or one of several that were made from another product's.
+    package enum Role: Sendable {
+        case whole
+        /// Its conversations go on in the next, and get no members yet.
+        case earlierPart
+        /// Members have read all of it, even those that the conversation had before.
+        case lastPart
+    }
+
+    let client: DataClient
+    let role: Role
+    /// The last event so far of a conversation that this import has made, and that has no members yet.
+    let ends: NIOLockedValueBox<[ConversationID: (seq: UInt64, time: Int64)]>
+    let file: ImportFile
+    private let notes = NIOLockedValueBox(ImportReport())
+
+    package init(_ file: ImportFile, to client: DataClient, as role: Role = .whole, after earlier: Import? = nil) {
+        self.role = role
+        ends = earlier?.ends ?? NIOLockedValueBox([:])
+        self.file = file
+        self.client = client
+    }
+
+    /// What depends on the cluster, and so is not in the file's own report.
+    package var report: ImportReport { notes.withLockedValue { $0 } }
+
+    /// Returns how many of the file's messages are in the cluster now, whether they were before or not.
+    package func run() async throws -> Int {
+        let cluster = try await client.begin("import", as: Cluster.self)
+        try await requireUsers()
+        let accounts = file.accounts.values.sorted { $0.mention.line < $1.mention.line }
+        _ = try await concurrently(accounts.chunks(of: 100)) { try await add($0, to: cluster) }
+        let messages = try await concurrently(file.conversations) {
+            var conversation = ConversationImport(job: self, plan: $0)
+            return try await conversation.run(in: cluster)
+        }
+        // After the accounts, whose names a newcomer could take. One that the cluster knows, even as revoked, stays as it is.
+        for invites in file.signUpInvites.chunks(of: 100) {
+            let commands = invites.map {
+                ChangeInvitesCommand(of: nil, by: ChangeMembersCommand.theOperator, .create($0))
+            }
+            try await apply(commands.map { Command($0) }, allowing: .conflict, "an invite to sign up")
+        }
+        return messages.reduce(0, +)
+    }
+
+    /// Otherwise whoever registers such a name would get the messages.
+    private func requireUsers() async throws {
+        let others = file.users.filter { file.accounts[$0.key] == nil }.sorted { $0.value.line < $1.value.line }
+        var flaws: [String] = []
+        for (user, mention) in others where try await client.ask(AccountRead(user)) == nil {
+            let name = ImportReport.quoted(mention.name)
+            flaws.append("line \(mention.line): user \(name) is neither in the file nor in the cluster")
+        }
+        try ImportFile.refuse(flaws)
+    }
+
+    /// An account that exists stays as it is.
+    private func add(_ accounts: [(record: AccountRecord, mention: ImportFile.Mention)], to cluster: Cluster)
+        async throws
+    {
+        try await apply(accounts.map { Command($0.record) }, allowing: .conflict, "an account")
+        for (account, mention) in accounts {
+            guard let present = try await client.ask(AccountRead(account.user)) else { continue }
+            let subject = "user \(ImportReport.quoted(mention.name))"
+            if UserLine(present, withPassword: true) != UserLine(account, withPassword: true) {
+                note(
+                    .presentUsers, line: mention.line,
+                    "\(subject) is merged with the cluster's \(ImportReport.quoted(present.username)), "
+                        + "whose password and profile stay")
+            }
+            guard account.hidesReceipts, present.hidesReceipts else { continue }
+            let partitions = (0..<cluster.partitions).map { PartitionID($0) }
+            try await apply(partitions.map { Command(HideReceiptsCommand(account.user, true, in: $0)) }, subject)
+        }
+    }
+
+    func note(_ topic: ImportReport.Topic, line: Int, _ text: String) {
+        notes.withLockedValue { $0.note(topic, line: line, text) }
+    }
+
+    @discardableResult
+    func apply(_ commands: [Command], allowing allowed: Rejection? = nil, _ subject: String) async throws
+        -> [CommandResult]
+    {
+        let results = try await client.apply(commands)
+        for case .rejected(let rejection) in results where rejection != allowed {
+            throw NodeRunError(.cannotCreate, "\(subject) was refused: \(Problem(rejection).detail)")
+        }
+        return results
+    }
+}

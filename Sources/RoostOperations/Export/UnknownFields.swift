@@ -1,0 +1,58 @@
+internal import RoostProtocol
+internal import RoostServer
+
+/// The fields of an import file that no property of an `ExportLine` takes.
+struct UnknownFields: Sendable {
+    private struct Field: Hashable {
+        var owner: String
+        var name: String
+    }
+
+    /// Beyond this many, further names are counted as one.
+    private static let maxFields = 1_000
+
+    /// By owner.
+    private var known: [String: Set<String>] = [:]
+    private var found: [Field: (line: Int, count: Int)] = [:]
+
+    mutating func find<Line: ExportLine>(in body: JSONBody, readAs given: Line, line: Int) {
+        var others: Set<String> = ["record"]
+        if let message = given as? MessageLine {
+            // Read byte for byte, or worked out again by the cluster.
+            others.formUnion(["content", "meta", "number"])
+            if message.reactionsByUser != nil { others.formUnion(["reactions", "my_reactions"]) }
+            find(in: "attachments", of: body, readAs: message.attachments?.first, line: line)
+            find(in: "reactions_by_user", of: body, readAs: message.reactionsByUser?.first, line: line)
+        }
+        find(in: "memberships", of: body, readAs: (given as? MemberLine)?.memberships?.first, line: line)
+        count(body.names.filter { !others.contains($0) }, of: "a \(Line.record)", readAs: given, line: line)
+    }
+
+    func write(to report: inout ImportReport) {
+        for (field, first) in found {
+            let more = first.count > 1 ? " (\(first.count) times)" : ""
+            report.note(.fields, line: first.line, "field \(field.name) of \(field.owner) is left out\(more)")
+        }
+    }
+
+    static func snakeCase(_ name: String) -> String {
+        name.map { $0.isUppercase ? "_" + $0.lowercased() : String($0) }.joined()
+    }
+
+    private mutating func find(in array: StaticString, of body: JSONBody, readAs element: Any?, line: Int) {
+        guard let element, let objects = try? body.required(array) as [JSONBody] else { return }
+        count(objects.flatMap(\.names), of: array.description, readAs: element, line: line)
+    }
+
+    private mutating func count(_ names: [String], of owner: String, readAs value: Any, line: Int) {
+        if known[owner] == nil {
+            let properties = Mirror(reflecting: value).children.compactMap(\.label)
+            known[owner] = Set(properties + properties.map(Self.snakeCase))
+        }
+        for name in names where known[owner]?.contains(name) != true {
+            var field = Field(owner: owner, name: ImportReport.quoted(name))
+            if found[field] == nil, found.count >= Self.maxFields { field.name = "with yet another name" }
+            found[field, default: (line, 0)].count += 1
+        }
+    }
+}

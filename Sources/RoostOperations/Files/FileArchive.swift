@@ -1,0 +1,170 @@
+internal import Crypto
+internal import Foundation
+internal import NIOCore
+internal import RoostChat
+internal import RoostCore
+internal import RoostModel
+internal import RoostServer
+internal import RoostStorage
+
+/// Carries files into backups and exports and out of them, by the routes of `TransferRoutes` for operators.
+struct FileArchive: BlobArchive {
+    /// Each of them costs the client's whole patience.
+    private static let maxUnreadable = 16
+
+    var folder: String { FileDirectory.name }
+
+    // MARK: Backups
+
+    func backUp(_ partition: PartitionID, from client: DataClient, into copies: inout BlobCopies) async throws
+        -> [SavedBlob]
+    {
+        var (changed, page) = ([SavedBlob](), [FileRecord]())
+        repeat {
+            page = try await client.ask(FilesRead(after: page.last?.id), of: partition)
+            for record in page where record.stage == .stored {
+                let id = record.id.description
+                var blob = copies.saved[id] ?? copies.earlier[id].flatMap { $0.objects == nil ? nil : $0 }
+                if blob == nil { blob = try await copy(record, from: client, into: &copies) }
+                guard var blob else { continue }
+                let steps = [.receive(digest: record.digest), .store] + record.uses.map(FileCommand.Step.use)
+                blob.commands = blob.commands.prefix(1) + steps.map { Command(FileCommand(record.id, $0)) }
+                if blob != copies.saved[id] { changed.append(blob) }
+            }
+        } while page.count == FilesRead.limit
+        return changed
+    }
+
+    /// Its only command is the announcement. Nil if the file was removed in the meantime.
+    private func copy(_ record: FileRecord, from client: DataClient, into copies: inout BlobCopies) async throws
+        -> SavedBlob?
+    {
+        let attachment: Attachment
+        do {
+            attachment = try await client.ask(AnnouncementRead(of: record.id))
+        } catch let refusal as DataClient.Refusal where refusal.status == 404 {
+            return nil
+        }
+        let announcement = Command(FileCommand(record.id, .announce(attachment, owner: record.owner, cost: 0)))
+        var objects: [ObjectName]? = []
+        do {
+            guard try await client.download(record, write: { objects?.append(try await copies.writer.add($0)) }) else {
+                return nil
+            }
+            copies.newCount += 1
+        } catch let error as NodeRunError where error.exitCode == NodeRunError.Code.unavailable.rawValue {
+            // One lost file must not prevent all backups.
+            guard copies.unreadable.count < Self.maxUnreadable else { throw error }
+            _ = try await client.ask(FilesRead(among: [record.id]))
+            copies.unreadable.insert(record.id.description)
+            objects = nil
+        }
+        return SavedBlob(id: record.id.description, objects: objects, commands: [announcement])
+    }
+
+    /// A message in another partition's snapshot may be older or newer than this one, so every saved file must be there
+    /// with all its uses. The sweep releases those that have no message.
+    func reconcile(_ replay: inout LogReplay, with blobs: [SavedBlob]) throws {
+        let saved = Set(blobs.map(\.id))
+        let records = replay.state.files.rows
+        try replay.delete(records.filter { $0.stage == .removed && saved.contains($0.id.description) })
+        for some in blobs.chunks(of: FilesRead.limit) {
+            let files = replay.state.files
+            try replay.apply(some.flatMap(\.commands).filter { $0.as(FileCommand.self).map(files.lacks) ?? false })
+        }
+        // These were uploaded and deleted while the backup ran.
+        let unsaved = records.filter { $0.stage == .stored && !saved.contains($0.id.description) }
+        try replay.apply(unsaved.map { Command(FileCommand($0.id, .release($0.uses))) })
+    }
+
+    /// The node passes the files on to their holders, or to the bucket.
+    func restore(
+        _ replay: LogReplay, of partitions: Int, from store: BackupStore, objects: [String: [ObjectName]],
+        in data: String
+    ) async throws {
+        let directory = FileDirectory("\(data)/\(folder)", partitions: partitions, minFreeBytes: 0)
+        for file in replay.state.storedFiles {
+            guard let parts = objects[file.description] else { continue }
+            var draft = try await directory.makeDraft(size: 0)
+            for name in parts {
+                var bytes = ByteBuffer(bytes: try await store.object(name))
+                while bytes.readableBytes > 0,
+                    let block = bytes.readSlice(length: min(bytes.readableBytes, FileDirectory.blockSize))
+                {
+                    try await directory.append(block, to: &draft)
+                }
+            }
+            try await directory.keep(draft, as: file)
+        }
+    }
+
+    // MARK: Exports
+
+    func export(of message: Message, from client: DataClient, to directory: String) async throws {
+        for file in message.attachments.map(\.file) {
+            let path = "\(directory)/\(file)"
+            var bytes = ByteBuffer()
+            guard !FileManager.default.fileExists(atPath: path),
+                let record = try await client.ask(FilesRead(among: [file])).first,
+                try await client.download(record, write: { bytes.writeBytes($0) })
+            else { continue }
+            do { try Disk.replace(URL(fileURLWithPath: path), with: bytes) } catch {
+                throw NodeRunError(accessing: path, error)
+            }
+        }
+    }
+
+    func `import`(of send: SendCommand, line: Int, in job: Import) async throws {
+        for attachment in send.details?.attachments ?? [] {
+            let (id, subject) = (attachment.file, "attachment \(ImportReport.quoted(attachment.name))")
+            guard let bytes = job.file.bytes(of: attachment) else { continue }
+            try await job.apply([Command(FileCommand(id, .announce(attachment, owner: send.sender, cost: 0)))], subject)
+            guard let stage = try await job.client.ask(FilesRead(among: [id])).first?.stage, stage != .removed else {
+                job.note(.attachments, line: line, "\(subject) is left out: the cluster has removed it")
+                continue
+            }
+            if stage != .stored { _ = try await job.client.call("PUT", "uploads/\(id)", Array(bytes)) }
+            let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
+            let results = try await job.apply([Command(FileCommand(id, .use(use)))], allowing: .limitExceeded, subject)
+            if results.first == .rejected(.limitExceeded) {
+                job.note(.attachments, line: line, "\(subject) is left out: too many messages have the same file")
+            }
+        }
+    }
+}
+
+extension FileTable {
+    /// Whether a saved file's command has yet to take effect.
+    fileprivate func lacks(_ command: FileCommand) -> Bool {
+        guard let record = self[command.file] else { return true }
+        switch command.step {
+        case .use(let use): return !record.uses.contains(use)
+        case .receive, .store: return record.stage != .stored
+        case .announce, .release, .forget: return false
+        }
+    }
+}
+
+extension DataClient {
+    /// Passes a file to `write` in parts, and checks its digest. Returns false if it was removed in the meantime.
+    fileprivate func download(_ record: FileRecord, write: (Data) async throws -> Void) async throws -> Bool {
+        var (hash, part, offset) = (SHA256(), Data(), 0)
+        while offset < record.size {
+            do {
+                let bytes = try await call("GET", "files/\(record.id)?offset=\(offset)")
+                offset += bytes.count
+                part += bytes
+            } catch let refusal as Refusal where refusal.status == 404 {
+                return false
+            }
+            guard part.count >= BackupStore.objectBytes || offset >= record.size else { continue }
+            hash.update(data: part)
+            try await write(part)
+            part = Data()
+        }
+        guard hex(hash.finalize()) == record.digest else {
+            throw NodeRunError(.unavailable, "the cluster's copy of the file \(record.id) is damaged")
+        }
+        return true
+    }
+}

@@ -1,0 +1,21 @@
+package import RoostChat
+package import RoostCore
+@_exported import RoostStorageAPI
+
+/// A store whose state is in SQL tables. Extensions answer the reads of each feature through a `StateReader`.
+package protocol TableStore: NodeStore {
+    /// Runs `body` on one snapshot of the partition's state tables.
+    func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T
+}
+
+extension TableStore {
+    package func loadRows(
+        _ request: StateRequest, of partition: PartitionID
+    ) throws(StoreError) -> (StateRows, UInt64) {
+        try readState(of: partition) { (try $0.rows(for: request), try $0.applied().index) }
+    }
+
+    package func requestForEverything(in partition: PartitionID) throws(StoreError) -> StateRequest {
+        try readState(of: partition) { try $0.everything() }
+    }
+}
