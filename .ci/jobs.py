@@ -18,6 +18,7 @@ from results import Result, results_of, write_report
 TIME_LIMIT_SECONDS = 20 * 60
 # In a command, this stands for the path of the job's report.
 REPORT = "{report}"
+LOW_PRIORITY = ["nice", "-n", "10"]
 
 
 @dataclass(frozen=True)
@@ -28,7 +29,7 @@ class Job:
     report: str | None = None
     # A shell command that fails if the machine lacks something for this job, which is then skipped.
     probe: str = "true"
-    # The job computes and waits for nothing, so it gets only the time that the others leave over.
+    # The job computes and waits for nothing, so it gives way to the others.
     computes: bool = False
 
 
@@ -72,13 +73,13 @@ class Runner:
     def _run(self, job: Job) -> float:
         """Returns the time at which the job ended."""
         stem = self._reports / re.sub(r"[^\w.-]+", "-", job.name).strip(".-")
-        log, report, own_report = (Path(f"{stem}{end}") for end in (".log", job.report or ".xml", ".command.xml"))
+        log, report, own_report = (Path(f"{stem}{end}") for end in (".log", job.report or ".xml", ".command.results"))
         if subprocess.run(job.probe, shell=True, capture_output=True).returncode != 0:
             write_report(own_report, Result(f"{job.name}: all of it", "skipped", f"this fails here: {job.probe}"))
             return time.monotonic()
         began = time.monotonic()
         command = [word.replace(REPORT, str(report)) for word in job.command]
-        problem = self._execute(["nice", "-n", "19", *command] if job.computes else command, log)
+        problem = self._execute([*LOW_PRIORITY, *command] if job.computes else command, log)
         seconds = time.monotonic() - began
         output = log.read_text(errors="replace")
 

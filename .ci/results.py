@@ -1,7 +1,7 @@
-"""Reads the reports of test runners: events of Swift Testing (*.jsonl), and JUnit files of Node and pytest (*.xml)."""
+"""Reads reports: events of Swift Testing (*.jsonl), pytest's JUnit files (*.xml), and our own JSON lines (*.results)."""
 
 import json
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Literal
 from xml.etree import ElementTree
@@ -50,9 +50,7 @@ def swift_results(report: Path) -> list[Result]:
 
 def junit_results(report: Path) -> list[Result]:
     def result(case: ElementTree.Element) -> Result:
-        # Node gives every test the class "test", so its file is known only from the name of the report.
-        place = case.get("classname", "test")
-        name = f"{report.stem if place == 'test' else place}: {case.get('name')}"
+        name = f"{case.get('classname')}.{case.get('name')}"
         seconds = float(case.get("time", 0))
         for problem in case.findall("failure") + case.findall("error"):
             return Result(name, "failed", problem.get("message") or problem.text or "", seconds)
@@ -62,19 +60,24 @@ def junit_results(report: Path) -> list[Result]:
     return [result(case) for case in ElementTree.parse(report).iter("testcase")]
 
 
+def own_results(report: Path) -> list[Result]:
+    return [Result(**json.loads(line)) for line in report.read_bytes().splitlines()]
+
+
+READERS = {".jsonl": swift_results, ".xml": junit_results, ".results": own_results}
+
+
 def results_of(report: Path) -> list[Result]:
     try:
-        results = swift_results(report) if report.suffix == ".jsonl" else junit_results(report)
+        results = READERS[report.suffix](report)
     except (OSError, ValueError, ElementTree.ParseError) as error:
         return [Result(report.name, "failed", f"the report cannot be read: {error}")]
     return results or [Result(report.name, "failed", "no test has run")]
 
 
+def results_in(folder: Path) -> list[Result]:
+    return [result for report in sorted(folder.iterdir()) if report.suffix in READERS for result in results_of(report)]
+
+
 def write_report(report: Path, result: Result) -> None:
-    """Writes a JUnit file with one result, for a command that makes no report of its own."""
-    place, _, name = result.test.partition(": ")
-    case = ElementTree.Element("testcase", classname=place, name=name, time=f"{result.seconds:.3f}")
-    if result.outcome != "passed":
-        message = "".join(letter if letter.isprintable() else " " for letter in result.reason)
-        ElementTree.SubElement(case, "failure" if result.outcome == "failed" else "skipped", message=message)
-    ElementTree.ElementTree(case).write(report, encoding="utf-8")
+    report.write_text(json.dumps(asdict(result)) + "\n")

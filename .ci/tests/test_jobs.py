@@ -9,7 +9,7 @@ import pytest
 CI = Path(__file__).resolve().parents[1]
 sys.path.append(str(CI))
 from jobs import REPORT, Job, Runner  # noqa: E402
-from results import results_of  # noqa: E402
+from results import results_in  # noqa: E402
 
 RUN_TESTS = runpy.run_path(str(CI / "run-tests"))
 
@@ -18,7 +18,7 @@ def run(job, folder):
     runner = Runner(folder, cores=1)
     runner.start("a step", [job])
     runner.finish()
-    return [result for report in sorted(folder.glob("*.xml")) for result in results_of(report)]
+    return results_in(folder)
 
 
 def test_a_javascript_failure_is_that_of_its_test(tmp_path, capsys):
@@ -38,7 +38,7 @@ def test_a_python_failure_is_that_of_its_test(tmp_path, capsys):
     file.write_text("def test_sum():\n    print('what it', 'printed')\n    assert 1 + 1 == 3\n")
     (wrong,) = run(RUN_TESTS["pytest"](str(file)), tmp_path)
     assert (wrong.outcome, wrong.reason) == ("failed", "assert (1 + 1) == 3")
-    assert wrong.test.endswith("test_sums: test_sum")
+    assert wrong.test.endswith("test_sums.test_sum")
     assert "what it printed" in capsys.readouterr().out
 
 

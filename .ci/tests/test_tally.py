@@ -96,11 +96,11 @@ def test_the_summary_says_why_a_swift_test_failed(tmp_path, said, cause):
 
 def test_all_times_are_kept_and_the_ten_slowest_are_shown(tmp_path):
     swift_ran(tmp_path, "testStarted", "testEnded")
-    cases = "".join(f'<testcase classname="test" name="number {n}" time="{n}.5"/>' for n in range(12))
-    (tmp_path / "some.test.js.xml").write_text(f"<testsuites>{cases}</testsuites>")
+    cases = "".join(f'<testcase classname="some" name="number {n}" time="{n}.5"/>' for n in range(12))
+    (tmp_path / "some.xml").write_text(f"<testsuites>{cases}</testsuites>")
     (tmp_path / "steps.tsv").touch()
     summary = subprocess.run([TALLY, tmp_path], capture_output=True, text=True).stdout
     shown = [line.strip() for line in summary.splitlines() if " s  " in line]
-    assert shown[:3] == ["11.5 s  some.test.js: number 11", "10.5 s  some.test.js: number 10", "10.0 s  Module.Suite/test()"]
+    assert shown[:3] == ["11.5 s  some.number 11", "10.5 s  some.number 10", "10.0 s  Module.Suite/test()"]
     assert len(shown) == 10
     assert len((tmp_path / "times.tsv").read_text().splitlines()) == 13

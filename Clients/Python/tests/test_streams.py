@@ -68,8 +68,12 @@ async def grown(reader: Roost, text: str) -> Growing:
 
 
 async def leader_of(cluster: Cluster, conversation: str) -> int:
-    async with aiohttp.request("GET", f"{cluster.admin_url}/admin/conversations/{conversation}") as answer:
-        return int((await answer.json())["leader"].removeprefix("node-")) - 1
+    """A node that an earlier test has killed may not have heard from the leader yet."""
+    async with asyncio.timeout(60):
+        while True:
+            async with aiohttp.request("GET", f"{cluster.admin_url}/admin/conversations/{conversation}") as answer:
+                if leader := (await answer.json())["leader"]:
+                    return int(leader.removeprefix("node-")) - 1
 
 
 @pytest.mark.parametrize("victim", ["the bot's node", "the reader's node", "the leader"])
