@@ -1,9 +1,9 @@
 import ArgumentParser
-import RoostCLI
 import RoostClient
 import RoostModel
 import Testing
 
+@testable import RoostCLI
 @testable import RoostLab
 
 @Suite struct PhoneTests {
