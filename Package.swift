@@ -104,14 +104,15 @@ let package = Package(
         .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
         .target(name: "RoostTLS", dependencies: ["COpenSSL", nioCore, nioPosix, nioTLS], swiftSettings: optimised),
         .target(
-            name: "RoostHTTP", dependencies: [linuxTLS, appleTLS, nioCore, nioPosix, nioHTTP1], swiftSettings: optimised
-        ),
+            name: "RoostHTTP", dependencies: [linuxTLS, appleTLS, nioCore, nioPosix, nioHTTP1],
+            swiftSettings: optimised),
         .systemLibrary(name: "CQRCodeGen", providers: [.apt(["libqrcodegen-dev"])]),
-        .target(name: "WebFiles", linkerSettings: [.linkedLibrary("z")]),
+        .target(name: "CZip", linkerSettings: [.linkedLibrary("z")]),
+        .target(name: "WebFiles"),
         .target(
             name: "RoostServer",
             dependencies: [
-                "WebFiles", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
+                "CZip", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
                 "RoostTLS", "RoostHTTP", "CQRCodeGen", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto,
                 nioTLS,
                 .product(name: "NIOHTTP2", package: "swift-nio-http2"),
@@ -124,7 +125,7 @@ let package = Package(
             name: "RoostOperations",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostServer",
-                nioCore, nioConcurrency, crypto,
+                "WebFiles", nioCore, nioHTTP1, nioConcurrency, logging, crypto,
             ], swiftSettings: cold),
         .target(
             name: "RoostSimulation",
@@ -138,7 +139,7 @@ let package = Package(
                 "RoostModel", "RoostProtocol", linuxTLS, "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
                 .product(name: "GRDB", package: "GRDB.swift"),
             ], swiftSettings: cold),
-        .target(name: "RoostImport", dependencies: ["RoostModel", "WebFiles"], swiftSettings: cold),
+        .target(name: "RoostImport", dependencies: ["RoostModel", "CZip"], swiftSettings: cold),
         .target(
             name: "RoostCLI",
             dependencies: [
@@ -190,8 +191,7 @@ let package = Package(
             dependencies: [
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
                 "RoostHTTP", "RoostServer", "RoostOperations", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1,
-                nioConcurrency, nioTLS, logging,
-                crypto,
+                nioConcurrency, nioTLS, logging, crypto,
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ], swiftSettings: unoptimised),
         .testTarget(

@@ -1,31 +1,34 @@
 internal import Logging
-internal import NIOCore
-internal import RoostChat
-internal import RoostNode
+package import NIOCore
+package import RoostChat
+package import RoostNode
 
 /// What a feature brings to the server. Each declares itself in its own folder.
-struct ServerFeature: Sendable {
-    static let all: [ServerFeature] = [
-        .cluster, .keys, .accounts, .devices, .presence, .conversations, .messages, .reactions, .search, .reports,
-        .access, .qrCodes, .webhooks, .files, .push, .backup,
+package struct ServerFeature: Sendable {
+    /// The features that serve clients. `RoostOperations` adds the parts that only operators call.
+    package static let all: [ServerFeature] = [
+        .keys, .accounts, .devices, .presence, .conversations, .messages, .reactions, .search, .reports,
+        .access, .qrCodes, .webhooks, .files, .push,
     ]
 
     var parts: [any FeaturePart.Type]
     /// Takes its keys from the root of `cluster.json`.
     var readKeys: @Sendable (ConfigSection, inout ClusterConfig) throws(ConfigError) -> Void = { _, _ in }
     /// Whether `roost import` makes this command for the feature, so that `/admin/data` must accept it.
-    var imports: @Sendable (Command) -> Bool = { _ in false }
+    package var imports: @Sendable (Command) -> Bool = { _ in false }
     /// Whether no user controls where a host name leads, so that a proxy may resolve it for an HTTPS call.
     var vouchesForHost: @Sendable (String) -> Bool = { _ in false }
 
-    /// Makes the parts of all features. None is started yet.
-    static func parts(with services: Services) throws(NodeRunError) -> [any FeaturePart] {
-        try all.flatMap(\.parts).map { part throws(NodeRunError) in try part.init(services: services) }
+    /// Makes the parts of all features, and the further ones given. None is started yet.
+    static func parts(
+        with services: Services, and further: [any FeaturePart.Type]
+    ) throws(NodeRunError) -> [any FeaturePart] {
+        try (further + all.flatMap(\.parts)).map { part throws(NodeRunError) in try part.init(services: services) }
     }
 }
 
 /// Routes of a feature, for any of the three APIs, or something that runs as long as the process.
-protocol FeaturePart: Sendable {
+package protocol FeaturePart: Sendable {
     var services: Services { get }
     init(services: Services) throws(NodeRunError)
     func add(to table: RouteTable)
@@ -38,22 +41,22 @@ protocol FeaturePart: Sendable {
 }
 
 extension FeaturePart {
-    var node: any NodeService { services.node }
-    func add(to table: RouteTable) {}
-    func start(at node: Node) async {}
-    func finish(at node: Node) async {}
-    func stop() {}
+    package var node: any NodeService { services.node }
+    package func add(to table: RouteTable) {}
+    package func start(at node: Node) async {}
+    package func finish(at node: Node) async {}
+    package func stop() {}
 }
 
 /// What all features of a node share.
-final class Services: Sendable {
+package final class Services: Sendable {
     let node: any NodeService
-    let dataDirectory: String
-    let core: any EventLoop
+    package let dataDirectory: String
+    package let core: any EventLoop
     let outbound: any OutboundHTTP
-    let certificates: NodeCertificates?
-    let monitor = LoopMonitor()
-    let log: RecentLog
+    package let certificates: NodeCertificates?
+    package let monitor = LoopMonitor()
+    package let log: RecentLog
     let logger: Logger
     let limits: CallLimits
     let tokens: TokenAuthority

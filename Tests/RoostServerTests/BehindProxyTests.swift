@@ -5,6 +5,7 @@ import RoostModel
 import RoostNode
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 /// Both ports, as proxies and load balancers call them.

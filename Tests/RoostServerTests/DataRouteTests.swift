@@ -3,6 +3,7 @@ import RoostChat
 import RoostCore
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 /// What `/admin/data` refuses to a backup.

@@ -7,6 +7,7 @@ import RoostModel
 import RoostNode
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 @Suite(.timeLimit(.minutes(5))) struct HealthTests {

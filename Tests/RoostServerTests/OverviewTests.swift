@@ -8,6 +8,7 @@ import RoostProtocol
 import Testing
 
 @testable import RoostChat
+@testable import RoostOperations
 @testable import RoostServer
 
 /// What the dashboard asks of the admin port.

@@ -2,6 +2,7 @@ import Foundation
 import NIOHTTP1
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 /// The OpenAPI documents in `Web/reference` describe the routes that each port has, and who may call them.
@@ -44,7 +45,7 @@ import Testing
     @Test func everyRouteIsDescribed() async throws {
         try await TestServer.run { server in
             let services = server.services
-            let routes = RouteTable(try ServerFeature.parts(with: services)).routes
+            let routes = RouteTable(try ServerFeature.parts(with: services, and: NodeRunner.adminParts)).routes
             try compare(
                 ClientAPI(routes, services, web: .program).router,
                 besides: ["get /api/ws/* \(schemes(.user))", "get /openapi.json []", "get /asyncapi.json []"],

@@ -2,6 +2,7 @@ import Foundation
 import NIOCore
 import Testing
 
+@testable import RoostOperations
 @testable import RoostServer
 
 /// The pages at `/` of both ports.

@@ -17,7 +17,10 @@ import Testing
         ("RoostProtocol", ["RoostModel"], ["NIOCore"]),
         ("RoostChat", ["RoostModel", "RoostProtocol", "RoostCore"], collections),
         ("RoostStorageAPI", chat, ["NIOCore"]),
-        ("RoostStorage", chat.union(["RoostStorageAPI"]), ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]),
+        (
+            "RoostStorage", chat.union(["RoostStorageAPI"]),
+            ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]
+        ),
         // A node knows no SQL, so it is compiled at the same time as `RoostStorage`.
         ("RoostNode", chat.union(["RoostStorageAPI"]), collections.union(["Logging", "Synchronization"])),
         ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
@@ -29,10 +32,16 @@ import Testing
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
                 "FoundationEssentials", "Dispatch", "Synchronization", "NIOTLS", "X509", "SwiftASN1",
-                "WebFiles", "NIOHTTP2", "NIOHPACK", "CQRCodeGen",
+                "CZip", "NIOHTTP2", "NIOHPACK", "CQRCodeGen",
             ]
         ),
-        ("RoostOperations", node.union(["RoostServer"]), ["Foundation", "Crypto", "NIOCore", "NIOConcurrencyHelpers"]),
+        (
+            "RoostOperations", node.union(["RoostServer"]),
+            [
+                "Foundation", "FoundationEssentials", "Crypto", "NIOCore", "NIOHTTP1", "NIOConcurrencyHelpers",
+                "Logging", "WebFiles",
+            ]
+        ),
         // Logs, peers and reads are in `RoostCore` and `RoostChat`, so an app sees none of them.
         (
             "RoostClient", ["RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTP"],
@@ -42,12 +51,19 @@ import Testing
             ]
         ),
         // It knows other products' formats, and nothing of a node.
-        ("RoostImport", ["RoostModel"], ["Foundation", "WebFiles"]),
-        ("RoostCLI", chat.union(["RoostImport", "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostHTTP"]), program),
+        ("RoostImport", ["RoostModel"], ["Foundation", "CZip"]),
+        (
+            "RoostCLI",
+            chat.union(["RoostImport", "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostHTTP"]),
+            program
+        ),
         ("RoostMain", ["RoostCLI"], []),
         (
             "RoostLab",
-            chat.union(["RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostHTTP", "RoostCLI"]), program.union(["Histogram"])
+            chat.union([
+                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostHTTP",
+                "RoostCLI",
+            ]), program.union(["Histogram"])
         ),
     ]
 
@@ -74,7 +90,7 @@ import Testing
     /// declares and does not import costs everybody who builds it.
     @Test func everyTargetDeclaresWhatItImports() throws {
         // Of C.
-        let targets = try Manifest.targets().filter { $0.name != "WebFiles" }
+        let targets = try Manifest.targets().filter { !["WebFiles", "CZip"].contains($0.name) }
         #expect(Set(targets.map(\.name)) == Set((SourceTree.sources + SourceTree.tests).map(\.module)))
         for target in targets {
             var imported: Set<String> = []

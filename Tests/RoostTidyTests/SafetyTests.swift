@@ -61,10 +61,10 @@ import Testing
                     "Sources/RoostServer/Keys/APIKeyCheck.swift", "Task {",
                     because: "one read at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostServer/Cluster/HealthRoutes.swift", "Task {",
+                    "Sources/RoostOperations/Cluster/HealthRoutes.swift", "Task {",
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(
-                    "Sources/RoostServer/Cluster/MetricsHistory.swift", "Task {",
+                    "Sources/RoostOperations/Cluster/MetricsHistory.swift", "Task {",
                     because: "one loop that is cancelled at the end"),
                 Allowed(
                     "Sources/RoostServer/Files/FileStore.swift", "Task {",
@@ -79,7 +79,7 @@ import Testing
                     "Sources/RoostServer/Push/PushDispatcher.swift", "Task {",
                     because: "one for the process, which cancels it and waits for it when it stops"),
                 Allowed(
-                    "Sources/RoostServer/Run/NodeRunner.swift", "Task {",
+                    "Sources/RoostOperations/Run/NodeRunner.swift", "Task {",
                     because: "a node that never comes to serve must not keep the process from ending"),
                 Allowed(
                     "Sources/RoostClient/Session/RoostSession.swift", "Task {",

@@ -3,6 +3,7 @@ internal import Foundation
 internal import Logging
 internal import RoostModel
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 struct NodeCommand: AsyncParsableCommand {

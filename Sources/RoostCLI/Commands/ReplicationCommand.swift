@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import RoostClient
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 struct ReplicationCommand: AsyncParsableCommand {

@@ -1,6 +1,7 @@
 internal import Foundation
 internal import RoostClient
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 /// One result of `roost doctor`. It judges only this machine, from measurements: `Health` judges the cluster.

@@ -2,6 +2,7 @@ internal import Foundation
 internal import Logging
 internal import RoostModel
 internal import RoostNode
+internal import RoostOperations
 internal import RoostServer
 
 /// Measures what a node needs of its machine, whether or not the node runs.

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
+internal import RoostOperations
 internal import RoostServer
 
 /// Where the pages come from that nodes serve to browsers.

@@ -1,5 +1,5 @@
+internal import CZip
 internal import Foundation
-internal import WebFiles
 
 /// Unpacks an entry when it is needed, and never under a name that the zip has chosen.
 final class ZipArchive: Archive {

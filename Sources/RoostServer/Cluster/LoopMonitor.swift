@@ -2,7 +2,7 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 
 /// Measures the lag of the core event loop with a task that is due every 100 ms.
-final class LoopMonitor: Sendable {
+package final class LoopMonitor: Sendable {
     private static let interval = TimeAmount.milliseconds(100)
 
     private struct Lag {
@@ -39,7 +39,7 @@ final class LoopMonitor: Sendable {
     }
 
     /// In seconds. Resets `worst`.
-    func take() -> (last: Double, worst: Double) {
+    package func take() -> (last: Double, worst: Double) {
         lag.withLockedValue { lag in
             defer { lag.worst = lag.last }
             return (Double(lag.last) / 1e9, Double(lag.worst) / 1e9)
@@ -47,7 +47,7 @@ final class LoopMonitor: Sendable {
     }
 
     /// In seconds, with the worst of the last 5 seconds. Resets nothing.
-    func recent() -> (last: Double, worst: Double) {
+    package func recent() -> (last: Double, worst: Double) {
         lag.withLockedValue { (Double($0.last) / 1e9, Double($0.recent.max() ?? 0) / 1e9) }
     }
 }

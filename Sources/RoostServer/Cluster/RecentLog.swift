@@ -2,10 +2,10 @@ internal import Foundation
 internal import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
-internal import RoostProtocol
+package import RoostProtocol
 
 /// The latest notices, warnings and errors of a node, so that the dashboard can show what happened before it was opened.
-struct RecentLog: LogHandler {
+package struct RecentLog: LogHandler {
     static let maxLines = 200
     private static let maxTextBytes = 512
 
@@ -37,7 +37,7 @@ struct RecentLog: LogHandler {
         }
     }
 
-    var oldestFirst: [JSONText] { Array(lines.value) }
+    package var oldestFirst: [JSONText] { Array(lines.value) }
 
     private static func shortened(_ text: String) -> String {
         String(decoding: text.utf8.prefix(maxTextBytes), as: UTF8.self)

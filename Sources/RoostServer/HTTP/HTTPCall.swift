@@ -1,7 +1,7 @@
 internal import NIOConcurrencyHelpers
-internal import NIOCore
+package import NIOCore
 internal import NIOHTTP1
-internal import RoostProtocol
+package import RoostProtocol
 
 /// One HTTP request. Its body is read when somebody asks for it.
 struct HTTPCall: Sendable {
@@ -64,7 +64,7 @@ enum HTTPBody: Sendable {
 }
 
 /// An answer, its body ready to be sent.
-struct Response: Sendable {
+package struct Response: Sendable {
     var status: HTTPResponseStatus
     var headers: HTTPHeaders = [:]
     var body = ByteBuffer()
@@ -84,16 +84,16 @@ struct StreamedBody: Sendable {
 }
 
 extension Response {
-    static func json(_ text: JSONText) -> Response {
+    package static func json(_ text: JSONText) -> Response {
         Response(status: .ok, headers: ["content-type": "application/json"], body: text.bytes)
     }
 
-    static func bytes(_ bytes: ByteBuffer) -> Response {
-        Response(status: .ok, headers: ["content-type": "application/octet-stream"], body: bytes)
+    package static func bytes(_ bytes: ByteBuffer, type: String = "application/octet-stream") -> Response {
+        Response(status: .ok, headers: ["content-type": type], body: bytes)
     }
 
-    static func json(_ write: (inout JSONText) -> Void) -> Response { json(JSONText(write)) }
-    static func object(_ fields: (inout JSONText) -> Void) -> Response { json { $0.object(fields) } }
+    package static func json(_ write: (inout JSONText) -> Void) -> Response { json(JSONText(write)) }
+    package static func object(_ fields: (inout JSONText) -> Void) -> Response { json { $0.object(fields) } }
 }
 
 /// What a service answers to a call.

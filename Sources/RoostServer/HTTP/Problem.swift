@@ -1,4 +1,4 @@
-internal import NIOHTTP1
+package import NIOHTTP1
 package import RoostChat
 internal import RoostProtocol
 
@@ -13,7 +13,7 @@ package struct Problem: Error, Sendable, Equatable {
     /// Further headers.
     private var headers = HTTPHeaders()
 
-    init(_ status: HTTPResponseStatus, _ code: String, _ detail: String, retryAfterSeconds: Int? = nil) {
+    package init(_ status: HTTPResponseStatus, _ code: String, _ detail: String, retryAfterSeconds: Int? = nil) {
         self.status = status
         self.code = code
         self.detail = detail
@@ -55,7 +55,7 @@ extension Problem {
 
     static func invalidHTTP(_ detail: String) -> Problem { Problem(.badRequest, "invalid_http", detail) }
 
-    static func conflict(_ detail: String) -> Problem { Problem(.conflict, "conflict", detail) }
+    package static func conflict(_ detail: String) -> Problem { Problem(.conflict, "conflict", detail) }
 
     static func limitExceeded(_ detail: String) -> Problem { Problem(.badRequest, "limit_exceeded", detail) }
 
@@ -68,7 +68,7 @@ extension Problem {
 
     static func forbidden(_ detail: String) -> Problem { Problem(.forbidden, "forbidden", detail) }
 
-    static func unavailable(_ detail: String) -> Problem {
+    package static func unavailable(_ detail: String) -> Problem {
         Problem(.serviceUnavailable, "unavailable", detail, retryAfterSeconds: 1)
     }
 

@@ -1,5 +1,5 @@
-internal import RoostChat
-internal import RoostCore
+package import RoostChat
+package import RoostCore
 internal import RoostNode
 
 extension NodeService {
@@ -12,12 +12,12 @@ extension NodeService {
     var callsOfAll: Int { max(1, configuration.partitions / 4) }
 
     /// This node and the others that were not removed, sorted.
-    func presentNodes() async -> [NodeID] {
+    package func presentNodes() async -> [NodeID] {
         Set(await view().ring.filter { $0.state != .removed }.map(\.node) + [nodeID]).sorted()
     }
 
     /// - Throws: the partition's refusal, or 503 if it has no leader.
-    func ask<Read: PartitionRead>(
+    package func ask<Read: PartitionRead>(
         _ question: Read, of partition: PartitionID? = nil
     ) async throws(Problem) -> Read.Answer {
         switch await read(question, of: partition) {

@@ -1,13 +1,13 @@
 internal import Foundation
 internal import Logging
-internal import NIOConcurrencyHelpers
+package import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostModel
 
 /// A call as its middleware and its route see it.
-struct Request: Sendable {
+package struct Request: Sendable {
     let head: HTTPRequestHead
     /// Up to the question mark.
     let path: Substring
@@ -32,7 +32,7 @@ struct Request: Sendable {
     var key: APIKey?
     let credential: CredentialMark
     /// Details that the route adds to its line in the audit log.
-    let audit = NIOLockedValueBox<String?>(nil)
+    package let audit = NIOLockedValueBox<String?>(nil)
     let held = HeldMemory(nil)
 
     init(_ call: HTTPCall, _ logger: Logger) {

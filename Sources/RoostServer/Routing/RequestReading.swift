@@ -2,12 +2,12 @@ internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostModel
-internal import RoostProtocol
+package import RoostProtocol
 
 extension Request {
     /// The body as a JSON object. Its errors become a 400 that names the field.
     /// - Throws: 415 if a web page sends another content type.
-    func json(mayBeEmpty: Bool = false) throws(Problem) -> JSONBody {
+    package func json(mayBeEmpty: Bool = false) throws(Problem) -> JSONBody {
         guard head.headers["origin"].isEmpty || head.headers.isJSON else { throw .notJSON }
         if mayBeEmpty, body.readableBytes == 0 { return JSONBody() }
         let json: JSONBody
@@ -21,7 +21,9 @@ extension Request {
     func query(_ name: String) -> String? { items[name] }
 
     /// A query parameter that is a whole number in `range`.
-    func query<Number: FixedWidthInteger>(_ name: String, in range: ClosedRange<Number>) throws(Problem) -> Number? {
+    package func query<Number: FixedWidthInteger>(_ name: String, in range: ClosedRange<Number>) throws(Problem)
+        -> Number?
+    {
         guard let text = query(name) else { return nil }
         guard let number = Number(text), range.contains(number) else {
             throw .invalid("\(name) must be a whole number from \(range.lowerBound) to \(range.upperBound)")

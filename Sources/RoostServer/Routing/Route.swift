@@ -1,12 +1,12 @@
 internal import NIOHTTP1
 
-typealias Handler = @Sendable (Request) async throws -> Response
+package typealias Handler = @Sendable (Request) async throws -> Response
 
 /// One HTTP call, as its feature declares it. Its port, its checks and its line in the audit log follow from that, and
 /// `RouteReferenceTests` compares it with the OpenAPI documents.
-struct Route: Sendable {
+package struct Route: Sendable {
     /// Who may call it.
-    enum Access: Sendable {
+    package enum Access: Sendable {
         /// On the client port, without a credential.
         case anybody
         /// By a token, or by an API key and `Roost-As`.
@@ -19,7 +19,7 @@ struct Route: Sendable {
         case admin
     }
 
-    enum Kind: Sendable, Equatable {
+    package enum Kind: Sendable, Equatable {
         /// For operators and API keys it is audited, unless it is a GET.
         case plain
         /// It reads messages or password hashes, and is audited whatever its method.
@@ -39,12 +39,13 @@ struct Route: Sendable {
 }
 
 /// Collects the routes of all features.
-final class RouteTable {
+package final class RouteTable {
     private(set) var routes: [Route] = []
 
     init(_ parts: [any FeaturePart]) { for part in parts { part.add(to: self) } }
 
-    func get(_ path: String, _ access: Route.Access, _ kind: Route.Kind = .plain, _ handler: @escaping Handler) {
+    package func get(_ path: String, _ access: Route.Access, _ kind: Route.Kind = .plain, _ handler: @escaping Handler)
+    {
         routes.append(Route(method: .GET, path: path, access: access, kind: kind, handler: handler))
     }
 
@@ -52,7 +53,8 @@ final class RouteTable {
         routes.append(Route(method: .PUT, path: path, access: access, kind: kind, handler: handler))
     }
 
-    func post(_ path: String, _ access: Route.Access, _ kind: Route.Kind = .plain, _ handler: @escaping Handler) {
+    package func post(_ path: String, _ access: Route.Access, _ kind: Route.Kind = .plain, _ handler: @escaping Handler)
+    {
         routes.append(Route(method: .POST, path: path, access: access, kind: kind, handler: handler))
     }
 

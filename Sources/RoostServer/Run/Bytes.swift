@@ -1,4 +1,4 @@
-internal import Foundation
+package import Foundation
 
 /// Base64 with the alphabet for URLs and without padding (RFC 4648, section 5).
 package enum Base64URL {
@@ -6,7 +6,7 @@ package enum Base64URL {
         Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
     }
 
-    static func decode(_ text: some Sequence<UInt8>) -> Data? {
+    package static func decode(_ text: some Sequence<UInt8>) -> Data? {
         var standard: [UInt8] = []
         for byte in text {
             switch byte {

@@ -17,8 +17,8 @@ package func concurrently<Item: Sendable, Result: Sendable>(
 }
 
 extension NIOLockedValueBox {
-    var value: Value { withLockedValue { $0 } }
-    func set(_ new: Value) { withLockedValue { $0 = new } }
+    package var value: Value { withLockedValue { $0 } }
+    package func set(_ new: Value) { withLockedValue { $0 = new } }
 }
 
 extension Channel {

@@ -1,14 +1,14 @@
 internal import Foundation
-internal import Logging
+package import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import RoostCore
-internal import RoostNode
+package import RoostNode
 internal import RoostStorage
 
 /// A node with everything around it: event loop, storage, links, listeners.
-struct NodeProcess: Sendable {
-    let node: Node
+package struct NodeProcess: Sendable {
+    package let node: Node
     private let own: ClusterConfig.Node
     private let config: ClusterConfig
     private let storage: ThreadedStorage
@@ -20,12 +20,14 @@ struct NodeProcess: Sendable {
 
     /// Waits while the disk has no space to begin with.
     /// - Parameters:
+    ///   - further: parts to run beside those of the features.
     ///   - left: called once when the node has left its cluster.
     ///   - failed: called with one line when the node cannot continue.
     ///   - isStopping: asked while it waits.
     /// - Returns: nil if it was stopped first.
-    static func start(
-        config: ClusterConfig, own: ClusterConfig.Node, join seed: String?, web: WebSource, logger: Logger,
+    package static func start(
+        config: ClusterConfig, own: ClusterConfig.Node, join seed: String?, web: WebSource,
+        further: [any FeaturePart.Type], logger: Logger,
         left: @escaping @Sendable () -> Void, failed: @escaping @Sendable (String) -> Void,
         isStopping: @Sendable () -> Bool
     ) async throws(NodeRunError) -> NodeProcess? {
@@ -58,7 +60,8 @@ struct NodeProcess: Sendable {
                 .configuration, "--join is needed: \(own.id) is not in cluster.json, and its data directory is blank")
         }
         return try await start(
-            opened, config: config, own: own, secret: secret, certificates: certificates, web: web, logger: logger,
+            opened, config: config, own: own, secret: secret, certificates: certificates, web: web, further: further,
+            logger: logger,
             left: left, failed: failed)
     }
 
@@ -86,7 +89,8 @@ struct NodeProcess: Sendable {
 
     private static func start(
         _ opened: OpenedStore, config: ClusterConfig, own: ClusterConfig.Node, secret: ClusterSecret?,
-        certificates: NodeCertificates, web: WebSource, logger: Logger, left: @escaping @Sendable () -> Void,
+        certificates: NodeCertificates, web: WebSource, further: [any FeaturePart.Type], logger: Logger,
+        left: @escaping @Sendable () -> Void,
         failed: @escaping @Sendable (String) -> Void
     ) async throws(NodeRunError) -> NodeProcess {
         let recentLog = RecentLog()
@@ -132,7 +136,7 @@ struct NodeProcess: Sendable {
             certificates: certificates, log: recentLog, logger: logger)
         services.monitor.start(on: loop)
         certificates.start(on: loop)
-        let parts = try ServerFeature.parts(with: services)
+        let parts = try ServerFeature.parts(with: services, and: further)
         let routes = RouteTable(parts).routes
         let admin = try await listen(
             on: adminPort(own, config, certificates), key: "admin_port", loop, AdminAPI(routes, services, web: web))
@@ -189,28 +193,28 @@ struct NodeProcess: Sendable {
     }
 
     /// The one line for programs that wait for the node.
-    func announce() {
+    package func announce() {
         let line = "ready \(own.id) client=\(own.directURL(config.security)) admin=\(own.adminURL(config.security))\n"
         Outlet.output.write(Array(line.utf8))
     }
 
     /// The line that tells such programs that the node has left the cluster.
-    func announceLeft() { Outlet.output.write(Array("left \(own.id)\n".utf8)) }
+    package func announceLeft() { Outlet.output.write(Array("left \(own.id)\n".utf8)) }
 
     /// The error and exit code for a node that cannot continue.
-    func failure(_ line: String, isRemoved: Bool) -> NodeRunError {
+    package func failure(_ line: String, isRemoved: Bool) -> NodeRunError {
         if isRemoved { return NodeRunError(.configuration, line) }
         let isDamage = DataDirectory.condemned(own.dataDirectory) != nil
         return NodeRunError(isDamage ? .damaged : .inputOutput, line)
     }
 
     /// Whether a restart resolves the failure, by setting the database aside or waiting for the disk.
-    var isHealedByStarting: Bool {
+    package var isHealedByStarting: Bool {
         DataDirectory.condemned(own.dataDirectory) != nil || DataDirectory.hasGivenUp(own.dataDirectory)
     }
 
     /// Drains, then shuts down in dependency order. Returns whether the node was removed in the meantime.
-    func stop() async -> Bool {
+    package func stop() async -> Bool {
         for part in parts { await part.finish(at: node) }
         await node.drain()
         await client.stop()

@@ -3,7 +3,7 @@ internal import Foundation
 
 /// What the process asks of the operating system once, at its start.
 package enum ProcessSetup {
-    static func apply() {
+    package static func apply() {
         // A peer that went away is an error of the write, not the end of the process.
         signal(SIGPIPE, SIG_IGN)
         // Nor is a file at the limit of its size.

@@ -1,10 +1,10 @@
+internal import CZip
 internal import Crypto
-internal import Foundation
+package import Foundation
 internal import NIOCore
-internal import WebFiles
 
 /// A file for browsers, ready to be sent.
-struct WebFile: Sendable {
+package struct WebFile: Sendable {
     let type: String
     /// The ETag (RFC 9110, section 8.8.3). It is weak, because the plain and gzipped forms share it.
     let tag: String
@@ -67,7 +67,7 @@ struct WebFile: Sendable {
 
 /// Where the files are: in the program, or in a directory while somebody works on them.
 package enum WebSource: Sendable {
-    case program
+    case embedded(@Sendable (_ path: String) -> WebFile?)
     /// The repository's root. Files are read again for each request.
     case directory(String)
 
@@ -76,7 +76,7 @@ package enum WebSource: Sendable {
     /// - Parameter path: from the repository's root.
     func file(_ path: String) -> WebFile? {
         switch self {
-        case .program: return Self.embedded[path]
+        case .embedded(let file): return file(path)
         case .directory(let root):
             // Refuse `..` and hidden files.
             return Self.file(path) { $0.contains("/.") ? nil : FileManager.default.contents(atPath: "\(root)/\($0)") }
@@ -89,17 +89,12 @@ package enum WebSource: Sendable {
         return (bundle.map { Data($0.utf8) } ?? read(path))?.withUnsafeBytes { WebFile(path: path, bytes: $0) }
     }
 
-    private static let embedded: [String: WebFile] = {
-        var sources: [String: Data] = [:]
-        for number in 0... {
-            let file = web_file(number)
-            guard let name = file.path, let bytes = file.bytes else { break }
-            sources[String(cString: name)] = Data(bytes: bytes, count: file.count)
-        }
+    /// Makes the files of the program ready to be sent. Both tables are keyed by the path from the repository's root.
+    package static func prepare(_ sources: [String: Data]) -> [String: WebFile] {
         var files: [String: WebFile] = [:]
-        for path in sources.keys { files[path] = file(path) { [sources] in sources[$0] } }
+        for path in sources.keys { files[path] = file(path) { sources[$0] } }
         return files
-    }()
+    }
 }
 
 extension UInt8 {

@@ -12,10 +12,3 @@ struct web_file {
 
 /// The files in turn, from 0; behind the last one `path` is NULL.
 struct web_file web_file(size_t number);
-
-/// Writes `bytes` to `room` as a gzip file. Returns its size, or 0 where it does not fit.
-size_t web_gzip(const unsigned char *bytes, size_t count, unsigned char *room, size_t capacity);
-
-/// Copies or inflates an entry of a zip into a file, and never writes more than `size`. Returns its CRC, -1 with `errno`,
-/// or -2 if the entry is damaged. It is here because this is the module that links zlib.
-long roost_unzip(long zip, long offset, long packed, long is_deflated, long file, long size);

@@ -6,6 +6,7 @@ import RoostChat
 import RoostModel
 import RoostNode
 
+@testable import RoostOperations
 @testable import RoostServer
 
 /// A client port and an admin port on loopback, in front of a fake node.
@@ -41,7 +42,7 @@ struct TestServer {
         let services = Services(
             node: node, dataDirectory: "/nonexistent", core: core, outbound: outbound,
             certificates: nil, log: log, logger: log.attached(to: logger))
-        let routes = RouteTable(try ServerFeature.parts(with: services)).routes
+        let routes = RouteTable(try ServerFeature.parts(with: services, and: NodeRunner.adminParts)).routes
         let security = node.configuration.security
         let client = try await HTTPListener(
             HTTPPort(

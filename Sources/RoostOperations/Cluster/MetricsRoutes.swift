@@ -1,8 +1,8 @@
 internal import Foundation
 internal import NIOCore
-internal import NIOHTTP1
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostServer
 
 /// `/metrics`: what the node counts, and what its process costs.
 struct MetricsRoutes: FeaturePart {
@@ -11,9 +11,8 @@ struct MetricsRoutes: FeaturePart {
     func add(to table: RouteTable) {
         table.get("/metrics", .admin) { _ in
             let families = await families(lag: services.monitor.take())
-            return Response(
-                status: .ok, headers: ["content-type": "text/plain; version=0.0.4; charset=utf-8"],
-                body: ByteBuffer(string: PrometheusText.write(families)))
+            return .bytes(
+                ByteBuffer(string: PrometheusText.write(families)), type: "text/plain; version=0.0.4; charset=utf-8")
         }
     }
 

@@ -1,3 +1,5 @@
+internal import RoostServer
+
 /// Which nodes are there, and how they and their machines are doing.
 extension ClusterPicture {
     var nodeFindings: [Health.Finding] {

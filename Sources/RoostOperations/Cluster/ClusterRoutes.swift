@@ -2,11 +2,7 @@ internal import FoundationEssentials
 internal import RoostCore
 internal import RoostNode
 internal import RoostProtocol
-
-extension ServerFeature {
-    static let cluster = ServerFeature(
-        parts: [ClusterRoutes.self, HealthRoutes.self, MetricsRoutes.self, MetricsHistory.self])
-}
+internal import RoostServer
 
 /// The cluster as this node sees it: members, partitions, links; and draining it.
 struct ClusterRoutes: FeaturePart {

@@ -1,4 +1,4 @@
-#include "WebFiles.h"
+#include "CZip.h"
 
 #include <errno.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "WebFiles.h"
+#include "CZip.h"
 
 #include <zlib.h>
 

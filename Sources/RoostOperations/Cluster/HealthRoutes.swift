@@ -4,6 +4,7 @@ internal import NIOHTTP1
 internal import RoostCore
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostServer
 
 /// Whether this node lives and is ready; the status of all nodes, and the judgement of it. The dashboard can only call
 /// its own node, which asks the others.

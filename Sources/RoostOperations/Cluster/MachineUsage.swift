@@ -1,4 +1,5 @@
 internal import Foundation
+internal import RoostServer
 
 /// What the operating system says of this process.
 struct ProcessUsage: Sendable {

@@ -7,11 +7,8 @@ internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostServer
 internal import RoostStorage
-
-extension ServerFeature {
-    static let backup = ServerFeature(parts: [DataRoutes.self])
-}
 
 /// `/admin/data`: what `roost backup`, `export` and `import` call. The node that is called keeps no state for them, so
 /// they can carry on at another at any time. Reads and commands travel in the encoding of the peer protocol.

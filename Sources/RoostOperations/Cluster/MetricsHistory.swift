@@ -4,6 +4,7 @@ internal import RoostChat
 internal import RoostCore
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostServer
 
 /// The last hour of what the dashboard's charts show, so that they are full when the page opens. Each node keeps its
 /// own in memory, and the one that is asked gathers those of the others.
