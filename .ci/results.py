@@ -1,4 +1,4 @@
-"""Reads reports: events of Swift Testing (*.jsonl), pytest's JUnit files (*.xml), and our own JSON lines (*.results)."""
+"""Reads reports: Swift Testing's events (*.jsonl), pytest's JUnit files (*.xml) and our JSON lines (*.results)."""
 
 import json
 from dataclasses import asdict, dataclass

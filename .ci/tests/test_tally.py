@@ -24,8 +24,8 @@ def swift_ran(folder, *kinds, said=()):
     for kind in kinds:
         issue = {"issue": {"isFailure": True}} if kind == "issueRecorded" else {}
         messages = [{"text": text} for text in said]
-        event = {"kind": kind, "testID": test, "messages": messages, "instant": {"absolute": 10 * len(records)}, **issue}
-        records.append({"kind": "event", "payload": event})
+        event = {"kind": kind, "testID": test, "messages": messages, "instant": {"absolute": 10 * len(records)}}
+        records.append({"kind": "event", "payload": event | issue})
     (folder / "swift.jsonl").write_text("\n".join(map(json.dumps, records)))
 
 

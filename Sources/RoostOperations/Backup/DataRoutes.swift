@@ -145,14 +145,3 @@ extension Command {
         }
     }
 }
-
-extension BinaryCodable {
-    package var base64URL: String { Base64URL.encode(Array(encoded.readableBytesView)) }
-
-    package init?(base64URL text: String) {
-        guard let bytes = Base64URL.decode(text.utf8), let value = try? Self.decoded(ByteBuffer(bytes: bytes)) else {
-            return nil
-        }
-        self = value
-    }
-}

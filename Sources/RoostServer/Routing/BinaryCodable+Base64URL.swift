@@ -1,0 +1,14 @@
+internal import Foundation
+internal import NIOCore
+package import RoostCore
+
+extension BinaryCodable {
+    package var base64URL: String { Base64URL.encode(Array(encoded.readableBytesView)) }
+
+    package init?(base64URL text: String) {
+        guard let bytes = Base64URL.decode(text.utf8), let value = try? Self.decoded(ByteBuffer(bytes: bytes)) else {
+            return nil
+        }
+        self = value
+    }
+}
