@@ -26,7 +26,9 @@ extension ProcessSuite {
             // It also kept the username of a deleted account. The data of 1.1 has one whose erasure is still due.
             answers = answers.replacingOccurrences(of: #""username":"dan""#, with: #""username":"deleted user""#)
             let kept = try JSON(Array(answers.utf8))
-            let cluster = try ProcessCluster(nodes: 1, settings: KeptNode.settings)
+            // An account is erased after twice this time.
+            let timing = #","timing":{"proposal_timeout_ms":5000}"#
+            let cluster = try ProcessCluster(nodes: 1, settings: KeptNode.settings + timing)
             defer { cluster.remove() }
             try await cluster.tar("-xzf", folder.appending(path: "data.tar.gz").path)
             let data = URL(fileURLWithPath: cluster.directory + "/data/node-1")

@@ -18,13 +18,15 @@ import Testing
         return options
     }
 
-    @Test(arguments: UInt64(1)...40) func everyPromiseHolds(seed: UInt64) throws {
+    @Test(arguments: UInt64(1)...amount(12, inLongRuns: 40))
+    func everyPromiseHolds(seed: UInt64) throws {
         let report = try Self.run(seed, Self.short(.mixed))
         #expect(report.breaches.isEmpty, "roost simulate --seed \(seed) --virtual-seconds 8: \(report.breaches)")
         #expect(report.accepted > 0 && report.delivered > 0, "seed \(seed)")
     }
 
-    @Test(arguments: Scenario.allCases, UInt64(101)...103) func everyPromiseHoldsUnder(scenario: Scenario, seed: UInt64)
+    @Test(arguments: Scenario.allCases, UInt64(101)...amount(101, inLongRuns: 103))
+    func everyPromiseHoldsUnder(scenario: Scenario, seed: UInt64)
         throws
     {
         let report = try Self.run(seed, Self.short(scenario))

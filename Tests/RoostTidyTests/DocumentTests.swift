@@ -21,18 +21,19 @@ import Testing
     /// Each knob of `cluster.json`: a row with its default and its range.
     @Test func knobsHaveTheirRow() throws {
         let knobs = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostServer/") }
-            .map { try SourceTree.text($0.path) }.filter { $0.contains("[ConfigKnob<") }.joined()
+            .map { try SourceTree.text($0.path) }.filter { $0.has("[ConfigKnob<") }.joined()
         let config = try ["ClusterConfig", "Files/FileConfig"].map {
             try SourceTree.text("Sources/RoostNode/\($0).swift")
         }.joined()
         let document = try SourceTree.text("docs/configuration.md")
+        let rows = document.split(separator: "\n")
         let found = knobs.matches(of: /\.init\("(\w+)", \\\.(\w+), ([\d_]+)\.\.\.([\d_]+)\)/)
         #expect(found.count > 20)
         for knob in found {
             let (key, property) = (knob.1, knob.2)
             let low = knob.3.filter { $0 != "_" }
             let high = knob.4.filter { $0 != "_" }
-            guard let row = document.split(separator: "\n").first(where: { $0.hasPrefix("| `\(key)` |") }) else {
+            guard let row = rows.first(where: { $0.hasPrefix("| `\(key)` |") }) else {
                 Issue.record("docs/configuration.md: no row for \(key)")
                 continue
             }

@@ -2,7 +2,7 @@ import Testing
 
 /// Planted faults are declared in several modules, and nothing but these tests sees them all.
 @Suite struct PlantedFaultTests {
-    private let faults = SourceTree.sources.flatMap(\.code).compactMap { line in
+    private let faults = SourceTree.sources.flatMap(\.code).filter { $0.has("Self(bit:") }.compactMap { line in
         line.firstMatch(of: /static let (\w+) = Self\(bit: (\d+)\)/).map { (name: String($0.1), bit: Int($0.2) ?? 128) }
     }
 
@@ -14,10 +14,12 @@ import Testing
     /// `./test --planted` runs the rules and these tests.
     @Test func eachIsPlantedByARuleOrATest() {
         let simulator = SourceTree.sources.filter { $0.module == "RoostSimulation" }.flatMap(\.code)
+            .joined(separator: "\n")
         let tests = SourceTree.tests.filter { $0.module == "RoostSimulationTests" }.flatMap(\.code)
+            .filter { $0.has("planted") }
         for (name, _) in faults {
-            let hasRule = simulator.contains { $0.contains(", .\(name),") }
-            let hasTest = tests.contains { $0.contains("planted") && $0.contains(".\(name)") }
+            let hasRule = simulator.has(", .\(name),")
+            let hasTest = tests.contains { $0.has(".\(name)") }
             #expect(hasRule || hasTest, "nothing plants \(name)")
         }
     }

@@ -12,9 +12,12 @@ import Testing
         ),
     ])
     func featureIsNamedInFewOtherFiles(_ folder: String, _ pattern: String) throws {
-        let name = try Regex(pattern).wordBoundaryKind(.simple)
-        let outside = try SourceTree.sources.map(\.path).filter {
-            try !$0.contains("/\(folder)/") && SourceTree.text($0).contains(name)
+        // Swift's own regular expressions take ten times as long.
+        let name = try NSRegularExpression(pattern: pattern)
+        let outside = try SourceTree.sources.map(\.path).filter { path in
+            let text = try SourceTree.text(path)
+            return !path.contains("/\(folder)/")
+                && name.firstMatch(in: text, range: NSRange(location: 0, length: text.utf16.count)) != nil
         }
         #expect(SourceTree.sources.contains { $0.path.contains("/\(folder)/") })
         #expect(outside.count <= 8, "\(outside)")

@@ -40,7 +40,7 @@ struct SourceFile: Sendable {
 
     var imports: [(line: Int, module: String)] {
         code.enumerated().compactMap { index, line in
-            let words = line.split(separator: " ")
+            let words = line.has("import") ? line.split(separator: " ") : []
             guard let place = words.firstIndex(of: "import"), words.count > place + 1,
                 words[..<place].allSatisfy({ $0.hasPrefix("@") || Self.levels.contains(String($0)) })
             else { return nil }
@@ -91,4 +91,9 @@ struct Allowed {
 
 extension [Place] {
     func except(_ list: [Allowed]) -> [Place] { filter { place in !list.contains { $0.covers(place) } } }
+}
+
+extension String {
+    /// Does what `contains` does, but fast enough for every line of the repository.
+    func has(_ part: String) -> Bool { strstr(self, part) != nil }
 }

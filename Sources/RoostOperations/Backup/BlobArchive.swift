@@ -4,9 +4,6 @@ internal import RoostModel
 internal import RoostServer
 internal import RoostStorage
 
-/// The archives of all features that keep bytes beside the log.
-let blobArchives: [any BlobArchive] = [FileArchive()]
-
 /// The part in backups and exports of a feature that keeps bytes beside the log. Each such blob has a UUID.
 protocol BlobArchive: Sendable {
     /// Its place in a data directory. An operator may prepare that, as a link to another disk.

@@ -7,6 +7,9 @@ internal import RoostModel
 internal import RoostServer
 internal import RoostStorage
 
+/// Backups and exports go through these. Files are the only feature that keeps bytes beside the log.
+let blobArchives: [any BlobArchive] = [FileArchive()]
+
 /// Carries files into backups and exports and out of them, by the routes of `TransferRoutes` for operators.
 struct FileArchive: BlobArchive {
     /// Each of them costs the client's whole patience.

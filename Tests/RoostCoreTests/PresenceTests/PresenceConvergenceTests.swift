@@ -142,7 +142,9 @@ private struct PresenceModel {
 
 @Suite("Presence: convergence", .simulated)
 struct PresenceConvergenceTests {
-    @Test("whatever is lost, doubled or reordered, all come to the owners' truth", arguments: UInt64(0)..<20)
+    @Test(
+        "whatever is lost, doubled or reordered, all come to the owners' truth",
+        arguments: UInt64(0)..<amount(6, inLongRuns: 20))
     func converges(seed: UInt64) {
         var limits = PresenceLimits()
         // Small, so that floors, chunks and splits are met.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostTesting
 import Testing
 
 private let second: UInt64 = 1_000_000_000
@@ -205,7 +206,8 @@ private func frame(_ number: UInt64, _ status: PresenceStatus) -> Told {
 
     /// Against a truth kept apart: users come and go, sessions subscribe, are slow and end. In the end everybody knows how
     /// all stand; never the same twice, never offline before the debounce.
-    @Test(arguments: 0..<60 as Range<UInt64>) func everybodyIsToldTheTruth(seed: UInt64) throws {
+    @Test(arguments: UInt64(0)..<amount(20, inLongRuns: 60))
+    func everybodyIsToldTheTruth(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         func random(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &generator) }
         var watcher = Watcher()

@@ -6,7 +6,7 @@ import Testing
 /// Raft's promises under faults, over many seeds. `ROOST_RAFT_SEEDS` (a count) runs more; a failure names its seed.
 @Suite(.simulated) struct RaftPropertyTests {
     private static var count: UInt64 {
-        ProcessInfo.processInfo.environment["ROOST_RAFT_SEEDS"].flatMap { UInt64($0) } ?? 70
+        ProcessInfo.processInfo.environment["ROOST_RAFT_SEEDS"].flatMap { UInt64($0) } ?? amount(15, inLongRuns: 70)
     }
 
     private func check(voters: Int, spares: Int = 0) {
@@ -33,7 +33,7 @@ import Testing
     @Test func membersComeAndGo() { check(voters: 3, spares: 2) }
 
     @Test func aPeerWithoutStateMustNotCount() {
-        let isCaught = (1..<Self.count).contains { seed in
+        let isCaught = (UInt64(1)..<70).contains { seed in
             var simulation = RaftSimulation(seed: seed, voters: 3, planted: .countsWithoutState)
             simulation.run(milliseconds: 4_000)
             return simulation.model.broken.contains { $0.contains("disks have everything") }

@@ -14,7 +14,7 @@ struct SwimNetworkTests {
 
     @Test("a killed node is dead everywhere in time", arguments: [3, 10, 50], [true, false])
     func kill(count: Int, linksBreak: Bool) {
-        for seed in UInt64(0)..<(count == 50 ? 3 : 20) {
+        for seed in UInt64(0)..<(count == 50 ? amount(2, inLongRuns: 3) : amount(8, inLongRuns: 20)) {
             var model = SwimModel(count: count, seed: seed)
             model.lossPerMille = seed % 2 == 0 ? 0 : 10
             model.run(for: 3 * seconds + seed * 77 * milliseconds)
@@ -42,7 +42,9 @@ struct SwimNetworkTests {
         }
     }
 
-    @Test("with 1 % loss no healthy node is declared dead", arguments: [(3, 180), (10, 60), (50, 4)])
+    @Test(
+        "with 1 % loss no healthy node is declared dead",
+        arguments: amount([(3, 45), (10, 15), (50, 1)], inLongRuns: [(3, 180), (10, 60), (50, 4)]) as [(Int, UInt64)])
     func noFalseDeaths(count: Int, minutes: UInt64) {
         var model = SwimModel(count: count, seed: 42)
         model.lossPerMille = 10

@@ -153,9 +153,18 @@ final class WireSession: @unchecked Sendable {
         }
         guard masked else { return bytes + payload }
         let mask: [UInt8] = [0x12, 0x34, 0x56, 0x78]
-        bytes += mask
-        bytes += payload.enumerated().map { $0.element ^ mask[$0.offset % 4] }
-        return bytes
+        // Tests are not optimised, so large frames are masked a word at a time, in a plain loop.
+        var padded = payload + [0, 0, 0]
+        let key = mask.withUnsafeBytes { $0.loadUnaligned(as: UInt32.self) }
+        padded.withUnsafeMutableBytes { raw in
+            let words = raw.bindMemory(to: UInt32.self)
+            var index = 0
+            while index < words.count {
+                words[index] ^= key
+                index += 1
+            }
+        }
+        return bytes + mask + padded.dropLast(3)
     }
 
     /// Ends the connection without a word, in order or with a reset.
