@@ -27,6 +27,8 @@ let optimised: [SwiftSetting] =
     // These run-time checks cost an eighth of the event loop. Debug builds keep them.
     + flags(["-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation"], .when(configuration: .release))
     + flags(["-enable-testing"], development)
+/// A debug build optimises what the simulator runs, which then takes a third of the time.
+let simulated: [SwiftSetting] = flags(["-O"], .when(configuration: .debug))
 /// The settings of a module that serves no messages. Only packages optimise it, because that takes five times as long.
 let cold: [SwiftSetting] = optimised + flags(noOptimisation, development)
 /// The settings of the command line and the tests.
@@ -79,28 +81,28 @@ let package = Package(
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
     ],
     targets: [
-        .target(name: "RoostBase", dependencies: [linuxSHA1, nioCore], swiftSettings: optimised),
-        .target(name: "RoostModel", dependencies: ["RoostBase", nioCore], swiftSettings: optimised),
-        .target(name: "RoostProtocol", dependencies: ["RoostModel", nioCore], swiftSettings: optimised),
-        .target(name: "RoostCore", dependencies: ["RoostBase", nioCore, deque], swiftSettings: optimised),
+        .target(name: "RoostBase", dependencies: [linuxSHA1, nioCore], swiftSettings: optimised + simulated),
+        .target(name: "RoostModel", dependencies: ["RoostBase", nioCore], swiftSettings: optimised + simulated),
+        .target(name: "RoostProtocol", dependencies: ["RoostModel", nioCore], swiftSettings: optimised + simulated),
+        .target(name: "RoostCore", dependencies: ["RoostBase", nioCore, deque], swiftSettings: optimised + simulated),
         .target(
             name: "RoostChat", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", nioCore, deque, ordered],
-            swiftSettings: optimised),
+            swiftSettings: optimised + simulated),
         .target(
-            name: "RoostStorageAPI", dependencies: ["RoostModel", "RoostCore", "RoostChat", nioCore],
-            swiftSettings: optimised),
+            name: "RoostStorageAPI", dependencies: ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore],
+            swiftSettings: optimised + simulated),
         .target(
             name: "RoostStorage",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", nioCore,
                 .product(name: "GRDB", package: "GRDB.swift"), .product(name: "GRDBSQLite", package: "GRDB.swift"),
-            ], swiftSettings: optimised),
+            ], swiftSettings: optimised + simulated),
         .target(
             name: "RoostNode",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", nioCore, deque, ordered,
                 logging,
-            ], swiftSettings: optimised),
+            ], swiftSettings: optimised + simulated),
         .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
         .target(name: "RoostTLS", dependencies: ["COpenSSL", nioCore, nioPosix, nioTLS], swiftSettings: optimised),
         .target(
@@ -112,7 +114,7 @@ let package = Package(
         .target(
             name: "RoostServer",
             dependencies: [
-                "CZip", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
+                "CZip", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorageAPI", "RoostNode",
                 "RoostTLS", "RoostHTTP", "CQRCodeGen", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto,
                 nioTLS,
                 .product(name: "NIOHTTP2", package: "swift-nio-http2"),
@@ -125,14 +127,14 @@ let package = Package(
             name: "RoostOperations",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostServer",
-                "WebFiles", nioCore, nioHTTP1, nioConcurrency, logging, crypto,
+                "WebFiles", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto,
             ], swiftSettings: cold),
         .target(
             name: "RoostSimulation",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", nioCore, logging,
                 heap,
-            ], swiftSettings: optimised),
+            ], swiftSettings: optimised + simulated),
         .target(
             name: "RoostClient",
             dependencies: [
@@ -163,15 +165,15 @@ let package = Package(
         .testTarget(
             name: "RoostChatTests",
             dependencies: ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat", nioCore],
-            swiftSettings: unoptimised),
+            swiftSettings: unoptimised + simulated),
         .testTarget(
             name: "RoostCoreTests",
             dependencies: ["RoostCore", "RoostTesting", nioCore],
-            exclude: ["Raft/Transcripts"], swiftSettings: unoptimised),
+            exclude: ["Raft/Transcripts"], swiftSettings: unoptimised + simulated),
         .testTarget(
             name: "RoostStorageTests",
             dependencies: [
-                "RoostModel", "RoostCore", "RoostChat", "RoostStorage", nioCore,
+                "RoostModel", "RoostCore", "RoostChat", "RoostStorageAPI", "RoostStorage", nioCore,
                 .product(name: "GRDB", package: "GRDB.swift"),
             ],
             swiftSettings: unoptimised),

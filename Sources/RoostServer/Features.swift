@@ -1,4 +1,4 @@
-internal import Logging
+package import Logging
 package import NIOCore
 package import RoostChat
 package import RoostNode
@@ -20,7 +20,7 @@ package struct ServerFeature: Sendable {
     var vouchesForHost: @Sendable (String) -> Bool = { _ in false }
 
     /// Makes the parts of all features, and the further ones given. None is started yet.
-    static func parts(
+    package static func parts(
         with services: Services, and further: [any FeaturePart.Type]
     ) throws(NodeRunError) -> [any FeaturePart] {
         try (further + all.flatMap(\.parts)).map { part throws(NodeRunError) in try part.init(services: services) }
@@ -61,10 +61,10 @@ package final class Services: Sendable {
     let limits: CallLimits
     let tokens: TokenAuthority
     let gate: AccountGate
-    let accounts: Accounts
+    package let accounts: Accounts
     let authenticator: Authenticator
 
-    init(
+    package init(
         node: any NodeService, dataDirectory: String, core: any EventLoop,
         outbound: any OutboundHTTP, certificates: NodeCertificates?, log: RecentLog, logger: Logger
     ) {

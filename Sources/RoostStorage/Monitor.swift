@@ -64,10 +64,3 @@ enum Monotonic {
     /// Nanoseconds since some moment before the process began.
     static func now() -> UInt64 { UInt64(nanoseconds(CLOCK_MONOTONIC)) }
 }
-
-/// Reads one of the system's clocks.
-package func nanoseconds(_ clock: Int32) -> Int64 {
-    var time = timespec()
-    clock_gettime(clock, &time)
-    return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
-}

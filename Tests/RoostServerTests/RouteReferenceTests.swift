@@ -45,7 +45,7 @@ import Testing
     @Test func everyRouteIsDescribed() async throws {
         try await TestServer.run { server in
             let services = server.services
-            let routes = RouteTable(try ServerFeature.parts(with: services, and: NodeRunner.adminParts)).routes
+            let routes = RouteTable(try ServerFeature.parts(with: services, and: NodeProcess.adminParts)).routes
             try compare(
                 ClientAPI(routes, services, web: .program).router,
                 besides: ["get /api/ws/* \(schemes(.user))", "get /openapi.json []", "get /asyncapi.json []"],

@@ -6,6 +6,7 @@ import Testing
 
 @testable import RoostChat
 @testable import RoostStorage
+@testable import RoostStorageAPI
 
 @Suite("Search")
 struct SearchTests {

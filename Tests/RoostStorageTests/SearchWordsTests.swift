@@ -4,6 +4,7 @@ import RoostModel
 import Testing
 
 @testable import RoostStorage
+@testable import RoostStorageAPI
 
 @Suite("The words of a search") struct SearchWordsTests {
     private static let spaced = [

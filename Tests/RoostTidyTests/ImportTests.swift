@@ -16,18 +16,18 @@ import Testing
         ("RoostModel", ["RoostBase"], ["NIOCore"]),
         ("RoostProtocol", ["RoostModel"], ["NIOCore"]),
         ("RoostChat", ["RoostModel", "RoostProtocol", "RoostCore"], collections),
-        ("RoostStorageAPI", chat, ["NIOCore"]),
+        ("RoostStorageAPI", chat, ["NIOCore", "Foundation", "Synchronization"]),
         (
             "RoostStorage", chat.union(["RoostStorageAPI"]),
             ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]
         ),
-        // A node knows no SQL, so it is compiled at the same time as `RoostStorage`.
+        // Neither the node nor the server knows SQL, so they need not wait for `RoostStorage` to be compiled.
         ("RoostNode", chat.union(["RoostStorageAPI"]), collections.union(["Logging", "Synchronization"])),
         ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
         ("RoostTLS", [], ["COpenSSL", "NIOCore", "NIOPosix", "NIOTLS", "Foundation", "Synchronization"]),
         ("RoostHTTP", ["RoostTLS"], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
         (
-            "RoostServer", node.union(["RoostTLS", "RoostHTTP"]),
+            "RoostServer", chat.union(["RoostStorageAPI", "RoostNode", "RoostTLS", "RoostHTTP"]),
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
                 "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
@@ -38,7 +38,8 @@ import Testing
         (
             "RoostOperations", node.union(["RoostServer"]),
             [
-                "Foundation", "FoundationEssentials", "Crypto", "NIOCore", "NIOHTTP1", "NIOConcurrencyHelpers",
+                "Foundation", "FoundationEssentials", "Crypto", "NIOCore", "NIOPosix", "NIOHTTP1",
+                "NIOConcurrencyHelpers",
                 "Logging", "WebFiles",
             ]
         ),

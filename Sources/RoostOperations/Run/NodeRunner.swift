@@ -7,11 +7,6 @@ package import RoostServer
 
 /// One node as a process: opens its data, listens, serves until SIGTERM or SIGINT, drains.
 package enum NodeRunner {
-    /// The parts of a node that only operators call.
-    static let adminParts: [any FeaturePart.Type] = [
-        ClusterRoutes.self, HealthRoutes.self, MetricsRoutes.self, MetricsHistory.self, DataRoutes.self,
-    ]
-
     /// Returns after a drained stop.
     /// - Parameter join: `host:peer_port` of any node of the cluster that a blank node is to join.
     /// - Throws: one line and an exit code: 69 for a port in use, 73 for a data directory that cannot be used, 74 for
@@ -36,7 +31,7 @@ package enum NodeRunner {
         defer { withExtendedLifetime((signals, hangups)) {} }
 
         let started = try await NodeProcess.start(
-            config: config, own: own, join: join, web: web, further: adminParts, logger: logger,
+            config: config, own: own, join: join, web: web, logger: logger,
             left: { inbox.yield(.left) },
             failed: { inbox.yield(.failed($0)) },
             isStopping: { stopping.value })

@@ -5,14 +5,14 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// Makes accounts, and sets their passwords and verifies them under the limits on guessing.
-struct Accounts: Sendable {
+package struct Accounts: Sendable {
     /// Bytes of UTF-8.
     static let passwordLength = 1...1_024
     /// The minimum length for admins and for accounts that operators create, where more is at stake.
     static let minOperatorPassword = 8
 
     let node: any NodeService
-    let passwords: PasswordHasher
+    package let passwords: PasswordHasher
     let limits: CallLimits
 
     /// - Parameters:

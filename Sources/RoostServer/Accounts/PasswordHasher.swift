@@ -3,11 +3,11 @@ internal import NIOConcurrencyHelpers
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCore
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// Hashes and verifies passwords on its own threads, because each takes tens of milliseconds and must not delay
 /// messages. The queue is bounded and fair, so a flood only slows down its sender.
-final class PasswordHasher: Sendable {
+package final class PasswordHasher: Sendable {
     /// An address; on loopback, where all clients of a proxy have the same one, an account.
     enum Asker: Hashable {
         case address(ClientAddress)
@@ -53,7 +53,7 @@ final class PasswordHasher: Sendable {
         return try await run(for: asker) { try (stored ?? decoy).matches(password) && stored != nil }
     }
 
-    func stop() async {
+    package func stop() async {
         try? await pool.shutdownGracefully()
     }
 

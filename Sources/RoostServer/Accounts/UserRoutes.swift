@@ -1,7 +1,7 @@
 internal import RoostChat
 internal import RoostModel
 internal import RoostProtocol
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// `/users` and `/blocks`: public profiles, and whose messages a user does not want to see.
 struct UserRoutes: FeaturePart {

@@ -1,5 +1,5 @@
 internal import NIOConcurrencyHelpers
-internal import NIOCore
+package import NIOCore
 
 /// Measures the lag of the core event loop with a task that is due every 100 ms.
 package final class LoopMonitor: Sendable {
@@ -16,7 +16,7 @@ package final class LoopMonitor: Sendable {
     private let lag = NIOLockedValueBox(Lag())
     private let task = NIOLockedValueBox<RepeatedTask?>(nil)
 
-    func start(on loop: any EventLoop) {
+    package func start(on loop: any EventLoop) {
         let due = NIOLockedValueBox(NIODeadline.now() + Self.interval)
         let repeated = loop.scheduleRepeatedTask(initialDelay: Self.interval, delay: Self.interval) { [lag] _ in
             let now = NIODeadline.now()
@@ -34,7 +34,7 @@ package final class LoopMonitor: Sendable {
         task.withLockedValue { $0 = repeated }
     }
 
-    func stop() {
+    package func stop() {
         task.withLockedValue { $0?.cancel() }
     }
 

@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Logging
+package import Logging
 internal import NIOConcurrencyHelpers
 internal import NIOCore
 package import RoostProtocol
@@ -9,21 +9,23 @@ package struct RecentLog: LogHandler {
     static let maxLines = 200
     private static let maxTextBytes = 512
 
-    var metadata: Logger.Metadata = [:]
-    var logLevel = Logger.Level.notice
+    package var metadata: Logger.Metadata = [:]
+    package var logLevel = Logger.Level.notice
     private let lines = NIOLockedValueBox(CircularBuffer<JSONText>())
 
+    package init() {}
+
     /// A logger that writes here as well, whatever level the operator has chosen for `logger`.
-    func attached(to logger: Logger) -> Logger {
+    package func attached(to logger: Logger) -> Logger {
         Logger(label: logger.label) { _ in MultiplexLogHandler([logger.handler, self]) }
     }
 
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+    package subscript(metadataKey key: String) -> Logger.Metadata.Value? {
         get { metadata[key] }
         set { metadata[key] = newValue }
     }
 
-    func log(event: LogEvent) {
+    package func log(event: LogEvent) {
         let fields = metadata.merging(event.metadata ?? [:]) { $1 }.sorted { $0.key < $1.key }
         let line = JSONText.object {
             $0.field("at", microseconds: Int64(Date().timeIntervalSince1970 * 1e6))

@@ -3,7 +3,7 @@ internal import Foundation
 package import NIOCore
 internal import RoostCore
 package import RoostModel
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// The copies on this node's disk, at `{partition}/{file id}`. A copy is the file's bytes followed by a CRC-32C of each
 /// block. It gets its name only after it is synced, and never changes.

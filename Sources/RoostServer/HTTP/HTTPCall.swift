@@ -1,10 +1,10 @@
 internal import NIOConcurrencyHelpers
 package import NIOCore
-internal import NIOHTTP1
+package import NIOHTTP1
 package import RoostProtocol
 
 /// One HTTP request. Its body is read when somebody asks for it.
-struct HTTPCall: Sendable {
+package struct HTTPCall: Sendable {
     var head: HTTPRequestHead
     var body = HTTPBody.whole(ByteBuffer())
     /// The caller's address.
@@ -97,14 +97,14 @@ extension Response {
 }
 
 /// What a service answers to a call.
-enum HTTPAnswer: Sendable {
+package enum HTTPAnswer: Sendable {
     case reply(Response)
     /// 101, and the connection is the upgrade's from then on.
     case upgrade(HTTPUpgrade)
 }
 
 /// An upgrade that was admitted. Exactly one of the two is called, on the channel's event loop.
-struct HTTPUpgrade: Sendable {
+package struct HTTPUpgrade: Sendable {
     var headers: HTTPHeaders
     /// The 101 is written and HTTP's handlers are on their way out: adds the handlers of the new protocol.
     var install: @Sendable (any Channel) throws -> Void
@@ -113,7 +113,7 @@ struct HTTPUpgrade: Sendable {
 }
 
 /// Answers calls; called from any thread, many at once.
-protocol HTTPService: Sendable {
+package protocol HTTPService: Sendable {
     func answer(_ call: HTTPCall) async -> HTTPAnswer
     /// How long a long poll may wait, on top of the time that every call has.
     func waitMilliseconds(for head: HTTPRequestHead) -> Int
@@ -122,6 +122,6 @@ protocol HTTPService: Sendable {
 }
 
 extension HTTPService {
-    func waitMilliseconds(for head: HTTPRequestHead) -> Int { 0 }
-    func isLight(_ head: HTTPRequestHead) -> Bool { false }
+    package func waitMilliseconds(for head: HTTPRequestHead) -> Int { 0 }
+    package func isLight(_ head: HTTPRequestHead) -> Bool { false }
 }

@@ -1,13 +1,13 @@
 internal import NIOConcurrencyHelpers
-internal import NIOCore
+package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostCore
 
 /// An address to listen on, and the rules for its connections.
-struct HTTPPort: Sendable {
-    var host: String
-    var number: Int
+package struct HTTPPort: Sendable {
+    package var host: String
+    package var number: Int
     var limits: HTTPLimits
     var connections: ConnectionLimits
     var proxies = TrustedProxies()
@@ -19,17 +19,17 @@ struct HTTPPort: Sendable {
 }
 
 /// Listens on one address and passes requests to a service.
-final class HTTPListener: Sendable {
+package final class HTTPListener: Sendable {
     private let channel: any Channel
     private let setup: ConnectionSetup
 
     /// The port really listened on, for those who asked for port 0.
     var port: Int { channel.localAddress?.port ?? 0 }
-    var isOnLoopback: Bool { ClientAddress(channel.localAddress).isLoopback }
+    package var isOnLoopback: Bool { ClientAddress(channel.localAddress).isLoopback }
     var openConnections: Int { setup.gate.open }
 
     /// - Throws: what binding throws, such as `IOError` with `EADDRINUSE`.
-    init(_ port: HTTPPort, on group: any EventLoopGroup, service: any HTTPService) async throws {
+    package init(_ port: HTTPPort, on group: any EventLoopGroup, service: any HTTPService) async throws {
         let (limits, proxies) = (port.connections, port.proxies)
         let pace = AnonymousPace(limits: limits, proxies: proxies, usesTLS: port.tls != nil, loop: group.any())
         setup = ConnectionSetup(
@@ -56,7 +56,7 @@ final class HTTPListener: Sendable {
     }
 
     /// Stops accepting. Open connections stay, unless they are still waiting for their turn.
-    func stop() async {
+    package func stop() async {
         try? await channel.close().get()
         while let waiting = setup.unread.withLockedValue({ $0.popFirst() }) { try? await waiting.close().get() }
     }

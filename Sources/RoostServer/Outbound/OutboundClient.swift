@@ -4,7 +4,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import RoostHTTP
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// Makes outbound calls on threads of its own, which start with the first call.
 package struct OutboundClient: OutboundHTTP {
@@ -33,7 +33,7 @@ package struct OutboundClient: OutboundHTTP {
     private let own: Pools?
 
     /// Uses the proxies and CAs of the process's environment. All such instances share their connections.
-    init() { own = nil }
+    package init() { own = nil }
 
     init(environment: [String: String]) throws { own = Pools(try HTTPClient.Options(environment: environment)) }
 

@@ -3,13 +3,13 @@ internal import Foundation
 internal import RoostCore
 
 /// A secret shared by all nodes. Both ends of a peer connection prove that they know it, without sending it.
-struct ClusterSecret: SecretProver {
+package struct ClusterSecret: SecretProver {
     /// Fewer bytes could be guessed.
-    static let minimumBytes = 16
+    package static let minimumBytes = 16
     private let key: SymmetricKey
 
     /// - Parameter text: of the file; white space around it does not count. Nil if it is too short.
-    init?(_ text: String) {
+    package init?(_ text: String) {
         let text = text.trimmingCharacters(in: .whitespacesAndNewlines)
         guard text.utf8.count >= Self.minimumBytes else { return nil }
         key = SymmetricKey(data: SHA256.hash(data: Data(text.utf8)))

@@ -1,16 +1,16 @@
-internal import NIOCore
+package import NIOCore
 internal import NIOPosix
 internal import NIOTLS
-internal import RoostCore
-internal import RoostNode
+package import RoostCore
+package import RoostNode
 
 /// Asks a cluster to admit this blank node, over one connection to a member's peer port.
-enum JoinClient {
+package enum JoinClient {
     /// Long enough for an election.
     private static let patience = TimeAmount.seconds(20)
 
     /// - Returns: what the node is given, or why not.
-    static func ask(
+    package static func ask(
         _ address: String, hello: JoinHello, secret: ClusterSecret?, tls: PeerTLS?,
         group: any EventLoopGroup
     ) async -> Result<JoinGrant, RingRefusal> {

@@ -1,18 +1,18 @@
-internal import Logging
-internal import NIOCore
+package import Logging
+package import NIOCore
 internal import NIOPosix
-internal import RoostChat
-internal import RoostCore
-internal import RoostNode
+package import RoostChat
+package import RoostCore
+package import RoostNode
 
 /// The links to the other nodes over TCP, two connections ("lanes") to each. Everything happens on the core event
 /// loop; calls from elsewhere are a programming error.
-final class NIOTransport: Transport {
+package final class NIOTransport: Transport {
     private let links: NIOLoopBound<PeerLinks>
     private let loop: any EventLoop
 
     /// Must be called on `loop`.
-    init(
+    package init(
         loop: any EventLoop, limits: PeerLimits, secret: ClusterSecret? = nil, tls: PeerTLS? = nil, seed: UInt64,
         logger: Logger
     ) {
@@ -25,7 +25,7 @@ final class NIOTransport: Transport {
     /// Listens, and dials the nodes with a higher id.
     /// - Returns: the port listened on.
     /// - Throws: what binding throws.
-    func start(host: String, port: Int, events: any LinkEvents) async throws -> Int {
+    package func start(host: String, port: Int, events: any LinkEvents) async throws -> Int {
         let links = links
         let channel = try await ServerBootstrap(group: loop)
             .serverChannelOption(.backlog, value: 1_024)
@@ -41,24 +41,24 @@ final class NIOTransport: Transport {
     }
 
     /// Ends all links permanently.
-    func stop() async {
+    package func stop() async {
         let links = links
         try? await loop.submit { links.value.stop() }.get()
     }
 
     @discardableResult
-    func send(_ frames: [PeerFrame], to node: NodeID, lane: PeerLane) -> Bool {
+    package func send(_ frames: [PeerFrame], to node: NodeID, lane: PeerLane) -> Bool {
         links.value[node]?.send(frames, lane: lane) ?? false
     }
-    func queuedBytes(to node: NodeID) -> Int { links.value[node]?.queuedBytes ?? 0 }
-    func reset(_ node: NodeID, reason: String) { links.value[node]?.reset(reason) }
-    func linkInfo() -> [LinkInfo] { links.value.info() }
-    func refusedPeers() -> [RefusedPeer] { links.value.refusals.recent(at: .now()) }
-    func peersChanged() { links.value.peersChanged() }
+    package func queuedBytes(to node: NodeID) -> Int { links.value[node]?.queuedBytes ?? 0 }
+    package func reset(_ node: NodeID, reason: String) { links.value[node]?.reset(reason) }
+    package func linkInfo() -> [LinkInfo] { links.value.info() }
+    package func refusedPeers() -> [RefusedPeer] { links.value.refusals.recent(at: .now()) }
+    package func peersChanged() { links.value.peersChanged() }
 }
 
 /// The bounds and times of links.
-struct PeerLimits: Sendable {
+package struct PeerLimits: Sendable {
     /// Bytes of one lane handed over and not yet taken by the kernel; beyond it nothing more is taken.
     var maxQueueBytes: Int
     /// Accepted connections that have not yet named the cluster's CA or, without TLS, finished the handshake.

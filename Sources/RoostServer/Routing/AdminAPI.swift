@@ -3,11 +3,11 @@ internal import RoostModel
 internal import RoostNode
 
 /// The admin port: health, metrics, what an operator asks when something is wrong, and the dashboard that shows it.
-struct AdminAPI: HTTPService {
+package struct AdminAPI: HTTPService {
     let router: Router
     private let dashboard: WebPages
 
-    init(_ routes: [Route], _ services: Services, web: WebSource) {
+    package init(_ routes: [Route], _ services: Services, web: WebSource) {
         let (node, security) = (services.node, services.node.configuration.security)
         let isOpen = ConfigFile.isLoopback(security.adminHost)
         let tokens =
@@ -20,7 +20,7 @@ struct AdminAPI: HTTPService {
         dashboard = .dashboard(web)
     }
 
-    func answer(_ call: HTTPCall) async -> HTTPAnswer {
+    package func answer(_ call: HTTPCall) async -> HTTPAnswer {
         if let page = dashboard.answer(call) { return .reply(page) }
         return await router.answer(call)
     }

@@ -1,8 +1,8 @@
-internal import NIOHTTP1
+package import NIOHTTP1
 internal import RoostNode
 
 /// The client port: the HTTP API, the WebSocket and the web client.
-struct ClientAPI: HTTPService {
+package struct ClientAPI: HTTPService {
     let router: Router
     private let node: any NodeService
     private let admission: WebSocketAdmission
@@ -13,7 +13,7 @@ struct ClientAPI: HTTPService {
     /// The memory budget for all bodies and responses, as a multiple of the largest body.
     private static let largestAtOnce = 256
 
-    init(_ routes: [Route], _ services: Services, web: WebSource) {
+    package init(_ routes: [Route], _ services: Services, web: WebSource) {
         let (node, limits, authenticator) = (services.node, services.limits, services.authenticator)
         let maxBody = node.configuration.limits.maxHTTPBody
         let apiKeys = APIKeyMiddleware(node: node, keys: authenticator.apiKeys, audit: AuditLog(node: node))
@@ -36,18 +36,18 @@ struct ClientAPI: HTTPService {
         base = node.configuration.node(node.nodeID)?.clientPath ?? ""
     }
 
-    func waitMilliseconds(for head: HTTPRequestHead) -> Int {
+    package func waitMilliseconds(for head: HTTPRequestHead) -> Int {
         var head = head
         head.uri = target(head.uri)
         return router.waitMilliseconds(for: head)
     }
 
     /// The signatures of identity providers take too long to check.
-    func isLight(_ head: HTTPRequestHead) -> Bool {
+    package func isLight(_ head: HTTPRequestHead) -> Bool {
         target(head.uri).utf8.starts(with: WebSocketAdmission.path.utf8) && node.configuration.auth.issuers.isEmpty
     }
 
-    func answer(_ call: HTTPCall) async -> HTTPAnswer {
+    package func answer(_ call: HTTPCall) async -> HTTPAnswer {
         if !base.isEmpty, call.path == base {
             let location = "\(base)/\(call.head.uri.dropFirst(base.count))"
             return .reply(Response(status: .temporaryRedirect, headers: ["location": location]))

@@ -40,9 +40,9 @@ package struct Route: Sendable {
 
 /// Collects the routes of all features.
 package final class RouteTable {
-    private(set) var routes: [Route] = []
+    package private(set) var routes: [Route] = []
 
-    init(_ parts: [any FeaturePart]) { for part in parts { part.add(to: self) } }
+    package init(_ parts: [any FeaturePart]) { for part in parts { part.add(to: self) } }
 
     package func get(_ path: String, _ access: Route.Access, _ kind: Route.Kind = .plain, _ handler: @escaping Handler)
     {

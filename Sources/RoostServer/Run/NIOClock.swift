@@ -1,15 +1,15 @@
 internal import Foundation
 internal import NIOConcurrencyHelpers
-internal import NIOCore
+package import NIOCore
 internal import RoostNode
-internal import RoostStorage
+internal import RoostStorageAPI
 
 /// The machine's clocks and an event loop's timers.
-final class NIOClock: NodeClock {
+package final class NIOClock: NodeClock {
     private let loop: any EventLoop
     private let origin = nanoseconds(CLOCK_BOOTTIME)
 
-    init(loop: any EventLoop) { self.loop = loop }
+    package init(loop: any EventLoop) { self.loop = loop }
 
     /// Nanoseconds since this clock was created, including suspended time (`CLOCK_BOOTTIME`).
     func now() -> UInt64 { UInt64(max(0, nanoseconds(CLOCK_BOOTTIME) - origin)) + 1 }

@@ -28,7 +28,7 @@ package struct NodeRunError: Error, Sendable, Equatable, CustomStringConvertible
     }
 
     /// A port could not be listened on. `key` is the one of `cluster.json` to look at.
-    static func binding(_ host: String, _ port: Int, key: String, _ error: any Error) -> NodeRunError {
+    package static func binding(_ host: String, _ port: Int, key: String, _ error: any Error) -> NodeRunError {
         let reason: String
         if let error = error as? IOError {
             reason =

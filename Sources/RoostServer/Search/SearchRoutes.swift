@@ -3,7 +3,7 @@ internal import RoostChat
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
-internal import RoostStorage
+internal import RoostStorageAPI
 
 extension ServerFeature {
     static let search = ServerFeature(parts: [SearchRoutes.self], readKeys: SearchRoutes.readKeys)

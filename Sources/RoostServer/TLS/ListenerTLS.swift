@@ -1,6 +1,6 @@
 internal import Logging
 internal import NIOCore
-internal import RoostStorage
+internal import RoostStorageAPI
 internal import RoostTLS
 
 /// TLS for the client and admin ports: versions 1.2 and 1.3, forward-secret AEAD ciphers, no client certificates.

@@ -1,7 +1,7 @@
 internal import Foundation
 package import Logging
 internal import NIOConcurrencyHelpers
-internal import NIOCore
+package import NIOCore
 internal import NIOPosix
 internal import RoostModel
 package import RoostNode
@@ -11,7 +11,7 @@ package final class NodeCertificates: Sendable {
     private static let warningInterval: TimeInterval = 86_400
 
     /// Nil if links are in plain text.
-    let peer: PeerTLS?
+    package let peer: PeerTLS?
     /// Nil if the port speaks plain HTTP; the same for the admin port.
     let client: ListenerTLS?
     let admin: ListenerTLS?
@@ -97,7 +97,7 @@ package final class NodeCertificates: Sendable {
     // MARK: Looking
 
     /// Checks the files periodically until `stop`.
-    func start(on loop: any EventLoop) {
+    package func start(on loop: any EventLoop) {
         guard !inUse.isEmpty else { return }
         look()
         let task = loop.scheduleRepeatedAsyncTask(initialDelay: interval, delay: interval) { _ in
@@ -107,7 +107,7 @@ package final class NodeCertificates: Sendable {
         state.withLockedValue { $0.task = task }
     }
 
-    func stop() { state.withLockedValue { $0.task }?.cancel() }
+    package func stop() { state.withLockedValue { $0.task }?.cancel() }
 
     /// Renews, reloads and checks the certificates. Blocks on file I/O.
     func look(now: Date = Date()) {

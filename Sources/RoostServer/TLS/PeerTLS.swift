@@ -6,7 +6,7 @@ internal import RoostTLS
 internal import X509
 
 /// TLS between nodes: 1.3, with a certificate of the cluster's CA at both ends, whose name is the node's id.
-final class PeerTLS: Sendable {
+package final class PeerTLS: Sendable {
     private struct Loaded {
         var context: TLSContext
         var leaf: LeafCertificate

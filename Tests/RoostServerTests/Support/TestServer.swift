@@ -42,7 +42,7 @@ struct TestServer {
         let services = Services(
             node: node, dataDirectory: "/nonexistent", core: core, outbound: outbound,
             certificates: nil, log: log, logger: log.attached(to: logger))
-        let routes = RouteTable(try ServerFeature.parts(with: services, and: NodeRunner.adminParts)).routes
+        let routes = RouteTable(try ServerFeature.parts(with: services, and: NodeProcess.adminParts)).routes
         let security = node.configuration.security
         let client = try await HTTPListener(
             HTTPPort(

@@ -1,11 +1,11 @@
-import NIOCore
+package import NIOCore
 package import RoostModel
 import RoostProtocol
 
 /// What a search asks for. Each term must occur in a message: a word as the beginning of a word, a run of glyphs
 /// anywhere, but whole and in its order.
 package struct SearchPattern: Sendable {
-    typealias Word = SearchWords.Word
+    package typealias Word = SearchWords.Word
 
     /// The index is asked for this many tokens. The others are checked in the messages that it finds.
     private static let maxTokens = 16
@@ -13,7 +13,7 @@ package struct SearchPattern: Sendable {
     private static let excerptLength = 160
     private static let excerptLead = 24
 
-    private(set) var terms: [[Word]] = []
+    package private(set) var terms: [[Word]] = []
 
     package init(_ text: String) {
         for word in SearchWords.of(text) {
@@ -25,20 +25,20 @@ package struct SearchPattern: Sendable {
     package var hasGlyphs: Bool { terms.joined().contains(where: \.isGlyph) }
 
     /// Each of these begins a token of every message that matches.
-    var beginnings: Set<String> {
+    package var beginnings: Set<String> {
         // The last glyph of a run is in the pair before it.
         let all = Set(terms.flatMap { SearchWords.tokens(of: $0).prefix(max(1, $0.count - 1)) })
         return Set(all.sorted { ($1.utf8.count, $0) < ($0.utf8.count, $1) }.prefix(Self.maxTokens))
     }
 
     /// What is searched of a message: its text, and the names of its files.
-    static func texts(_ content: ByteBuffer, _ details: MessageDetails?) -> [String] {
+    package static func texts(_ content: ByteBuffer, _ details: MessageDetails?) -> [String] {
         var texts = [JSONBody.text(of: content) ?? ""]
         if let details { texts += details.attachments.map(\.name) }
         return texts
     }
 
-    func matches(_ texts: [String]) -> Bool {
+    package func matches(_ texts: [String]) -> Bool {
         let words = texts.flatMap(SearchWords.of)
         return terms.allSatisfy { term in words.indices.contains { Self.occurs(term, in: words, at: $0) } }
     }

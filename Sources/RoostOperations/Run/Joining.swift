@@ -4,6 +4,7 @@ internal import NIOPosix
 internal import RoostChat
 internal import RoostCore
 internal import RoostNode
+internal import RoostServer
 internal import RoostStorage
 
 /// How a blank node is taken into a cluster that runs.

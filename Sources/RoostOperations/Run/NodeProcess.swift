@@ -1,14 +1,20 @@
 internal import Foundation
-package import Logging
+internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import RoostCore
-package import RoostNode
+internal import RoostNode
+internal import RoostServer
 internal import RoostStorage
 
 /// A node with everything around it: event loop, storage, links, listeners.
-package struct NodeProcess: Sendable {
-    package let node: Node
+struct NodeProcess: Sendable {
+    /// The parts of a node that only operators call.
+    static let adminParts: [any FeaturePart.Type] = [
+        ClusterRoutes.self, HealthRoutes.self, MetricsRoutes.self, MetricsHistory.self, DataRoutes.self,
+    ]
+
+    let node: Node
     private let own: ClusterConfig.Node
     private let config: ClusterConfig
     private let storage: ThreadedStorage
@@ -20,14 +26,13 @@ package struct NodeProcess: Sendable {
 
     /// Waits while the disk has no space to begin with.
     /// - Parameters:
-    ///   - further: parts to run beside those of the features.
     ///   - left: called once when the node has left its cluster.
     ///   - failed: called with one line when the node cannot continue.
     ///   - isStopping: asked while it waits.
     /// - Returns: nil if it was stopped first.
-    package static func start(
+    static func start(
         config: ClusterConfig, own: ClusterConfig.Node, join seed: String?, web: WebSource,
-        further: [any FeaturePart.Type], logger: Logger,
+        logger: Logger,
         left: @escaping @Sendable () -> Void, failed: @escaping @Sendable (String) -> Void,
         isStopping: @Sendable () -> Bool
     ) async throws(NodeRunError) -> NodeProcess? {
@@ -60,8 +65,7 @@ package struct NodeProcess: Sendable {
                 .configuration, "--join is needed: \(own.id) is not in cluster.json, and its data directory is blank")
         }
         return try await start(
-            opened, config: config, own: own, secret: secret, certificates: certificates, web: web, further: further,
-            logger: logger,
+            opened, config: config, own: own, secret: secret, certificates: certificates, web: web, logger: logger,
             left: left, failed: failed)
     }
 
@@ -89,7 +93,7 @@ package struct NodeProcess: Sendable {
 
     private static func start(
         _ opened: OpenedStore, config: ClusterConfig, own: ClusterConfig.Node, secret: ClusterSecret?,
-        certificates: NodeCertificates, web: WebSource, further: [any FeaturePart.Type], logger: Logger,
+        certificates: NodeCertificates, web: WebSource, logger: Logger,
         left: @escaping @Sendable () -> Void,
         failed: @escaping @Sendable (String) -> Void
     ) async throws(NodeRunError) -> NodeProcess {
@@ -112,7 +116,7 @@ package struct NodeProcess: Sendable {
 
         var seeds = SystemRandomNumberGenerator()
         let transportSeed = seeds.next()
-        let limits = PeerLimits(maxQueueBytes: config.limits.maxLinkQueueBytes)
+        let limits = PeerLimits(config.limits)
         let made = try? await loop.submit {
             NIOTransport(
                 loop: loop, limits: limits, secret: secret, tls: certificates.peer, seed: transportSeed, logger: logger)
@@ -136,13 +140,13 @@ package struct NodeProcess: Sendable {
             certificates: certificates, log: recentLog, logger: logger)
         services.monitor.start(on: loop)
         certificates.start(on: loop)
-        let parts = try ServerFeature.parts(with: services, and: further)
+        let parts = try ServerFeature.parts(with: services, and: adminParts)
         let routes = RouteTable(parts).routes
         let admin = try await listen(
-            on: adminPort(own, config, certificates), key: "admin_port", loop, AdminAPI(routes, services, web: web))
+            on: .admin(own, config, certificates), key: "admin_port", loop, AdminAPI(routes, services, web: web))
         for part in parts { await part.start(at: node) }
         let client = try await listen(
-            on: clientPort(own, config, certificates, logger), key: "client_port", loop,
+            on: .client(own, config, certificates, logger), key: "client_port", loop,
             ClientAPI(routes, services, web: web))
         if client.isOnLoopback, !ConfigFile.isLoopback(own.boundHost) {
             logger.warning(
@@ -155,35 +159,6 @@ package struct NodeProcess: Sendable {
             parts: parts, admin: admin, client: client)
     }
 
-    private static func adminPort(_ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates)
-        -> HTTPPort
-    {
-        var port = HTTPPort(
-            host: config.security.adminHost, number: own.adminPort, limits: HTTPLimits(config),
-            connections: ConnectionLimits(admin: config.limits), tls: tls.admin)
-        // A drain is answered when it is over.
-        port.limits.answerMilliseconds += config.timing.drainMilliseconds
-        return port
-    }
-
-    private static func clientPort(
-        _ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates, _ logger: Logger
-    ) -> HTTPPort {
-        var connections = ConnectionLimits(config.limits)
-        if connections.total > ProcessSetup.descriptorsForClients {
-            connections.total = ProcessSetup.descriptorsForClients
-            logger.info(
-                """
-                at most \(connections.total) client connections: more than that, up to limits.max_connections = \
-                \(config.limits.maxConnections), needs a higher limit of open files (ulimit -Hn)
-                """)
-        }
-        return HTTPPort(
-            host: own.boundHost, number: own.clientPort, limits: HTTPLimits(config), connections: connections,
-            proxies: TrustedProxies(config.security.trustedProxies) ?? TrustedProxies(),
-            origins: CrossOrigin(config.security.allowedOrigins), tls: tls.client, priority: .background)
-    }
-
     private static func listen(
         on port: HTTPPort, key: String, _ loop: any EventLoop, _ service: any HTTPService
     ) async throws(NodeRunError) -> HTTPListener {
@@ -193,28 +168,28 @@ package struct NodeProcess: Sendable {
     }
 
     /// The one line for programs that wait for the node.
-    package func announce() {
+    func announce() {
         let line = "ready \(own.id) client=\(own.directURL(config.security)) admin=\(own.adminURL(config.security))\n"
         Outlet.output.write(Array(line.utf8))
     }
 
     /// The line that tells such programs that the node has left the cluster.
-    package func announceLeft() { Outlet.output.write(Array("left \(own.id)\n".utf8)) }
+    func announceLeft() { Outlet.output.write(Array("left \(own.id)\n".utf8)) }
 
     /// The error and exit code for a node that cannot continue.
-    package func failure(_ line: String, isRemoved: Bool) -> NodeRunError {
+    func failure(_ line: String, isRemoved: Bool) -> NodeRunError {
         if isRemoved { return NodeRunError(.configuration, line) }
         let isDamage = DataDirectory.condemned(own.dataDirectory) != nil
         return NodeRunError(isDamage ? .damaged : .inputOutput, line)
     }
 
     /// Whether a restart resolves the failure, by setting the database aside or waiting for the disk.
-    package var isHealedByStarting: Bool {
+    var isHealedByStarting: Bool {
         DataDirectory.condemned(own.dataDirectory) != nil || DataDirectory.hasGivenUp(own.dataDirectory)
     }
 
     /// Drains, then shuts down in dependency order. Returns whether the node was removed in the meantime.
-    package func stop() async -> Bool {
+    func stop() async -> Bool {
         for part in parts { await part.finish(at: node) }
         await node.drain()
         await client.stop()
@@ -230,13 +205,5 @@ package struct NodeProcess: Sendable {
         services.certificates?.stop()
         await services.accounts.passwords.stop()
         return isRemoved
-    }
-}
-
-extension HTTPLimits {
-    fileprivate init(_ config: ClusterConfig) {
-        self.init(headMilliseconds: config.limits.handshakeMilliseconds)
-        idleMilliseconds = config.timing.httpIdleSeconds * 1_000
-        answerMilliseconds = config.timing.httpTimeoutMilliseconds
     }
 }

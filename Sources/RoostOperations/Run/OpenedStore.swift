@@ -3,6 +3,7 @@ internal import Logging
 internal import RoostChat
 internal import RoostCore
 internal import RoostNode
+internal import RoostServer
 internal import RoostStorage
 
 /// The node's open database, and its facts with the new epoch.

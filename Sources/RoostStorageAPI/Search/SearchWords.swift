@@ -1,11 +1,11 @@
-import NIOCore
+package import NIOCore
 
 /// Splits a text into the units of a search, ignoring case, accents and width: words where a script has spaces, and
 /// single glyphs where it has none.
-enum SearchWords {
-    struct Word: Sendable {
-        var folded: String
-        var isGlyph: Bool
+package enum SearchWords {
+    package struct Word: Sendable {
+        package var folded: String
+        package var isGlyph: Bool
         /// A glyph directly after another.
         var isJoined: Bool
         /// Its place in the text.
@@ -15,7 +15,7 @@ enum SearchWords {
     /// Scalars of an entry in the index.
     private static let maxToken = 64
 
-    static func of(_ text: String) -> [Word] {
+    package static func of(_ text: String) -> [Word] {
         var words: [Word] = []
         /// No gap has come since the last word.
         var isOpen = false
@@ -72,7 +72,7 @@ enum SearchWords {
     }
 
     /// Writes the tokens, each after a space. A token may occur more than once.
-    static func write(_ text: String, into buffer: inout ByteBuffer) {
+    package static func write(_ text: String, into buffer: inout ByteBuffer) {
         var text = text
         if text.withUTF8({ write(ascii: $0, into: &buffer) }) { return }
         for token in tokens(of: of(text)) {

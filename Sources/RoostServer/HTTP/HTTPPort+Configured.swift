@@ -1,0 +1,42 @@
+package import Logging
+package import RoostNode
+
+/// The two ports of a node, as `cluster.json` sets them.
+extension HTTPPort {
+    package static func admin(_ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates)
+        -> HTTPPort
+    {
+        var port = HTTPPort(
+            host: config.security.adminHost, number: own.adminPort, limits: HTTPLimits(config),
+            connections: ConnectionLimits(admin: config.limits), tls: tls.admin)
+        // A drain is answered when it is over.
+        port.limits.answerMilliseconds += config.timing.drainMilliseconds
+        return port
+    }
+
+    package static func client(
+        _ own: ClusterConfig.Node, _ config: ClusterConfig, _ tls: NodeCertificates, _ logger: Logger
+    ) -> HTTPPort {
+        var connections = ConnectionLimits(config.limits)
+        if connections.total > ProcessSetup.descriptorsForClients {
+            connections.total = ProcessSetup.descriptorsForClients
+            logger.info(
+                """
+                at most \(connections.total) client connections: more than that, up to limits.max_connections = \
+                \(config.limits.maxConnections), needs a higher limit of open files (ulimit -Hn)
+                """)
+        }
+        return HTTPPort(
+            host: own.boundHost, number: own.clientPort, limits: HTTPLimits(config), connections: connections,
+            proxies: TrustedProxies(config.security.trustedProxies) ?? TrustedProxies(),
+            origins: CrossOrigin(config.security.allowedOrigins), tls: tls.client, priority: .background)
+    }
+}
+
+extension HTTPLimits {
+    fileprivate init(_ config: ClusterConfig) {
+        self.init(headMilliseconds: config.limits.handshakeMilliseconds)
+        idleMilliseconds = config.timing.httpIdleSeconds * 1_000
+        answerMilliseconds = config.timing.httpTimeoutMilliseconds
+    }
+}
