@@ -10,7 +10,7 @@ import Testing
 /// Everything at once: nodes die and come back, links are cut and stall, devices come, go and move, members change, while
 /// everybody sends. In the end everything accepted must be with everybody who may read it.
 @Suite(.simulated) struct ChaosTests {
-    @Test(arguments: World.seeds(amount(2, inLongRuns: 4))) func losesNothing(seed: UInt64) throws {
+    @Test(arguments: World.seeds(4)) func losesNothing(seed: UInt64) throws {
         let world = try World(seed: seed, nodes: seed % 4 == 0 ? 5 : 3)
         let names = ["ada", "bob", "cyd", "dan"]
         let group = try world.conversation(.group, "ada", "bob", "cyd", "dan")

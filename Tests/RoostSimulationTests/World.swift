@@ -6,6 +6,7 @@ import RoostModel
 import RoostNode
 import RoostSimulation
 import RoostStorage
+import RoostTesting
 import Testing
 
 /// A simulated cluster with users, conversations and devices, for scenarios.
@@ -29,11 +30,12 @@ final class World {
         #expect(cluster.run(milliseconds: 20_000) { cluster.isServing }, "seed \(seed): the cluster does not serve")
     }
 
-    /// The seeds of a scenario: `ROOST_SIM_SEEDS` sets their number, `ROOST_SIM_FIRST` where they begin.
+    /// The seeds of a scenario, of which only the long runs take more than two.
+    /// `ROOST_SIM_SEEDS` sets their number, `ROOST_SIM_FIRST` where they begin.
     static func seeds(_ count: UInt64) -> [UInt64] {
         let environment = ProcessInfo.processInfo.environment
         let first = environment["ROOST_SIM_FIRST"].flatMap(UInt64.init) ?? 1
-        let count = environment["ROOST_SIM_SEEDS"].flatMap(UInt64.init) ?? count
+        let count = environment["ROOST_SIM_SEEDS"].flatMap(UInt64.init) ?? amount(min(count, 2), inLongRuns: count)
         return Array(first..<first + max(1, count))
     }
 
