@@ -9,8 +9,9 @@ let upcoming: [SwiftSetting] = [
     .enableUpcomingFeature("InferIsolatedConformances"),
 ]
 
-/// SwiftPM refuses unsafe flags in a package that somebody depends on.
-let isDependency: Bool = Context.packageDirectory.contains("/checkouts/")
+/// An app that depends on this package gets no flags of ours. Under `dist/compile`, a folder's name is a coincidence.
+let isDependency: Bool =
+    Context.packageDirectory.contains("/checkouts/") && Context.environment["ROOST_TOOLCHAIN"] == nil
 func flags(_ flags: [String], _ condition: BuildSettingCondition) -> [SwiftSetting] {
     isDependency ? [] : [.unsafeFlags(flags, condition)]
 }

@@ -20,7 +20,7 @@ export default async function* report(events) {
     const skip = data.skip ?? data.todo
     yield JSON.stringify({
       test: `${data.file?.split('/').slice(-3).join('/')}: ${data.name}`,
-      outcome: skip ? 'skipped' : error ? 'failed' : 'passed',
+      outcome: skip !== undefined ? 'skipped' : error ? 'failed' : 'passed',
       reason: String(skip ?? error?.message ?? ''),
       seconds: milliseconds / 1000,
     }) + '\n'
