@@ -2,7 +2,7 @@ internal import Crypto
 internal import RoostModel
 
 extension ConstantTime {
-    /// Of a fixed length: comparing digests tells nothing of the length of a secret either.
+    /// Returns the SHA-256 of a secret. All digests are equally long, so comparing them hides its length too.
     static func digest(_ text: String) -> [UInt8] {
         var hash = SHA256()
         Array(text.utf8).withUnsafeBytes { hash.update(bufferPointer: $0) }
