@@ -13,6 +13,7 @@ final class Call {
     let response: EventLoopPromise<HTTPClient.Response>
     var onProgress: (@Sendable (Int) -> Void)?
     var acceptsPartialBody: Bool = false
+    var cutsLongBody: Bool = false
     var connection: Connection?
     var hasEnded = false
 
@@ -107,7 +108,9 @@ final class Connection: ChannelInboundHandler {
         case .body(let bytes):
             overhead.received(body: bytes)
             received?.body.writeImmutableBuffer(bytes)
-            if let received, received.body.readableBytes > call.maxResponseBytes {
+            if var received, received.body.readableBytes > call.maxResponseBytes {
+                received.body.moveWriterIndex(to: call.maxResponseBytes)
+                if call.cutsLongBody { self.call.take()?.response.succeed(received) }
                 close(because: HTTPClient.Failure.responseTooLarge(status: received.status))
             }
         case .end:

@@ -73,12 +73,13 @@ package struct HTTPClient: Sendable {
     ///     new one (RFC 9112, section 9.3.1).
     ///   - acceptsPartialBody: if the connection breaks after the head of the response, that is returned with as much of
     ///     the body as has come. Many servers end a body without a length by closing without TLS's `close_notify`.
+    ///   - cutsLongBody: a body that is too large is returned up to `maxResponseBytes`, and the connection is closed.
     ///   - onProgress: is told how many bytes of the body the socket has taken.
     /// - Throws: `Failure`, `CancellationError`, or the error of the socket, TLS or the parser.
     package func send(
         _ method: HTTPMethod, _ url: String, headers: HTTPHeaders = [:], body: ByteBuffer? = nil,
         timeout: TimeAmount, maxResponseBytes: Int, isRepeatable: Bool = true, acceptsPartialBody: Bool = false,
-        onProgress: (@Sendable (Int) -> Void)? = nil
+        cutsLongBody: Bool = false, onProgress: (@Sendable (Int) -> Void)? = nil
     ) async throws -> Response {
         guard let url = HTTPURL(url) else { throw Failure.invalidURL }
         try Task.checkCancellation()
@@ -104,6 +105,7 @@ package struct HTTPClient: Sendable {
                 isRepeatable: isRepeatable, response: promise)
             call.onProgress = onProgress
             call.acceptsPartialBody = acceptsPartialBody
+            call.cutsLongBody = cutsLongBody
             pool.value.add(call, timeout: timeout)
         }
         let response = try await withTaskCancellationHandler {

@@ -8,7 +8,7 @@ package struct ServerFeature: Sendable {
     /// The features that serve clients. `RoostOperations` adds the parts that only operators call.
     package static let all: [ServerFeature] = [
         .keys, .accounts, .devices, .presence, .conversations, .messages, .reactions, .search, .reports,
-        .access, .qrCodes, .webhooks, .files, .push,
+        .access, .qrCodes, .webhooks, .files, .previews, .push,
     ]
 
     var parts: [any FeaturePart.Type]
@@ -63,6 +63,7 @@ package final class Services: Sendable {
     let gate: AccountGate
     package let accounts: Accounts
     let authenticator: Authenticator
+    let uploader: Uploader
 
     package init(
         node: any NodeService, dataDirectory: String, core: any EventLoop,
@@ -73,6 +74,7 @@ package final class Services: Sendable {
         limits = CallLimits(node: node)
         tokens = TokenAuthority(node: node)
         gate = AccountGate(node: node)
+        uploader = Uploader(node: node)
         let security = node.configuration.security
         let passwords = PasswordHasher(
             logN: security.scryptLogN, threads: security.scryptThreads, maxQueued: security.maxQueuedPasswordChecks)

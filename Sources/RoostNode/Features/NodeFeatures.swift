@@ -50,6 +50,7 @@ struct NodeFeatures {
 package struct FeatureSettings: Sendable, Equatable {
     package var push = PushConfig()
     package var files = FileConfig()
+    package var previews: PreviewConfig = PreviewConfig()
     package var hooks: [HookConfig] = []
     package var beforeSend: BeforeSendConfig?
     /// Nanoseconds that the application has to judge a send, beyond the time of its call. Nil if it judges none.

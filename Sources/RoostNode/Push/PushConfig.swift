@@ -27,21 +27,12 @@ package struct PushConfig: Sendable, Equatable {
         package init(accountFile: String, url: String?) { (self.accountFile, self.url) = (accountFile, url) }
     }
 
-    package struct Host: Sendable, Equatable {
-        package var name: String
-        /// Nil for any but the `adminPorts`.
-        package var port: Int?
-        package init(name: String, port: Int?) { (self.name, self.port) = (name, port) }
-    }
-
     /// How push services can reach the operator (RFC 8292, section 2.1). Some refuse a push without it.
     package var contact = "mailto:postmaster@example.com"
     /// Whether Web Push endpoints may be on private networks, and without TLS.
     package var allowsPrivate = false
     /// The same for these hosts alone.
-    package var allowedHosts: [Host] = []
-    /// Of the cluster's nodes. On loopback they ask for no token.
-    package var adminPorts: [Int] = []
+    package var allowedHosts: AllowedHosts = AllowedHosts()
     package var content = Content.text
     package var apns: APNs?
     package var fcm: FCM?

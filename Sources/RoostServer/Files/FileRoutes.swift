@@ -1,6 +1,5 @@
 internal import NIOHTTP1
 internal import RoostChat
-internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -9,9 +8,6 @@ internal import RoostProtocol
 struct FileRoutes: FeaturePart {
     let services: Services
 
-    /// However small they are.
-    private static let filesPerDay = 10_000.0
-
     func add(to table: RouteTable) {
         table.post("/api/files", .user) { try await announce($0, $0.caller().user) }
         table.get("/api/files/:id", .user) { try await locate($0.id("id"), $0, $0.caller().user) }
@@ -19,23 +15,13 @@ struct FileRoutes: FeaturePart {
 
     private func announce(_ request: Request, _ user: UserID) async throws -> Response {
         let body = try request.json()
-        let file = makeID(for: user)
+        let file = services.uploader.makeID(for: user)
         let name = try DisplayName.required(DisplayName.cleaned(fileName: body.required("name")))
         let attachment = try Attachment(
             file: file, name: name, type: body.required("type"), size: body.required("size"),
             width: body.optional("width"), height: body.optional("height"), preview: body.optional("preview"),
             duration: body.optional("duration"), waveform: body.optional("waveform"))
-        let settings = node.configuration.features.files
-        guard settings.maxFileBytes > 0 else { throw Problem.forbidden("uploads are turned off on this server") }
-        let allowance = settings.bytesPerDayUser
-        try attachment.check(maxSize: settings.largestUploadBytes)
-        let share = allowance > 0 ? max(Double(attachment.size) / Double(allowance), 1 / Self.filesPerDay) : 0
-        let cost = Int64(share * Double(FileRecord.day))
-
-        try await node.apply(
-            FileCommand(file, .announce(attachment, owner: user, cost: cost)),
-            explaining: [.rateLimited: .rateLimited("a user may upload \(allowance) bytes a day", UInt64(cost) * 1_000)]
-        )
+        try await services.uploader.announce(attachment, by: user)
         let url = try await FileTicket(purpose: .upload, file: file, user: user).url(for: request, at: node)
         return .object {
             $0.field("file_id", file.description)
@@ -45,16 +31,6 @@ struct FileRoutes: FeaturePart {
                 $0.field("url", url)
                 $0.object("headers") { $0.field("content-type", attachment.type) }
             }
-        }
-    }
-
-    /// In the user's partition, so that one log sees all their uploads and can hold them to their allowance.
-    private func makeID(for user: UserID) -> FileID {
-        let count = node.configuration.partitions
-        var generator = SystemRandomNumberGenerator()
-        while true {
-            let id = UUID128.version7(milliseconds: UInt64(max(0, node.wall() / 1_000)), using: &generator)
-            if PartitionID(of: id, count: count) == PartitionID(of: user.uuid, count: count) { return FileID(id) }
         }
     }
 
@@ -86,7 +62,7 @@ extension JSONText {
 }
 
 extension Attachment {
-    fileprivate func check(maxSize: Int) throws(Problem) {
+    func check(maxSize: Int) throws(Problem) {
         // No comma, because a browser goes by the last type of a list.
         guard type.utf8.count <= Attachment.maxType, type.utf8.allSatisfy({ $0 < 0x7f }),
             type.wholeMatch(of: /[\w.+-]+\/[\w.+-]+( *; *[\w-]+=([\w.+-]+|"[\w ,.+-]*"))*/) != nil

@@ -24,6 +24,7 @@ struct TransferRoutes: FeaturePart {
 
     func start(at node: Node) async {
         store.start()
+        services.uploader.keepFiles(in: store)
         await node.keepFiles(in: store)
     }
 

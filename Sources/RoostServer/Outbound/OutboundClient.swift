@@ -74,7 +74,7 @@ package struct OutboundClient: OutboundHTTP {
             let response = try await (request.allowPrivate ? pools.anywhere : pools.publicOnly).send(
                 request.method, request.url, headers: headers, body: request.body,
                 timeout: .milliseconds(Int64(request.timeoutMilliseconds)), maxResponseBytes: request.maxResponseBytes,
-                acceptsPartialBody: request.acceptsPartialBody)
+                acceptsPartialBody: request.acceptsPartialBody, cutsLongBody: request.cutsLongBody)
             return OutboundResponse(status: response.status, headers: response.head.headers, body: response.body)
         } catch HTTPClient.Failure.timedOut {
             throw .timedOut

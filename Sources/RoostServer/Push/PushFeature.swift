@@ -10,12 +10,13 @@ extension ServerFeature {
 /// The section `push`.
 enum PushKeys {
     static func read(_ root: ConfigSection, into config: inout ClusterConfig) throws(ConfigError) {
-        config.features.push = try root.confidential("push", push) ?? config.features.push
-        config.features.push.adminPorts = config.features.push.allowedHosts.isEmpty ? [] : config.nodes.map(\.adminPort)
+        let nodes: [ClusterConfig.Node] = config.nodes
+        let read: PushConfig? = try root.confidential("push") { value throws(ConfigError) in try push(value, nodes) }
+        config.features.push = read ?? config.features.push
         config.warnings += warnings(about: config.features.push)
     }
 
-    private static func push(_ value: ConfigValue) throws(ConfigError) -> PushConfig {
+    private static func push(_ value: ConfigValue, _ nodes: [ClusterConfig.Node]) throws(ConfigError) -> PushConfig {
         let section = try value.section()
         var push = PushConfig()
         push.allowsPrivate = try section.take("allow_private")?.bool() ?? push.allowsPrivate
@@ -23,7 +24,7 @@ enum PushKeys {
             $0.hasPrefix("mailto:") || $0.hasPrefix("https://")
         }
         push.contact = contact ?? push.contact
-        push.allowedHosts = try section.take("allow_hosts")?.array().map(host) ?? []
+        push.allowedHosts = try AllowedHosts(in: section, of: nodes)
         let content = try section.take("content")?.string(#"must be "text", "names" or "ids""#) {
             PushConfig.Content(rawValue: $0) != nil
         }
@@ -32,17 +33,6 @@ enum PushKeys {
         push.fcm = try section.take("fcm").map(fcm)
         try section.finish()
         return push
-    }
-
-    private static func host(_ value: ConfigValue) throws(ConfigError) -> PushConfig.Host {
-        let text = try value.string().lowercased()
-        if let name = ConfigFile.host(from: text) { return PushConfig.Host(name: name, port: nil) }
-        guard let match = text.wholeMatch(of: /(.+):([0-9]+)/), let name = ConfigFile.host(from: String(match.1)),
-            let port = UInt16(match.2)
-        else {
-            throw value.failure("must be a host name or an IP address, with or without a port, as in ntfy.lan:8080")
-        }
-        return PushConfig.Host(name: name, port: Int(port))
     }
 
     private static func apns(_ value: ConfigValue) throws(ConfigError) -> PushConfig.APNs {

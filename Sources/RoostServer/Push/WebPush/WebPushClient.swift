@@ -1,7 +1,6 @@
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
-internal import RoostHTTP
 internal import RoostModel
 internal import RoostNode
 internal import Synchronization
@@ -94,12 +93,5 @@ final class WebPushClient: Sendable {
 }
 
 extension PushConfig {
-    func allowsPrivate(_ endpoint: String) -> Bool {
-        guard !allowsPrivate, !allowedHosts.isEmpty, let origin = HTTPURL(endpoint)?.origin else {
-            return allowsPrivate
-        }
-        return allowedHosts.contains {
-            $0.name == origin.host && ($0.port == origin.port || $0.port == nil && !adminPorts.contains(origin.port))
-        }
-    }
+    func allowsPrivate(_ endpoint: String) -> Bool { allowsPrivate || allowedHosts.admits(endpoint) }
 }

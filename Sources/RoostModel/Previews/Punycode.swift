@@ -1,0 +1,48 @@
+/// Writes international host names in ASCII (RFC 3492).
+enum Punycode {
+    private static let alphabet: [Character] = Array("abcdefghijklmnopqrstuvwxyz0123456789")
+
+    /// Encodes one part of a name. A part that is in ASCII stays as it is.
+    static func label(_ scalars: [Unicode.Scalar]) -> String {
+        let plain: String = String(String.UnicodeScalarView(scalars.filter(\.isASCII)))
+        let points: [Int] = scalars.map { Int($0.value) }
+        var written: Int = plain.utf8.count
+        guard written < points.count else { return plain }
+        var text: String = plain.isEmpty ? "xn--" : "xn--\(plain)-"
+        var (current, delta, bias): (Int, Int, Int) = (128, 0, 72)
+        while let next = points.filter({ $0 >= current }).min() {
+            delta += (next - current) * (written + 1)
+            for point in points where point <= next {
+                guard point == next else {
+                    delta += 1
+                    continue
+                }
+                append(delta, bias: bias, to: &text)
+                bias = Self.bias(after: delta, count: written + 1, isFirst: written == plain.utf8.count)
+                (delta, written) = (0, written + 1)
+            }
+            (current, delta) = (next + 1, delta + 1)
+        }
+        return text
+    }
+
+    /// Writes a number with as many digits as it needs (section 3.3).
+    private static func append(_ number: Int, bias: Int, to text: inout String) {
+        var rest: Int = number
+        for step in stride(from: 36, to: Int.max, by: 36) {
+            let threshold: Int = min(26, max(1, step - bias))
+            guard rest >= threshold else { return text.append(alphabet[rest]) }
+            text.append(alphabet[threshold + (rest - threshold) % (36 - threshold)])
+            rest = (rest - threshold) / (36 - threshold)
+        }
+    }
+
+    /// Predicts the size of the next number from the last (section 3.4).
+    private static func bias(after delta: Int, count: Int, isFirst: Bool) -> Int {
+        var scaled: Int = delta / (isFirst ? 700 : 2)
+        scaled += scaled / count
+        var bias: Int = 0
+        while scaled > 455 { (scaled, bias) = (scaled / 35, bias + 36) }
+        return bias + 36 * scaled / (scaled + 38)
+    }
+}
