@@ -54,7 +54,8 @@ struct PreviewRoutes: FeaturePart {
         let time: Int = min(Self.maxMilliseconds, node.configuration.timing.httpTimeoutMilliseconds * 8 / 10)
         guard let page = await within(milliseconds: time * 3 / 4, { await fetcher.page(at: link) }) else { return nil }
         var preview: LinkPreview = LinkPreview(
-            link, title: Self.shown(page.summary.title), description: Self.shown(page.summary.description))
+            url: link.text, site: link.host, title: Self.shown(page.summary.title),
+            description: Self.shown(page.summary.description), file: nil)
         if let picture = page.picture, services.uploader.isEnabled {
             let left: Int = time - Int((node.now() - start) / 1_000_000)
             preview.file = await within(milliseconds: left) { await upload(picture, for: user) }?.file

@@ -30,6 +30,8 @@ enum FuzzedInput {
         case handshaking
         /// What `roost import --from` reads.
         case export
+        /// Links, pages and pictures for a link preview.
+        case preview
 
         init?(_ byte: UInt8) { self.init(rawValue: Int(byte & 15)) }
     }
@@ -51,6 +53,7 @@ enum FuzzedInput {
         case .record: record(bytes)
         case .handshaking: FuzzedHandshake.flaw(in: bytes)
         case .export: FuzzedExport.flaw(in: Array(input.dropFirst()))
+        case .preview: FuzzedPreview.flaw(in: Array(input.dropFirst()))
         case nil: nil
         }
     }

@@ -1,0 +1,24 @@
+package import NIOCore
+public import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+/// The link preview in a message. See docs/decisions/0052-link-previews.md.
+enum PreviewsFeature: Feature, MessageExtension {
+    static let extensions: [any MessageExtension.Type] = [Self.self]
+    static var values: [any (ExtensionValue & WireValue).Type] { [LinkPreview.self] }
+
+    /// A preview stays only as long as the text has its link.
+    static func adapt(_ details: inout MessageDetails, toReplaced content: ByteBuffer) {
+        guard let preview = details.preview else { return }
+        if WebLink(preview.url)?.appears(in: JSONBody.text(of: content) ?? "") != true { details.preview = nil }
+    }
+}
+
+extension LinkPreview: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.url, $0.site, $0.title, $0.description, $0.file) }) {
+            Self(url: $0, site: $1, title: $2, description: $3, file: $4)
+        }
+    }
+}
