@@ -7,6 +7,8 @@ protocol Feature: SendableMetatype {
     static var rows: [any TableRow.Type] { get }
     /// The tables of other rows, which RoostStorage writes by hand.
     static var tables: [CheckedTable] { get }
+    /// What it adds to messages.
+    static var extensions: [any MessageExtension.Type] { get }
     /// Removes a deleted account's names, texts and secrets from the feature's tables. Every partition calls it, perhaps
     /// more than once. `ErasureTests` lists what may stay.
     static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput)
@@ -20,13 +22,14 @@ extension Feature {
     static var reads: [any DeclaredRead.Type] { [] }
     static var rows: [any TableRow.Type] { [] }
     static var tables: [CheckedTable] { [] }
+    static var extensions: [any MessageExtension.Type] { [] }
     static func erase(_ user: UserID, from state: inout PartitionState, into output: inout ApplyOutput) {}
     static var reconciliation: ReconciliationStep? { nil }
 }
 
 /// The lookups of `ChatStore` that only one feature knows, and declares in its folder.
 package protocol FeatureStores: DirectoryStore, DirectSideStore, ErasureStore, FootprintStore, PushStore, ReadingStore,
-    RetentionStore
+    RetentionStore, TallyStore
 {}
 
 package enum Features {
@@ -36,6 +39,9 @@ package enum Features {
         MessagesFeature.self, PushFeature.self, ReactionsFeature.self, ReportsFeature.self, RetentionFeature.self,
         SearchFeature.self, SyncFeature.self, WebhooksFeature.self, AnswersFeature.self, ListsFeature.self,
     ]
+
+    package static let extensions: [any MessageExtension.Type] = all.flatMap { $0.extensions }
+    package static let countNames: [String] = extensions.compactMap { $0.countName }
 
     static var commands: [any StoredCommand.Type] { all.flatMap { $0.commands } }
     package static var rows: [any TableRow.Type] { all.flatMap { $0.rows } }

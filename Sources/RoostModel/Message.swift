@@ -64,6 +64,8 @@ public struct MessageDetails: Sendable, Equatable {
     public var isForwarded: Bool
     /// Set for a streamed message, and for the edit that ends one.
     public var stream: StreamStage?
+    /// What further features add.
+    package var extensions: ExtensionValues = ExtensionValues()
     public init(
         replyTo: UInt64? = nil, mentions: [UserID] = [], isSilent: Bool = false, meta: ByteBuffer? = nil,
         ttl: UInt32? = nil, attachments: [Attachment] = [], isForwarded: Bool = false, stream: StreamStage? = nil
@@ -80,7 +82,7 @@ public struct MessageDetails: Sendable, Equatable {
 
     public var isEmpty: Bool {
         replyTo == nil && mentions.isEmpty && !isSilent && meta == nil && ttl == nil && attachments.isEmpty
-            && !isForwarded && stream == nil
+            && !isForwarded && stream == nil && extensions.isEmpty
     }
 
     /// What `ttl` may be: a year at most.
@@ -94,7 +96,8 @@ extension Message {
     /// Bytes of the part that can be large, for limiting pages and frames.
     package var payloadBytes: Int {
         if case .members(let members)? = change?.kind { return 17 * members.users.count }
-        return attachments.reduce(content.readableBytes) {
+        guard let details else { return content.readableBytes }
+        return details.attachments.reduce(content.readableBytes + details.extensions.payloadBytes) {
             $0 + $1.name.utf8.count + $1.type.utf8.count + ($1.preview?.utf8.count ?? 0)
                 + 2 * ($1.waveform?.count ?? 0)
         }

@@ -12,6 +12,8 @@ public struct MessageChange: Sendable, Equatable {
         case members(MembersChange)
         /// Both values as they are from now on.
         case conversation(name: String?, avatar: String?)
+        /// A message has such changes from one extension at most, because only the latest is stored.
+        case extended(ExtensionChange)
     }
     /// The seq of the message. A change of the conversation has its own seq here.
     public var target: UInt64
@@ -35,7 +37,7 @@ extension MessageChange.Kind {
         case .edit: isAuthor
         case .delete: isAuthor || (type == .group || type == .channel) && role != .member
         case .pin: type != .channel || role != .member
-        case .reactions, .hide: true
+        case .reactions, .hide, .extended: true
         // These follow from commands of their own.
         case .members, .conversation: false
         }
@@ -46,8 +48,8 @@ extension MessageChange.Kind {
         switch self {
         case .pin(let isPinned): state.isPinned = isPinned
         case .reactions(let change): state.reactions = ReactionCount.merged(change.counts)
-        // These replace the content, or are not about a message.
-        case .edit, .delete, .hide, .members, .conversation: break
+        // These replace the content or the details, or are not about a message.
+        case .edit, .delete, .hide, .members, .conversation, .extended: break
         }
     }
 }

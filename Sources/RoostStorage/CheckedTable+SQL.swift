@@ -46,6 +46,16 @@ extension CheckedTable {
     var lookup: String { Self.statements[Int(number)].lookup }
     var delete: String { Self.statements[Int(number)].delete }
 
+    /// Like `lookup`, but it finds the conversation's last row before the key if there is none with it.
+    var lookupOrPrevious: String {
+        let rest: ArraySlice<String> = columns[1..<keyCount]
+        let (names, marks): (String, String) = (
+            rest.joined(separator: ", "), rest.map { _ in "?" }.joined(separator: ", ")
+        )
+        let order: String = rest.map { "\($0) DESC" }.joined(separator: ", ")
+        return select("conversation = ? AND (\(names)) <= (\(marks)) ORDER BY \(order) LIMIT 1")
+    }
+
     /// By number. Built once, because the statement cache is keyed by SQL text.
     private static let statements = (0...(all.last?.number ?? 0)).map { number in
         guard let table = all.first(where: { $0.number == number }) else { return (insert: "", lookup: "", delete: "") }

@@ -12,12 +12,13 @@ struct MessageReader {
     typealias Changes = [ChangeKind: (seq: UInt64, value: ByteBuffer)]
 
     let db: Database
-    private let partition: PartitionID
+    let partition: PartitionID
     private let conversation: ConversationID
     let key: Int64
     /// Saves the lookups in conversations without any, which most are.
     private let hasChanges: Bool
     private let hasExpiring: Bool
+    private let extensions: [any StoredExtension]
 
     init(_ db: Database, _ partition: PartitionID, _ conversation: ConversationID, _ key: Int64) throws {
         self.db = db
@@ -27,6 +28,7 @@ struct MessageReader {
         let row: Row? = try db.rows(Self.selectExtras, key).next()
         hasChanges = try row?.integer(0) != 0
         hasExpiring = try row?.integer(1) != 0
+        extensions = try StoredExtensions.present(row?.integer(2) ?? 0, db: db, partition: partition, key: key)
     }
 
     func page(_ query: MessageQuery) throws -> MessagePage {
@@ -145,8 +147,8 @@ struct MessageReader {
             (message.type, message.content) = (send.removedHash == nil ? send.type : "text", ByteBuffer(string: #""""#))
             message.details?.stream = .interrupted
         }
-        if let change = send.change, case .reactions(let logged) = change.kind {
-            message.change?.kind = .reactions(try reactions(of: logged.users.map(\.user), to: change.target))
+        if let change = send.change, let logged = change.kind.tally {
+            message.change?.kind = try current(logged, of: change.target, for: query.wanted.reader)
         }
         if !changes.isEmpty { try apply(changes, to: &message, for: query.wanted.reader, isBehind: &isBehind) }
         if let ttl {
@@ -154,6 +156,7 @@ struct MessageReader {
             details.ttl = ttl
             message.details = details
         }
+        if query.asksExtensions, send.change == nil { for rows in extensions { try rows.add(to: &message, query) } }
         return LoggedMessage(index: index, message: message)
     }
 
@@ -199,13 +202,16 @@ struct MessageReader {
         return try Message(change, of: conversation, number: row.bits(5), sentAt: row.integer(3))
     }
 
-    /// As they are now, since the log keeps no emoji below its base.
-    private func reactions(of users: [UserID], to target: UInt64) throws -> ReactionChange {
-        let rows = ReactionRows(db: db, partition: partition, key: key)
-        var state = MessageState()
-        try changes(of: target)[.reactions].map { try decode($0.value) }?.kind.apply(to: &state)
-        let sets = try users.map { UserReactions(user: $0, emoji: try rows.emoji(of: $0, to: target)) }
-        return ReactionChange(users: sets, counts: state.reactions)
+    /// The tally with its totals and its users' choices as they are now, since the log keeps none below its base.
+    private func current(_ logged: any Tally, of target: UInt64, for reader: UserID?) throws -> MessageChange.Kind {
+        let rows: TallyRows = TallyRows(table: logged.table, db: db, partition: partition, key: key)
+        var users: [UserID] = logged.choices.map(\.user)
+        if let reader, type(of: logged).repeatsOwnChoice, !users.contains(reader) { users.append(reader) }
+        let stored: (any Tally)? = try changes(of: target)[logged.kind.traits.tag].flatMap {
+            try decode($0.value).kind.tally
+        }
+        let choices: [Choice] = try users.map { Choice(of: $0, try rows.values(of: $0, for: target)) }
+        return (stored ?? logged.withoutTotals).shown(with: choices).kind
     }
 
     private func decode(_ value: ByteBuffer) throws -> MessageChange {
@@ -225,25 +231,28 @@ struct MessageReader {
         _ changes: Changes, to message: inout Message, for reader: UserID?, isBehind: inout Bool
     ) throws {
         var state = MessageState()
-        if changes[.delete] != nil {
+        guard changes[.delete] == nil else {
             state.isDeleted = true
-            (message.type, message.content, message.details) = ("deleted", ByteBuffer(string: "null"), nil)
-        } else {
-            if let edit = changes[.edit] {
-                let (command, time) = try self.command(edit.seq)
-                if command.removedHash != nil { isBehind = true }
-                (message.type, message.content) = (command.type, command.content)
-                (message.details, state.editedAt) = (command.details, time)
-            }
-            for stored in changes.values.sorted(by: { $0.seq < $1.seq }) {
-                try decode(stored.value).kind.apply(to: &state)
-            }
-            if let reader, !state.reactions.isEmpty {
-                state.ownReactions = try ReactionRows(db: db, partition: partition, key: key).emoji(
-                    of: reader, to: message.seq)
-            }
+            (message.type, message.content, message.state) = ("deleted", ByteBuffer(string: "null"), state)
+            message.details = message.details.flatMap { MessageDetails($0.extensions.remnant) }
+            return
         }
+        if let edit = changes[.edit] {
+            let (command, time) = try self.command(edit.seq)
+            if command.removedHash != nil { isBehind = true }
+            (message.type, message.content) = (command.type, command.content)
+            (message.details, state.editedAt) = (command.details, time)
+        }
+        let kinds: [MessageChange.Kind] = try changes.values.sorted { $0.seq < $1.seq }.map {
+            try decode($0.value).kind
+        }
+        for kind in kinds where kind.tally == nil { kind.apply(to: &state) }
         message.state = state == MessageState() ? nil : state
+        let seq: UInt64 = message.seq
+        for tally in kinds.compactMap(\.tally) {
+            let rows: TallyRows = TallyRows(table: tally.table, db: db, partition: partition, key: key)
+            try tally.show(in: &message) { try reader.map { try rows.values(of: $0, for: seq) } ?? [] }
+        }
     }
 
     /// Whether the change can be skipped: a later one supersedes it, or this page already has the updated message.
@@ -295,7 +304,7 @@ struct MessageReader {
 
     private static let selectExtras: String = """
         SELECT EXISTS (SELECT 1 FROM message_changes WHERE conversation = ?1),
-        EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1)
+        EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1), \(StoredExtensions.presence)
         """
 
     /// Messages alone, then with changes; each ascending, then descending. Made once: statements are found by their text.

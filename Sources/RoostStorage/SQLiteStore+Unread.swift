@@ -26,11 +26,20 @@ extension SQLiteStore {
             guard end > after else { return (0, 0) }
             let removed = try Self.removed(after: after, through: end, key, at: time, db)
             if removed.count == Self.maxGone, let oldest = removed.last { after = oldest - 1 }
+            let extensions: [any StoredExtension] = try StoredExtensions.present(db: db, partition: partition, key: key)
+            func isCounted(_ seq: UInt64) throws -> Bool {
+                try extensions.allSatisfy { try $0.isCounted(seq, for: user) }
+            }
             let gone = Set(removed + hidden.filter { $0 > after && $0 <= end })
             let all = try search.row(end).number - search.before(after + 1)
-            let messages = all - min(all, UInt64(gone.count))
+            let uncounted: UInt64 = try extensions.reduce(UInt64(gone.count(where: isCounted))) {
+                try $0 + $1.uncounted(in: after + 1...end, for: user)
+            }
+            let messages = all - min(all, uncounted)
             guard messages > 0 else { return (0, 0) }
-            let mentions = try Self.mentions(of: user, after: after, through: end, except: gone, key, db)
+            let mentions = try Self.mentions(of: user, after: after, through: end, key, db) {
+                try !gone.contains($0) && isCounted($0)
+            }
             return (messages, min(UInt64(mentions), messages))
         }
     }
@@ -53,7 +62,8 @@ extension SQLiteStore {
 
     /// A message that mentions both the user and everybody counts once.
     private static func mentions(
-        of user: UserID, after: UInt64, through end: UInt64, except gone: Set<UInt64>, _ key: Int64, _ db: Database
+        of user: UserID, after: UInt64, through end: UInt64, _ key: Int64, _ db: Database,
+        where counts: (UInt64) throws -> Bool
     ) throws -> Int {
         var seqs: Set<UInt64> = []
         for name in [user, .everybody] {
@@ -61,7 +71,7 @@ extension SQLiteStore {
                 "SELECT seq FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?", key, name,
                 after, end)
             while seqs.count < maxMentions, let seq = try rows.next()?.bits(0) {
-                if !gone.contains(seq) { seqs.insert(seq) }
+                if try counts(seq) { seqs.insert(seq) }
             }
         }
         return seqs.count

@@ -10,6 +10,10 @@ extension StateRowWriter {
         let key = try known(row.conversation, partition).key
         let target = row.change.target
         var stored = row.change
+        if let tally = row.change.kind.tally {
+            try TallyRows(table: tally.table, db: db, partition: partition, key: key).write(tally.choices, to: target)
+            stored.kind = tally.replacing([]).kind
+        }
         switch row.change.kind {
         case .edit:
             try stripText(of: target, in: row.conversation, key, partition)
@@ -18,9 +22,6 @@ extension StateRowWriter {
         case .delete:
             try stripText(of: target, in: row.conversation, key, partition)
             try forgetChanges(through: target, from: target, key)
-        case .reactions(let change):
-            try ReactionRows(db: db, partition: partition, key: key).write(change.users, to: target)
-            stored.kind = .reactions(ReactionChange(users: [], counts: change.counts))
         // Stored in the member's settings.
         case .hide: return
         case .conversation where stored.update?.changed.contains(where: { $0 == .name || $0 == .avatar }) ?? true:
@@ -79,13 +80,23 @@ extension StateRowWriter {
         try strip(SeqRange(after: edit - 1, through: edit), of: conversation, partition)
     }
 
-    /// Deletes the rows that belong to removed messages.
-    func forgetChanges(through last: UInt64, from first: UInt64, _ key: Int64) throws {
+    /// Deletes the rows that belong to messages which are removed without a placeholder.
+    func forgetMessages(through last: UInt64, from first: UInt64, _ key: Int64, _ partition: PartitionID) throws {
+        guard first <= last else { return }
+        try forgetChanges(through: last, from: first, key)
+        for rows in try StoredExtensions.present(db: db, partition: partition, key: key) {
+            try rows.forget(first...last)
+        }
+    }
+
+    /// Deletes the rows that belong to deleted or removed messages.
+    private func forgetChanges(through last: UInt64, from first: UInt64, _ key: Int64) throws {
         try forget(.messageChanges, "target", through: last, from: first, key)
-        try forget(.reactions, "target", through: last, from: first, key)
         try forget(.mentions, "seq", through: last, from: first, key)
-        try forget(AttachmentRow.table, "seq", through: last, from: first, key)
         try forget(.expiring, "seq", through: last, from: first, key)
+        for (table, column) in Features.extensions.flatMap({ $0.tables }) {
+            try forget(table, column, through: last, from: first, key)
+        }
     }
 
     private func forget(

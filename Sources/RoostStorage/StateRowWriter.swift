@@ -70,7 +70,7 @@ struct StateRowWriter {
         case .stripped(let conversation, let range):
             try strip(range, of: conversation, partition)
             let key = try known(conversation, partition).key
-            try forgetChanges(through: range.through ?? range.after, from: range.after + 1, key)
+            try forgetMessages(through: range.through ?? range.after, from: range.after + 1, key, partition)
         case .entryStripped(let index, let hash): try strip(index, hash: hash, partition)
         case .idsForgotten(let conversation, let range): try forgetIDs(range, of: conversation, partition)
         case .unsigned(let command):
@@ -99,7 +99,17 @@ struct StateRowWriter {
             key.insert(.integer(Int64(partition.value)), at: 0)
         }
         if change.isDeletion { return try db.run(table.delete, key) }
-        try db.insert(table, key, change.row.valueCells)
+        guard change.isMerged, let row = change.row as? any MergedRow else {
+            return try db.insert(table, key, change.row.valueCells)
+        }
+        if let merged = try merged(row, key, partition) { try db.insert(table, key, merged.valueCells) }
+    }
+
+    private func merged<Kind: MergedRow>(_ row: Kind, _ key: [Cell], _ partition: PartitionID) throws -> Kind? {
+        guard case .uuid(let id)? = row.keyCells.first else { return nil }
+        let previous: Row? = try db.rows(Kind.table.lookupOrPrevious, key).next()
+        try previous?.check(Kind.table, of: partition)
+        return row.merged(with: try previous.map { try Kind(columns: $0, in: ConversationID(id)) })
     }
 
     private mutating func write(_ row: MessageRow, _ partition: PartitionID) throws {

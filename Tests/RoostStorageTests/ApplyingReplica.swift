@@ -106,7 +106,7 @@ struct ApplyingReplica {
         while after < lastIndex {
             let page = try store.events(partition: Self.partition, after: after, through: lastIndex, limit: 20, at: 0)
             try #require(page.through > after)
-            events += page.events.compactMap(state.webhookEvent)
+            events += page.events.compactMap(EventDescriber(state).webhookEvent)
             after = page.through
         }
         return events

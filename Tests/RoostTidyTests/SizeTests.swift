@@ -2,12 +2,12 @@ import Testing
 
 /// A type is as large as all its extensions.
 @Suite struct SizeTests {
-    @Test(arguments: ["Node", "Partition", "User", "Device"])
-    func actorIsSmall(_ name: String) throws {
-        let opening = try Regex(#"^(package )?(actor|extension) \#(name)\b(?!\.)"#)
+    @Test(arguments: ["Node", "Partition", "User", "Device", "PartitionState"])
+    func typeIsSmall(_ name: String) throws {
+        let opening = try Regex(#"^(package )?(actor|struct|extension) \#(name)\b(?!\.)"#)
         let files = SourceTree.sources.filter { $0.code.contains { $0.contains(opening) } }
         let blocks = files.flatMap { $0.blocks(opening) }
-        let declaration = try #require(blocks.first { $0.first?.contains("actor ") == true })
+        let declaration = try #require(blocks.first { $0.first?.contains("extension ") == false })
 
         #expect(blocks.reduce(0) { $0 + $1.count } <= 1_800)
         #expect(declaration.reduce(0) { $0 + Self.storedProperties(in: $1) } <= 30)

@@ -2,6 +2,7 @@ internal import Foundation
 internal import NIOCore
 internal import RoostClient
 internal import RoostModel
+internal import RoostProtocol
 
 /// Messages and their changes as lines for people.
 struct MessagePrinter {
@@ -50,6 +51,7 @@ struct MessagePrinter {
             return
                 "\(name(of: message.sender)) changed \(group): \(title.map { "it is called \($0)" } ?? "it has no name")"
         case .pin(let isPinned): return "\(name(of: message.sender)) \(isPinned ? "pinned" : "unpinned") \(target)"
+        case .extended(let change): return "the \(change.kind) of \(target) has changed"
         case .reactions(let reactions):
             var parts: [String] = []
             if reactions.users.count > Self.maxReacting {

@@ -4,6 +4,7 @@ package import RoostCore
 enum AnswersFeature: Feature {
     static let commands: [any StoredCommand.Type] = [ForgetAnswerCommand.self]
     static let rows: [any TableRow.Type] = [OpenAnswer.self]
+    static let extensions: [any MessageExtension.Type] = [AnswersExtension.self]
 }
 
 extension PlantedFaults {

@@ -38,26 +38,40 @@ extension PartitionState {
     package var openAnswers: [OpenAnswer] { resident[OpenAnswer.self].rows }
 
     func openAnswer(_ id: AnswerID) -> OpenAnswer? { resident[OpenAnswer.self].row(id, by: \.id) }
+}
 
-    /// False if the send would open one answer too many.
-    package func hasRoom(for send: SendCommand) -> Bool {
+enum AnswersExtension: MessageExtension {
+    static func hasRoom(for send: SendCommand, in state: PartitionState) -> Bool {
         guard send.details?.stream == .open else { return true }
-        return openAnswers.count < OpenAnswer.limit
-            && openAnswers.count { $0.sender == send.sender } < OpenAnswer.limitOfUser
+        return state.openAnswers.count < OpenAnswer.limit
+            && state.openAnswers.count { $0.sender == send.sender } < OpenAnswer.limitOfUser
     }
 
-    /// Call for every event of a send.
-    mutating func noteAnswer(_ send: SendCommand, seq: UInt64, into output: inout ApplyOutput) {
+    static func record(
+        _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
+    ) {
         if let ended = send.endedAnswer {
-            close(ended, into: &output)
+            close(ended, in: &state, into: &output)
         } else if send.change == nil, send.details?.stream == .open {
-            let answer = OpenAnswer(id: AnswerID(send.conversation, seq), sender: send.sender)
-            resident[OpenAnswer.self].write(answer, into: &output)
+            let answer = OpenAnswer(id: AnswerID(send.conversation, row.seq), sender: send.sender)
+            state.resident[OpenAnswer.self].write(answer, into: &output)
         }
     }
 
-    fileprivate mutating func close(_ id: AnswerID, into output: inout ApplyOutput) {
-        if let answer = openAnswer(id) { resident[OpenAnswer.self].delete(answer, into: &output) }
+    static func isOwn(_ change: SendCommand) -> Bool { change.isInterruption }
+
+    static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
+        change.isInterruption && message.details?.stream != .open ? .unknownMessage : nil
+    }
+
+    /// The first edit of a streamed message ends it, and a later one makes it an ordinary message.
+    static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
+        if change.isInterruption { change.type = message.type }
+        details.stream = details.stream == .open ? change.details?.stream ?? .done : nil
+    }
+
+    fileprivate static func close(_ id: AnswerID, in state: inout PartitionState, into output: inout ApplyOutput) {
+        if let answer = state.openAnswer(id) { state.resident[OpenAnswer.self].delete(answer, into: &output) }
     }
 }
 
@@ -83,7 +97,7 @@ package struct ForgetAnswerCommand: Sendable, Equatable, StoredCommand, WireReco
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        state.close(AnswerID(conversation, seq), into: &output)
+        AnswersExtension.close(AnswerID(conversation, seq), in: &state, into: &output)
         return .done
     }
 }

@@ -67,10 +67,11 @@ extension ReadingDetails: WireValue {
     package func encode(into buffer: inout ByteBuffer) {
         buffer.writeInteger(activeAt)
         buffer.writeArray(absences)
+        buffer.writeArray(counts)
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        try self.init(activeAt: buffer.read(), absences: buffer.read())
+        try self.init(activeAt: buffer.read(), absences: buffer.read(), counts: buffer.read())
     }
 }
 

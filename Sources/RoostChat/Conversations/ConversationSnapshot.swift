@@ -80,6 +80,8 @@ package struct ReadingDetails: Sendable, Equatable {
     package var activeAt: Int64
     /// The members of the snapshot who have missed something.
     package var absences: [Absence]
+    /// The numbers of extensions, except those that are 0.
+    package var counts: [NamedCount] = []
 }
 
 extension MissedSeqs: WireRecord {

@@ -45,50 +45,37 @@ extension ReplicaView {
 /// What the state says about one member's view of a conversation. The tables have the rest.
 private struct ReadingLookup: Sendable {
     private let conversation: ConversationSnapshot
-    private let user: UserID
-    /// Each lookup sets its own range.
-    private let newest: MessageQuery
-    private let history: [SeqRange]
-    private let unread: SeqRange
+    private let reader: ConversationReader
     private let details: ReadingDetails?
     /// What has reached the user, if a block has kept anything else from them.
     private let unblocked: [SeqRange]?
 
     init(_ conversation: ConversationSnapshot, of state: ConversationState, for user: UserID, in replica: ReplicaView) {
-        let memberships: [SeqRange] = state.members.ranges(of: user)
-        // What they missed before they came back is not unread.
-        let joined: UInt64 = memberships.last?.after ?? 0
-        history = state.history(for: user, after: 0)
-        let seen: SeqRange? = state.readable(by: user, after: joined).last
-        let mark: UInt64 = state.cursors.seq(user: user, device: .reader) ?? 0
-        let read: UInt64 = max(seen?.after ?? joined, conversation.settings.clearedTo, mark)
-        let end: UInt64 = state.members.changesEnd(for: user)
-        (self.conversation, self.user) = (conversation, user)
-        newest = MessageQuery(
-            partition: replica.partition, conversation: state.id, wanted: .messages(for: user), at: replica.time,
-            after: 0, before: 0, descending: true, limit: 1, maxBytes: .max, changesEnd: end,
-            hidden: conversation.settings.hidden)
-        unread = SeqRange(after: read, through: seen?.through ?? joined)
+        (self.conversation, reader) = (conversation, ConversationReader(of: state, for: user, in: replica))
         details = replica.spoken >= ReadingDetails.since ? state.readingDetails(of: conversation) : nil
+        let memberships: [SeqRange] = conversation.type == .direct ? state.members.ranges(of: user) : []
+        let end: UInt64 = reader.changesEnd
         unblocked =
-            conversation.type == .direct && (joined > 0 || end < .max)
+            conversation.type == .direct && (memberships.last?.after ?? 0 > 0 || end < .max)
             ? memberships.map { SeqRange(after: $0.after, through: min($0.through ?? conversation.lastSeq, end)) } : nil
     }
 
+    private var unread: SeqRange { SeqRange(after: reader.read, through: reader.received.through) }
+
     /// Whether the member is shown every change of a message, like anybody else.
-    private var seesAllChanges: Bool { unblocked == nil && newest.changesEnd == .max }
+    private var seesAllChanges: Bool { unblocked == nil && reader.changesEnd == .max }
 
     /// Nil unless the conversation's summary has all that is needed.
     func reading(in state: ConversationState) -> ReadingState? {
         guard seesAllChanges else { return nil }
         var reading: ReadingState = ReadingState(
             readSeq: unread.after, unread: 0, mentions: 0, lastMessage: nil, details: details)
-        guard let first = history.first, state.lastNumber > 0 else { return reading }
-        guard let summary = state.summary, summary.lastSeq == conversation.lastSeq,
-            let last = summary.last, !newest.hidden.contains(last.seq)
+        guard let first = reader.history.first, state.lastNumber > 0 else { return reading }
+        guard let summary = state.summary, summary.lastSeq == conversation.lastSeq, summary.hasNoCounts,
+            let last = summary.last, !reader.hidden.contains(last.seq)
         else { return nil }
         guard first.after < last.seq else { return reading }
-        guard history.last?.contains(last.seq) == true, let count = summary.unread(after: unread.after) else {
+        guard reader.history.last?.contains(last.seq) == true, let count = summary.unread(after: unread.after) else {
             return nil
         }
         (reading.unread, reading.lastMessage) = (count, last)
@@ -100,13 +87,15 @@ private struct ReadingLookup: Sendable {
         -> (reading: ReadingState, summary: ConversationSummary)
     {
         let counts: (messages: UInt64, mentions: UInt64) = try store.unread(
-            partition: newest.partition, conversation: conversation.id, by: user, in: unread, hidden: newest.hidden,
-            at: newest.time)
+            partition: reader.partition, conversation: conversation.id, by: reader.user, in: unread,
+            hidden: reader.hidden,
+            at: reader.time)
         var reading: ReadingState = ReadingState(
             readSeq: unread.after, unread: counts.messages, mentions: counts.mentions,
-            lastMessage: try last(in: history) { try store.lastMessage($0) }, details: details)
+            lastMessage: try last(in: reader.history) { try store.lastMessage($0) }, details: details)
         if counts.mentions > 0, !blocked.isEmpty {
-            reading.mentions = min(counts.mentions, try store.mentions(of: user, query(unread), blocked: blocked))
+            reading.mentions = min(
+                counts.mentions, try store.mentions(of: reader.user, reader.newest(in: unread), blocked: blocked))
         }
         if let unblocked {
             let last: Message? = try last(in: unblocked) { query in
@@ -116,26 +105,27 @@ private struct ReadingLookup: Sendable {
             }
             reading.details?.activeAt = max(conversation.createdAt, last?.sentAt ?? 0)
         }
+        let extra: [NamedCount] = try Features.extensions.compactMap { kind in
+            guard let name = kind.countName, let value = try kind.count(for: reader, in: store) else { return nil }
+            return NamedCount(name: name, value: value)
+        }
+        reading.details?.counts = extra.filter { $0.value > 0 }
         let lastSeq: UInt64 = conversation.lastSeq
         guard seesAllChanges else { return (reading, ConversationSummary(lastSeq: lastSeq)) }
         let isPlain: Bool =
-            try counts.messages > 0 && unread.after + counts.messages == lastSeq && store.isPlain(query(unread))
-        let summary: ConversationSummary = ConversationSummary(
+            try counts.messages > 0 && unread.after + counts.messages == lastSeq
+            && store.isPlain(reader.newest(in: unread))
+        var summary: ConversationSummary = ConversationSummary(
             lastSeq: lastSeq, plainAfter: isPlain ? unread.after : nil, last: reading.lastMessage)
+        summary.hasNoCounts = extra.isEmpty
         return (reading, summary)
     }
 
     private func last(in ranges: [SeqRange], by find: (MessageQuery) throws -> Message?) throws -> Message? {
         for range in ranges.reversed() {
-            if let message = try find(query(range)) { return message }
+            if let message = try find(reader.newest(in: range)) { return message }
         }
         return nil
-    }
-
-    private func query(_ range: SeqRange) -> MessageQuery {
-        var query: MessageQuery = newest
-        (query.after, query.before) = (range.after, (range.through ?? range.after) + 1)
-        return query
     }
 }
 

@@ -5,7 +5,8 @@ enum FilesFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         FileRead.self, FilesRead.self, FileUsesRead.self, FileCopyRead.self, FileBlockRead.self, AnnouncementRead.self,
     ]
-    static let rows: [any TableRow.Type] = [FileRecord.self]
+    static let rows: [any TableRow.Type] = [FileRecord.self, AttachmentRow.self]
+    static let extensions: [any MessageExtension.Type] = [AttachmentsExtension.self]
     static var reconciliation: ReconciliationStep? { FileRecord.reconciliation }
 
     /// Removes the uploads that were never sent. The others go with their messages.

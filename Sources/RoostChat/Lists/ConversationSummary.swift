@@ -13,10 +13,13 @@ struct ConversationSummary: Sendable, Equatable {
     private(set) var plainAfter: UInt64
     /// The newest message, if it is known.
     private(set) var last: Message?
+    /// Whether it is certain that the numbers which extensions add to a list are 0 for all members.
+    var hasNoCounts: Bool
 
     /// Takes what a lookup has found, or knows nothing yet.
     init(lastSeq: UInt64, plainAfter: UInt64? = nil, last: Message? = nil) {
         (self.lastSeq, self.plainAfter, self.last) = (lastSeq, plainAfter ?? lastSeq, last.flatMap(Self.kept))
+        hasNoCounts = lastSeq == 0
     }
 
     var heapBytes: Int { 192 + (last.map { $0.content.storageCapacity + ($0.details == nil ? 0 : 256) } ?? 0) }
@@ -29,6 +32,7 @@ struct ConversationSummary: Sendable, Equatable {
             if change.target == last?.seq { last = nil }
         } else {
             if let details = event.details, !details.mentions.isEmpty || details.ttl != nil { plainAfter = event.seq }
+            if event.details?.sideLine != nil { (plainAfter, hasNoCounts) = (event.seq, false) }
             last = Self.kept(event)
         }
     }
@@ -36,6 +40,7 @@ struct ConversationSummary: Sendable, Equatable {
     /// Adds what another summary of the same events knows.
     mutating func merge(_ other: ConversationSummary) {
         (plainAfter, last) = (min(plainAfter, other.plainAfter), last ?? other.last)
+        hasNoCounts = hasNoCounts || other.hasNoCounts
     }
 
     /// How many messages are unread for a member who has read up to `seq`. Nil if only the tables can tell; otherwise
@@ -46,8 +51,9 @@ struct ConversationSummary: Sendable, Equatable {
     }
 
     private static func kept(_ message: Message) -> Message? {
-        // A reader is shown which of the reactions are their own.
+        // A reader is shown which of the reactions are their own, and extensions may add such things too.
         guard message.expiresAt == nil, message.state?.reactions.isEmpty ?? true,
+            message.details.map({ $0.extensions == $0.extensions.asSent }) ?? true,
             message.payloadBytes + (message.details?.meta?.readableBytes ?? 0) <= maxBytes
         else { return nil }
         guard message.content.storageCapacity > maxBytes else { return message }

@@ -31,7 +31,10 @@ extension Command {
         switch self {
         case .other(let command): return try command.remains(of: entry, in: tables)
         case .send(let send):
-            if entry.hasSeq, let remnant = send.withoutEmoji { return .remnant(.send(remnant)) }
+            // Readers take choices from the tables, so those that are replaced or taken back stay nowhere.
+            if entry.hasSeq, let remnant = send.withChoices({ $0.map { Choice(of: $0.user, []) } }) {
+                return .remnant(.send(remnant))
+            }
             // A message that was refused or removed is stripped. No damage to a table may cost any other its text.
             if entry.hasSeq || send.removedHash == nil && send.change == nil { return .everything }
             return try send.opening?.remains(of: entry, in: tables) ?? .nothing

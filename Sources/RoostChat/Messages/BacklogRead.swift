@@ -68,6 +68,7 @@ package struct BacklogRead: Sendable, Equatable, DeclaredRead, WireRecord {
         init(_ whole: MessageQuery, in ranges: [SeqRange], after start: UInt64, from store: any ChatStore) throws {
             self.start = start
             var query = whole
+            query.readable = ranges
             for range in ranges where query.limit > 0 && query.maxBytes > 0 {
                 let end = range.through ?? whole.before - 1
                 guard end > start else { continue }

@@ -8,12 +8,9 @@ package enum ContentHash {
     package static func of(_ send: SendCommand) -> UInt64 {
         if let hash = send.originalHash { return hash }
         let hash = of(type: send.type, content: send.content)
-        if var change = send.change {
-            // Only what the sender asked for counts, not what the leader has added.
+        // Only what the sender asked for counts, not what the leader has added.
+        if send.change != nil, var change = (send.withChoices { $0.filter { $0.user == send.sender } } ?? send).change {
             change.author = send.sender
-            if case .reactions(let all) = change.kind {
-                change.kind = .reactions(ReactionChange(users: all.users.filter { $0.user == send.sender }))
-            }
             return StableHash.mix(hash ^ of(type: "", content: change.encoded))
         }
         guard let details = send.details else { return hash }

@@ -33,7 +33,12 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 
-    package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {
+    package func answer(in replica: ReplicaView) -> ReadStep<[Message]> { answer(in: replica) { try $0.page($1) } }
+
+    /// - Parameter paging: reads one of the user's ranges.
+    func answer(
+        in replica: ReplicaView, paging: @escaping @Sendable (any ChatStore, MessageQuery) throws -> MessagePage
+    ) -> ReadStep<[Message]> {
         let state = replica.state
         guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
         guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
@@ -55,8 +60,8 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
                     partition: partition, conversation: conversation, wanted: .messages(for: user), at: time,
                     after: range.after, before: high, descending: descending, skip: toSkip,
                     limit: Int(limit) - found.count, maxBytes: room, changesEnd: changesEnd, hidden: hidden)
-                query.selection = selection
-                let page = try store.page(query)
+                (query.selection, query.readable) = (selection, ranges)
+                let page = try paging(store, query)
                 room -= page.bytes
                 toSkip -= page.skipped
                 found += page.messages.lazy.map { $0.message }

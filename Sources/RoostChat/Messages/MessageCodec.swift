@@ -62,48 +62,28 @@ struct MessageParts: WireValue {
 }
 
 extension MessageDetails: WireValue {
-    /// The fields since version 2. Only those that are set are written, in the order of their tags, so that a new one
-    /// changes neither the bytes nor the hash of other messages. Stored on disk: never reuse a number.
-    private enum Tagged: UInt8, WireTag, CaseIterable {
-        case forwarded = 1
-        case streaming = 2
-        case done = 3
-        case interrupted = 4
-
-        var stream: StreamStage? {
-            switch self {
-            case .forwarded: nil
-            case .streaming: .open
-            case .done: .done
-            case .interrupted: .interrupted
-            }
-        }
+    var neededVersion: UInt16 {
+        guard extensions.isEmpty else { return 3 }
+        return isForwarded || stream != nil || attachments.contains { $0.neededVersion > 1 } ? 2 : 1
     }
-
-    private var tagged: [Tagged]? {
-        guard isForwarded || stream != nil else { return nil }
-        return Tagged.allCases.filter { $0 == .forwarded ? isForwarded : $0.stream == stream }
-    }
-
-    var neededVersion: UInt16 { tagged != nil || attachments.contains { $0.neededVersion > 1 } ? 2 : 1 }
 
     package func encode(into buffer: inout ByteBuffer) {
-        buffer.write(replyTo, mentions, isSilent, meta, Widened(ttl, tagged), attachments)
+        buffer.write(replyTo, mentions, isSilent, meta, Widened(ttl, taggedFields), attachments)
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         try self.init(replyTo: buffer.read(), mentions: buffer.read(), isSilent: buffer.read(), meta: buffer.read())
-        let more: Widened<UInt32, [Tagged]> = try buffer.read()
-        (ttl, isForwarded) = (more.first, more.second?.contains(.forwarded) ?? false)
-        stream = more.second?.last?.stream
-        guard tagged == more.second else { throw .invalid("tagged fields") }
+        let more: Widened<UInt32, [TaggedField]> = try buffer.read()
+        ttl = more.first
+        if let fields = more.second { try set(fields) }
         attachments = try buffer.read()
     }
 
-    /// A stable hash of all fields.
+    /// A stable hash of all that the sender chose.
     package var hash: UInt64 {
-        var buffer = ByteBuffer()
-        encode(into: &buffer)
+        var (buffer, sent) = (ByteBuffer(), self)
+        if !extensions.isEmpty { sent.extensions = extensions.asSent }
+        sent.encode(into: &buffer)
         return StableHash.of(buffer.readableBytesView)
     }
 }
@@ -156,6 +136,7 @@ extension MessageChange.Kind {
         /// These two are `.conversation` with a `ConversationUpdate`, since version 2.
         case update = 9
         case replacedUpdate = 10
+        case extended = 11
     }
 
     /// Its number, and the version of the peer protocol that introduced it.
@@ -168,6 +149,7 @@ extension MessageChange.Kind {
         case .hide: (.hide, 1)
         case .members: (.members, 1)
         case .conversation: (.conversation, 1)
+        case .extended: (.extended, 3)
         }
     }
 
@@ -178,6 +160,7 @@ extension MessageChange.Kind {
         case .reactions(let change): buffer.write(change)
         case .members(let change): buffer.write(change)
         case .conversation(let name, let avatar): buffer.write(name, avatar)
+        case .extended(let change): buffer.write(TaggedField.value(change.value))
         }
     }
 
@@ -189,6 +172,9 @@ extension MessageChange.Kind {
         case .reactions: self = .reactions(try buffer.read())
         case .hide: self = .hide
         case .members: self = .members(try buffer.read())
+        case .extended:
+            guard case .value(let value) = try TaggedField(reading: &buffer) else { throw .invalid("change") }
+            self = .extended(ExtensionChange(value))
         case .replacedUpdate: self = .conversation(name: nil, avatar: nil)
         case .conversation, .update:
             self = .conversation(name: try buffer.readOptional("name"), avatar: try buffer.readOptional("avatar"))

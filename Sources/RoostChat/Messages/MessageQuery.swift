@@ -33,6 +33,10 @@ package struct MessageQuery: Sendable {
     package var hidden: [UInt64]
     /// Goes with `Wanted.messages`, and not with `skip`.
     package var selection: MessageSelection?
+    /// What the reader can read, for extensions that count other messages. If it is empty, they count all.
+    package var readable: [SeqRange] = []
+    /// False spares a caller that does not need them the lookups of `StoredExtension`s.
+    package var asksExtensions: Bool = true
     /// - Parameter time: 0 ignores expiry.
     package init(
         partition: PartitionID, conversation: ConversationID, wanted: Wanted, at time: Int64, after: UInt64,

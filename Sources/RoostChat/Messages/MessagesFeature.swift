@@ -3,6 +3,5 @@ enum MessagesFeature: Feature {
     static let reads: [any DeclaredRead.Type] = [
         BacklogRead.self, HistoryRead.self, MessageRead.self, OutlinesRead.self,
     ]
-    static let rows: [any TableRow.Type] = [AttachmentRow.self]
     static let tables: [CheckedTable] = [.messages, .messageChanges, .mentions, .expiring, .messageIDs, .sendOrders]
 }

@@ -69,7 +69,10 @@ extension PartitionState {
         let conversation = conversations[position]
         // Its sender need not be a member any more.
         if command.isExpiry { return message == nil || message?.state?.isDeleted == true ? .unknownMessage : nil }
-        if command.isInterruption { return message?.details?.stream == .open ? nil : .unknownMessage }
+        if Features.extensions.contains(where: { $0.isOwn(command) }) {
+            guard let message else { return .unknownMessage }
+            return command.refusalByExtensions(ofChanging: message, mayModerate: true)
+        }
         // Former members may still delete for themselves what they can read.
         let mayHide = change.kind == .hide && conversation.members.isCurrentOrFormer(command.sender)
         guard let role = conversation.members.role(of: command.sender) ?? (mayHide ? .member : nil) else {
@@ -89,7 +92,10 @@ extension PartitionState {
         if !isRemoval, conversation.members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
         if !isRemoval, conversation.access[command.sender].isSilenced(at: max(now, lastStamp)) { return .silenced }
         let isAuthor = message.sender == command.sender
-        return change.kind.isAllowed(for: role, in: conversation.type, isAuthor: isAuthor) ? nil : .notAllowed
+        guard change.kind.isAllowed(for: role, in: conversation.type, isAuthor: isAuthor) else { return .notAllowed }
+        let mayModerate: Bool = MessageChange.Kind.delete.isAllowed(
+            for: role, in: conversation.type, isAuthor: isAuthor)
+        return command.refusalByExtensions(ofChanging: message, mayModerate: mayModerate)
     }
 
     /// The original answer to a change that is being retried.

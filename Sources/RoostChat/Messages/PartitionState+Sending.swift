@@ -112,7 +112,7 @@ extension PartitionState {
         if conversation.isDirect, conversation.members.isClosed { return .unknownUser }
         // They would not see their own message on another device.
         if conversation.members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
-        return conversation.type == .channel && role == .member ? .notAllowed : nil
+        return conversation.type == .channel && role == .member ? .notAllowed : command.refusalByExtensions
     }
 
     /// Checks a send to a conversation that does not exist yet.
@@ -120,7 +120,7 @@ extension PartitionState {
         guard let peer = command.peer else { return .noConversation(command.conversation) }
         guard command.conversation == ConversationID(direct: command.sender, peer) else { return .invalid }
         if command.details?.replyTo != nil { return .unknownMessage }
-        return isAtConversationLimit(command.sender) ? .limitExceeded : nil
+        return isAtConversationLimit(command.sender) ? .limitExceeded : command.refusalByExtensions
     }
 
     mutating func takeSeq(at position: Int, stamp: Int64, importedTime: Int64? = nil) -> (seq: UInt64, sentAt: Int64) {
@@ -153,18 +153,16 @@ extension PartitionState {
         pending.insert(
             .init(conversation: command.conversation, sender: command.sender, id: command.id),
             .init(index: index, seq: seq, sentAt: sentAt, contentHash: hash, expiresAt: expiresAt))
-        if isMessage, command.importedTime == nil { noteSending(of: command.sender, seq, at: position, into: &output) }
-        output.changes.append(
-            .message(
-                MessageRow(
-                    conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
-                    sender: command.sender, contentHash: hash, number: number, target: command.change?.target ?? 0,
-                    lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
-                    mentions: isMessage ? command.details?.mentions ?? [] : [], expiresAt: expiresAt ?? 0)))
-        if let target = AttachmentRow.target(of: command, seq: seq) {
-            output.changes.append(.write(AttachmentRow(conversation: command.conversation, seq: target)))
+        if isMessage, command.importedTime == nil { noteSending(command, seq, at: position, into: &output) }
+        let row = MessageRow(
+            conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
+            sender: command.sender, contentHash: hash, number: number, target: command.change?.target ?? 0,
+            lastMessageAt: isMessage ? 0 : conversations[position].lastMessageAt,
+            mentions: isMessage ? command.details?.mentions ?? [] : [], expiresAt: expiresAt ?? 0)
+        output.changes.append(.message(row))
+        if !isMessage || command.details != nil {
+            for kind in Features.extensions { kind.record(command, as: row, in: &self, into: &output) }
         }
-        noteAnswer(command, seq: seq, into: &output)
         // A stripped entry is being replayed, so there is nothing to deliver.
         guard command.removedHash == nil else { return result }
         output.committed.append(
@@ -191,15 +189,16 @@ extension PartitionState {
         return details
     }
 
-    /// Sending a message moves the sender's read mark.
+    /// Sending a message in the main line moves the sender's read mark.
     private mutating func noteSending(
-        of sender: UserID, _ seq: UInt64, at position: Int, into output: inout ApplyOutput
+        _ command: SendCommand, _ seq: UInt64, at position: Int, into output: inout ApplyOutput
     ) {
+        let sender: UserID = command.sender
         if conversations[position].members.noteWriting(of: sender) {
             memberChanged(sender, at: position, into: &output)
         }
         notePause(of: sender, at: position, into: &output)
-        if limits.planted.contains(.ownUnread) { return }
+        if limits.planted.contains(.ownUnread) || command.details?.sideLine != nil { return }
         let conversation = conversations[position].id
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
             output.changes.append(

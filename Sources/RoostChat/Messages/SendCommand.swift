@@ -166,14 +166,14 @@ extension SendCommand {
     /// to remove.
     func stripped(hash: UInt64) -> SendCommand? {
         guard removedHash == nil else { return nil }
-        var send = self
+        var send = withChoices { _ in [] } ?? self
         send.type = ""
         send.content = ByteBuffer()
         var kept = MessageDetails(stream: details?.stream)
+        kept.extensions = details?.extensions.remnant ?? ExtensionValues()
         if change == nil { (kept.replyTo, kept.ttl) = (details?.replyTo, details?.ttl) }
         if change?.kind == .delete { kept.ttl = details?.ttl }
         send.details = kept.isEmpty ? nil : kept
-        if case .reactions = send.change?.kind { send.change?.kind = .reactions(ReactionChange(users: [])) }
         send.removedHash = hash
         send.originalHash = nil
         return send
@@ -189,9 +189,11 @@ extension ClientChange {
             case .delete: .delete
             case .react(let emoji): .reactions(ReactionChange(users: [UserReactions(user: user, emoji: emoji)]))
             case .pin(let isPinned): .pin(isPinned)
+            case .extended(let change): .extended(change)
             }
         var command = SendCommand(change, of: target, in: conversation, by: user, id: id)
         command.device = device
+        command = command.withChoices { $0.map { Choice(of: user, $0.values) } } ?? command
         if case .edit(let type, let content) = kind {
             (command.type, command.content) = (type, content)
             // Whether it ends a streamed message is for the leader to say, unless its sender gives up.
@@ -214,6 +216,6 @@ extension SendCommand: JSONRecord {
         }
         json.field("type", type)
         json.field("content", content)
-        details?.writeFields(to: &json)
+        details?.writeFields(in: .send, to: &json)
     }
 }

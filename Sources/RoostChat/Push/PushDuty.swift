@@ -43,7 +43,7 @@ package struct PushDuty: Duty {
         case .elected:
             guard state.isPushOn, !state.limits.planted.contains(.pushesNotResumed) else { return }
             // The most recent conversations are cached, and so are all that the tables lack.
-            effects += [resume(state.conversationsToPush(activeSince: since)), readPage(after: nil)]
+            effects += [resume(Self.conversations(in: state, activeSince: since)), readPage(after: nil)]
         case .applied(let output):
             let ended = output.committed.lazy.filter(\.message.endsStream).map(\.message.conversation)
             let due = due(after: output.changes, state) + ended.map { ($0, PushRules.delay) }
@@ -61,7 +61,10 @@ package struct PushDuty: Duty {
         var due: Errand = []
         var shortened: [ConversationID] = []
         func correct(_ user: UserID, in conversation: ConversationID) {
-            if let delay = state.correctionDelay(for: user, in: conversation) { due.append((conversation, delay)) }
+            let delay: Int64? = state.position(of: conversation).flatMap {
+                state.conversations[$0].correctionDelay(for: user)
+            }
+            if let delay { due.append((conversation, delay)) }
         }
         for change in changes {
             switch change {
@@ -76,7 +79,10 @@ package struct PushDuty: Duty {
             }
         }
         guard !shortened.isEmpty, !state.limits.planted.contains(.deletionsNotPushed) else { return due }
-        return due + Set(shortened).sorted().filter(state.mayBeShown).map { ($0, PushRules.delay) }
+        return due
+            + Set(shortened).sorted().filter { state.pushState(of: $0)?.mayBeShown == true }.map {
+                ($0, PushRules.delay)
+            }
     }
 
     /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through

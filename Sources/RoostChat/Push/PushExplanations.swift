@@ -68,8 +68,9 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
             return .refuse(.unknownMessage)
         }
         let now = replica.time
-        let rules = replica.state.pushRules(
-            in: conversation, for: recipients, activeDevices: [:], pending: PendingCursors(), now: now)
+        let rules =
+            replica.state.pushState(of: conversation)?.rules(
+                for: recipients, activeDevices: [:], pending: PendingCursors(), now: now) ?? []
         let query = MessageQuery(
             partition: replica.partition, conversation: conversation, wanted: .messages(for: nil), at: now,
             after: seq - 1, before: seq + 1, descending: true, limit: 1, maxBytes: .max)

@@ -88,7 +88,7 @@ package struct AdvancePushMarksCommand: Sendable, Equatable, StoredCommand, Wire
             guard let position = state.position(of: mark.target.conversation),
                 state.conversations[position].members.isCurrentOrFormer(mark.target.user)
             else { continue }
-            let merged = state.pushMark(mark.target).merged(with: mark)
+            let merged = state.conversations[position].pushMark(mark.target).merged(with: mark)
             state.conversations[position].deviceRows.set(merged)
             output.changes.append(.write(merged))
         }

@@ -142,13 +142,12 @@ package struct PushRules: Sendable {
     }
 }
 
-extension PartitionState {
+extension PushState {
     /// For each subscribed device, by the state of now. Cursors count before they are committed.
-    package func pushRules(
-        in conversation: ConversationID, for recipients: [PushRecipient], activeDevices: [UserID: [DeviceID]],
-        pending: PendingCursors, now: Int64
+    package func rules(
+        for recipients: [PushRecipient], activeDevices: [UserID: [DeviceID]], pending: PendingCursors, now: Int64
     ) -> [PushRules] {
-        guard let state = position(of: conversation).map({ conversations[$0] }) else { return [] }
+        let conversation: ConversationID = state.id
         let ignoresMarks = limits.planted.contains(.pushMarksIgnored)
         return recipients.flatMap { recipient -> [PushRules] in
             let user = recipient.user

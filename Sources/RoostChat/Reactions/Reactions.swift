@@ -1,31 +1,48 @@
 public import RoostCore
 package import RoostModel
 
-// A reaction is an event: a `SendCommand` whose change is `.reactions`. The leader gathers those to one message into one
-// entry (`ChangeDesk`), and storage keeps each user's latest in a row.
+extension ReactionChange: Tally {
+    package static let table: CheckedTable = CheckedTable(
+        14, "reactions", key: ["conversation", "target", "user"], values: ["emoji"])
+    package static var repeatsOwnChoice: Bool { false }
 
-extension ReactionChange {
-    /// Merges each user's latest reactions with the stored ones.
-    package init(gathering changes: [MessageChange], with stored: [UserReactions]) {
-        var latest: [UserID: UserReactions] = [:]
-        for change in changes {
-            guard case .reactions(let change) = change.kind, let set = change.users.first else { continue }
-            latest[set.user] = set
-        }
-        let users = latest.values.sorted { $0.user < $1.user }
-        self.init(users: users, counts: ReactionCount.of(stored.filter { latest[$0.user] == nil } + users))
+    package var kind: MessageChange.Kind { .reactions(self) }
+    package var withoutTotals: Self { Self(users: users) }
+
+    package var choices: [Choice] {
+        get { users.map { Choice(of: $0.user, $0.emoji) } }
+        set { users = newValue.map { UserReactions(user: $0.user, emoji: $0.values) } }
+    }
+
+    package mutating func count(_ all: [Choice], for message: Message) {
+        counts = ReactionCount.of(all.map(UserReactions.init(stored:)))
+    }
+
+    package func shown(with choices: [Choice]) -> Self {
+        Self(users: choices.map(UserReactions.init(stored:)), counts: ReactionCount.merged(counts))
+    }
+
+    package func show(in message: inout Message, own: () throws -> [String]) rethrows {
+        guard !counts.isEmpty else { return }
+        var state: MessageState = message.state ?? MessageState()
+        kind.apply(to: &state)
+        state.ownReactions = Emoji.distinct(try own())
+        message.state = state
     }
 }
 
-extension SendCommand {
-    /// The remnant of reactions, which says only whose they are. Readers take the emoji from the tables, so those that are
-    /// replaced or taken back stay nowhere. Nil for any other send.
-    var withoutEmoji: SendCommand? {
-        guard case .reactions(let reactions)? = change?.kind else { return nil }
-        var send = self
-        send.change?.kind = .reactions(
-            ReactionChange(users: reactions.users.map { UserReactions(user: $0.user, emoji: []) }))
-        return send
+extension UserReactions {
+    /// Earlier releases stored each emoji as its sender spelled it.
+    fileprivate init(stored choice: Choice) { self.init(user: choice.user, emoji: Emoji.distinct(choice.values)) }
+}
+
+extension TallyStore {
+    /// Who has reacted to a message, and how; sorted by user.
+    package func reactions(
+        partition: PartitionID, conversation: ConversationID, target: UInt64
+    ) throws(StoreError) -> [UserReactions] {
+        try choices(in: ReactionChange.table, partition: partition, conversation: conversation, target: target)
+            .map(UserReactions.init(stored:))
     }
 }
 
@@ -39,9 +56,4 @@ extension UserReactions: WireRecord {
 
 extension ReactionCount: WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.emoji, $0.count) }, Self.init) }
-}
-
-extension CheckedTable {
-    package static let reactions = CheckedTable(
-        14, "reactions", key: ["conversation", "target", "user"], values: ["emoji"])
 }

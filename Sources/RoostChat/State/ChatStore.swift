@@ -21,10 +21,6 @@ package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
         throws(StoreError) -> UInt64?
     /// Rows of messages with this id (an id may be used by several senders).
     func messages(withID id: MessageID, partition: PartitionID) throws(StoreError) -> [MessageRow]
-    /// Who has reacted to a message, and how; sorted by user.
-    func reactions(
-        partition: PartitionID, conversation: ConversationID, target: UInt64
-    ) throws(StoreError) -> [UserReactions]
     /// Counts the messages in `range` that can be read at `time`, and those that mention the user.
     func unread(
         partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64],

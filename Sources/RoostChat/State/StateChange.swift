@@ -95,7 +95,8 @@ extension StateChange {
         case .sendOrderExpired(let session, let conversation): .sendOrder(conversation, session)
         case .quota(let user, _): .quota(user)
         // A push mark changes too seldom to be worth the search.
-        case .row(let change): isRoutine ? nil : .row(table: change.table.number, change.row.keyCells)
+        case .row(let change):
+            isRoutine || change.isMerged ? nil : .row(table: change.table.number, change.row.keyCells)
         case .message, .changed, .cursorsDropped, .stripped, .entryStripped, .idsForgotten, .unsigned: nil
         }
     }

@@ -50,6 +50,15 @@ extension GroupRow {
     package static var isInViews: Bool { false }
 }
 
+/// A row of a conversation that is not kept in memory, although its value depends on what is stored. The writer looks
+/// that up. Its key begins with `conversation`.
+package protocol MergedRow: TableRow {
+    init(columns row: some StoredColumns, in conversation: ConversationID) throws
+    /// The row to store, or nil to leave the table as it is.
+    /// - Parameter previous: the stored row with the same key, or else the conversation's last row before it.
+    func merged(with previous: Self?) -> Self?
+}
+
 /// What is written into a column.
 package enum Cell: Sendable, Hashable {
     case integer(Int64)
@@ -83,16 +92,23 @@ package protocol EntryKeepingRow: PartitionRow {
 package struct RowChange: Sendable, Equatable {
     package let row: any TableRow
     package let isDeletion: Bool
+    /// Whether the row is a `MergedRow` that has yet to be merged.
+    package fileprivate(set) var isMerged: Bool = false
 
     package var table: CheckedTable { type(of: row).table }
 
-    package static func == (a: Self, b: Self) -> Bool { a.isDeletion == b.isDeletion && a.row.equals(b.row) }
+    package static func == (a: Self, b: Self) -> Bool {
+        a.isDeletion == b.isDeletion && a.isMerged == b.isMerged && a.row.equals(b.row)
+    }
 }
 
 extension StateChange {
     /// It replaces a row with the same key.
     package static func write(_ row: some TableRow) -> StateChange { .row(RowChange(row: row, isDeletion: false)) }
     package static func delete(_ row: some TableRow) -> StateChange { .row(RowChange(row: row, isDeletion: true)) }
+    static func merge(_ row: some MergedRow) -> StateChange {
+        .row(RowChange(row: row, isDeletion: false, isMerged: true))
+    }
 
     /// Nil unless it writes a row of this kind.
     package func written<Row: TableRow>(_ kind: Row.Type) -> Row? {

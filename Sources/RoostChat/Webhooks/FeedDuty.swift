@@ -69,7 +69,7 @@ package struct FeedDuty: Duty {
         case .answered(.unreadable): progress.wait(until: now.monotonic + 500_000_000)
         case .answered(.page(let page)):
             (through, hadEvents) = (page.through, !page.events.isEmpty)
-            effects.append(.hand(page.events.compactMap(state.webhookEvent)))
+            effects.append(.hand(page.events.compactMap(EventDescriber(state).webhookEvent)))
         case .answered(.posted(let outcome)):
             progress.finished(
                 outcome, through: through, hadEvents: hadEvents, now: now.monotonic, random: generator.next())

@@ -35,7 +35,7 @@ package struct EventPage: Sendable, Equatable {
 
     package init(through: UInt64) { self.through = through }
 
-    /// What `PartitionState.webhookEvent` looks at for these events.
+    /// What `EventDescriber` looks at for these events.
     var needs: StateNeeds {
         let conversations = events.compactMap { event -> ConversationID? in
             if case .createConversation(let command) = event.kind { return command.id }

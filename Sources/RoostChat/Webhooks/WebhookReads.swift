@@ -27,7 +27,8 @@ package struct EventsRead: Sendable, Equatable, DeclaredRead, WireRecord {
             return .load(page.needs) { replica in
                 .answer(
                     EventsAnswer(
-                        events: page.events.compactMap(replica.state.webhookEvent), through: page.through,
+                        events: page.events.compactMap(EventDescriber(replica.state).webhookEvent),
+                        through: page.through,
                         hasMore: page.through < replica.state.lastEventIndex))
             }
         }
@@ -113,6 +114,7 @@ package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 98 }
+    var neededVersion: UInt16 { send.details?.extensions.isEmpty == false ? 3 : 1 }
     var home: HomePartition { .of(send.conversation) }
     var needs: StateNeeds { .conversations([send.conversation], for: send.sender) }
     package static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }

@@ -32,7 +32,7 @@ extension OutgoingSend {
         switch change.kind {
         case .edit(let type, let content): change.kind = .edit(type: type, content: try JSONRepair.repaired(content))
         case .react(let emoji): change.kind = .react(Emoji.distinct(emoji))
-        case .delete, .pin: break
+        case .delete, .pin, .extended: break
         }
         self.init(id: id, target: change.conversation.description, frame: change.text, isChange: true)
         try JSONRepair.check(frame)

@@ -15,21 +15,29 @@ extension Device {
     }
 
     func propose(change command: SendCommand, given: MessageID?) {
-        let id = command.id
         pendingSends += 1
         node.onCore {
             _ = $0.leaders.call(.propose(.send(command))) { [weak self] outcome in
-                self?.onCore { $0.changeAnswered(outcome.result, id, given: given) }
+                self?.onCore { $0.changeAnswered(outcome.result, to: command, given: given) }
             }
         }
     }
 
-    private func changeAnswered(_ result: CommandResult, _ id: MessageID, given: MessageID?) {
+    private func changeAnswered(_ result: CommandResult, to command: SendCommand, given: MessageID?) {
         pendingSends -= 1
         defer { resumeReading() }
-        guard socket != nil else { return }
-        guard result == .rejected(.notAllowed) else { return tell(result, id: id, given: given, isChange: true) }
+        guard socket != nil, !explain(result, to: command, given: given) else { return }
+        guard result == .rejected(.notAllowed) else {
+            return tell(result, id: command.id, given: given, isChange: true)
+        }
         refuse(.notAllowed, "seq: this message is not yours to change", id: given)
+    }
+
+    /// Returns true if an extension has caused the refusal, and tells the client why.
+    func explain(_ result: CommandResult, to command: SendCommand, given: MessageID?) -> Bool {
+        guard case .rejected(let rejection) = result, let why = command.explanation(of: rejection) else { return false }
+        refuse(why.code, why.detail, id: given)
+        return true
     }
 
     /// Gathered and committed as acknowledgements are.

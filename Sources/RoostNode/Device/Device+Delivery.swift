@@ -19,13 +19,14 @@ extension Device {
         performWindowActions()
     }
 
-    /// Skips the device's own events, and changes if it did not ask for them. Reactions are sent even to their author,
-    /// because one event merges several users'.
+    /// Skips the device's own events, and changes if it did not ask for them. A tally is sent even to its author,
+    /// because one event merges several users' choices.
     private func isPassedOver(_ message: Message) -> Bool {
         if let change = message.change {
             guard request.changes else { return true }
             if change.kind == .hide { return message.sender != request.user }
-            if case .reactions = change.kind { return false }
+            if case .extended(let own) = change.kind, !request.features.contains(own.feature) { return true }
+            if change.kind.tally != nil { return false }
         }
         return message.originDevice == request.device && message.sender == request.user
     }

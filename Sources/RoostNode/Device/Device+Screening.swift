@@ -42,7 +42,9 @@ extension Device {
             case .accept(let command): pass(command, given: item.given)
             case .reject(.notAllowed, let detail): refuse(.notAllowed, detail, id: item.given)
             case .reject(_, let detail): refuse(.rejected, detail, id: item.given)
-            case .settled(let result): tell(result, id: item.command.id, given: item.given)
+            case .settled(let result):
+                if explain(result, to: item.command, given: item.given) { continue }
+                tell(result, id: item.command.id, given: item.given)
             }
         }
         resumeReading()

@@ -52,8 +52,10 @@ extension Device {
         if let reason = pipelines.refusal(of: send.id, in: conversation, now: now) {
             return refuse(for: reason, id: send.id)
         }
-        let previews = (send.details?.attachments.count ?? 0) * Attachment.maxPreview
-        guard takeMessage(of: send.content.readableBytes + previews, id: send.id, halting: conversation) else { return }
+        guard
+            takeMessage(
+                of: send.content.readableBytes + (send.details?.chargedBytes ?? 0), id: send.id, halting: conversation)
+        else { return }
         guard pipelines.makeRoom(for: conversation, now: now), hasRoomForSend else {
             noteRefused(send.id, .rateLimited, in: conversation)
             return refuse(for: .rateLimited, id: send.id)

@@ -71,9 +71,9 @@ final class Screening: NodePart {
 }
 
 extension SendCommand {
-    /// It has attachments, or brings content and all content is judged.
+    /// An extension must complete it, or it brings content and all content is judged.
     func needsScreening(_ context: NodeContext) -> Bool {
-        (context.judgingTime != nil || details?.attachments.isEmpty == false)
+        (context.judgingTime != nil || needsCompletion)
             && (change == nil || change?.kind == .edit) && importedTime == nil
     }
 }

@@ -3,7 +3,7 @@ internal import RoostChat
 import RoostModel
 
 /// Queues changes to messages on the leader. A decision reads the message's current state, so each message has one in
-/// progress at most. Reactions are batched: however many people react, readers get one update a second.
+/// progress at most. The choices of a `Tally` are batched: however many people choose, readers get one update a second.
 struct ChangeDesk: Sendable {
     struct Target: Hashable, Sendable {
         var conversation: ConversationID
@@ -20,28 +20,37 @@ struct ChangeDesk: Sendable {
         case wait
         /// Ask again after this many nanoseconds.
         case later(UInt64)
-        /// All reactions, or one change of another kind.
+        /// Choices of one tally, or one change of another kind.
         case decide([Job])
     }
 
     private struct Queue {
         var jobs: Deque<Job> = []
         var isBusy = false
-        /// When the next reactions may be decided.
+        /// When the next choices may be decided.
         var quietUntil: UInt64 = 0
         var isScheduled = false
+
+        /// Takes the choices of one tally from the choices at the front. Those of another tally keep their order.
+        mutating func takeChoices(like first: Job) -> [Job] {
+            let front: [Job] = Array(jobs.prefix(ChangeDesk.maxTogether).prefix(while: \.isChoice))
+            let tag: MessageChange.Kind.Tag = first.change.kind.traits.tag
+            jobs.removeFirst(front.count)
+            jobs.prepend(contentsOf: front.filter { $0.change.kind.traits.tag != tag })
+            return front.filter { $0.change.kind.traits.tag == tag }
+        }
     }
 
-    /// Between two entries with reactions to one message, in nanoseconds.
-    static let reactionInterval: UInt64 = 1_000_000_000
+    /// Between two entries with choices for one message, in nanoseconds.
+    static let tallyInterval: UInt64 = 1_000_000_000
     /// Per partition.
     static let maxWaiting = 10_000
-    /// Reactions in one entry.
+    /// Choices in one entry.
     private static let maxTogether = 1_000
 
     private var queues: [Target: Queue] = [:]
     private var waiting = 0
-    /// For each proposed entry: its target, and the other proposals whose reactions were merged into it.
+    /// For each proposed entry: its target, and the other proposals whose choices were merged into it.
     private var entries: [ProposalOrigin: (target: Target, others: [ProposalOrigin])] = [:]
 
     /// False if too many wait.
@@ -55,7 +64,7 @@ struct ChangeDesk: Sendable {
     mutating func next(_ target: Target, now: UInt64) -> Step {
         guard var queue = queues[target], !queue.isBusy else { return .wait }
         guard let first = queue.jobs.first else {
-            // Keep an empty queue only while it still delays reactions.
+            // Keep an empty queue only while it still delays choices.
             guard queue.quietUntil > now else {
                 queues[target] = nil
                 return .wait
@@ -63,12 +72,13 @@ struct ChangeDesk: Sendable {
             return sleep(&queue, target, now)
         }
         var jobs = [first]
-        if first.isReaction {
+        if first.isChoice {
             guard queue.quietUntil <= now else { return sleep(&queue, target, now) }
-            jobs = Array(queue.jobs.prefix(Self.maxTogether).prefix { $0.isReaction })
-            queue.quietUntil = now + Self.reactionInterval
+            jobs = queue.takeChoices(like: first)
+            queue.quietUntil = now + Self.tallyInterval
+        } else {
+            queue.jobs.removeFirst()
         }
-        queue.jobs.removeFirst(jobs.count)
         waiting -= jobs.count
         queue.isBusy = true
         queues[target] = queue
@@ -109,5 +119,6 @@ struct ChangeDesk: Sendable {
 }
 
 extension ChangeDesk.Job {
-    var isReaction: Bool { if case .reactions = change.kind { true } else { false } }
+    var choices: [Choice] { change.kind.tally?.choices ?? [] }
+    fileprivate var isChoice: Bool { !choices.isEmpty }
 }

@@ -32,18 +32,19 @@ extension Partition {
     func decide(_ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target) {
         guard let first = jobs.first, isLeader else { return giveUp(jobs, of: target) }
         let partition = id
-        let wantsReactions = first.isReaction
+        let table: CheckedTable? = first.change.kind.tally?.table
         fromStore(
             for: first.command.sender, .messages(in: [target.conversation]),
-            { (store: any NodeStore) throws(StoreError) -> (Message?, [UserReactions]) in
-                let page = try store.page(
-                    MessageQuery(
-                        partition: partition, conversation: target.conversation, wanted: .messages(for: nil), at: 0,
-                        after: target.seq - 1, before: target.seq + 1, limit: 1, maxBytes: .max))
-                guard wantsReactions else { return (page.messages.first?.message, []) }
-                let sets = try store.reactions(
-                    partition: partition, conversation: target.conversation, target: target.seq)
-                return (page.messages.first?.message, sets)
+            { (store: any NodeStore) throws(StoreError) -> (Message?, [Choice]) in
+                var query: MessageQuery = MessageQuery(
+                    partition: partition, conversation: target.conversation, wanted: .messages(for: nil), at: 0,
+                    after: target.seq - 1, before: target.seq + 1, limit: 1, maxBytes: .max)
+                query.asksExtensions = false
+                let message: Message? = try store.page(query).messages.first?.message
+                guard let table else { return (message, []) }
+                let stored: [Choice] = try store.choices(
+                    in: table, partition: partition, conversation: target.conversation, target: target.seq)
+                return (message, stored)
             },
             failed: { partition in
                 for job in jobs { partition.reply(.rejected(.unavailable), to: job.origin) }
@@ -60,7 +61,7 @@ extension Partition {
     }
 
     private func decide(
-        _ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target, found message: Message?, _ sets: [UserReactions]
+        _ jobs: [ChangeDesk.Job], of target: ChangeDesk.Target, found message: Message?, _ stored: [Choice]
     ) {
         guard isLeader, !abandonsDistrusted() else { return giveUp(jobs, of: target) }
         var accepted: [ChangeDesk.Job] = []
@@ -81,32 +82,15 @@ extension Partition {
             }
         }
         if abandonsDistrusted() { return giveUp(accepted, of: target) }
-        // Gathered reactions go under the id of the last, because no later one has replaced what it says.
+        // Gathered choices go under the id of the last, because no later one has replaced what it says.
         guard let last = accepted.last, let message else { return settle(target) }
-        var command = last.command
-        var change = last.change
-        change.author = message.sender
-        switch change.kind {
-        case .edit:
-            // Fields that the edit omits keep their value.
-            var details = message.details ?? MessageDetails()
-            if let given = command.details, given.stream == nil { details.mentions = given.mentions }
-            if command.isInterruption { command.type = message.type }
-            details.stream = details.stream == .open ? command.details?.stream ?? .done : nil
-            details.ttl = nil
-            command.details = details.isEmpty ? nil : details
-        case .reactions:
-            if isPlanted(.reactionsAdded) { accepted = adding(accepted, to: sets) }
-            change.kind = .reactions(ReactionChange(gathering: accepted.map(\.change), with: sets))
-        case .delete:
-            // The lifetime of an expired message tells its readers that it leaves no placeholder.
-            let details: MessageDetails = MessageDetails(
-                ttl: readable == nil ? message.details?.ttl : nil,
-                attachments: message.attachments.map { Attachment(file: $0.file) })
-            command.details = details.isEmpty ? nil : details
-        default: break
+        var command = last.command.completed(for: message, hasExpired: readable == nil)
+        command.change?.author = message.sender
+        if let tally = last.change.kind.tally {
+            var asked: [Choice] = accepted.flatMap(\.choices)
+            if isPlanted(.reactionsAdded) { asked = adding(asked, to: stored) }
+            command.change?.kind = tally.gathering(asked, with: stored, for: message).kind
         }
-        command.change = change
         desk.began(target, last.origin, with: accepted.dropLast().map(\.origin))
         proposals.end(last.origin)
         append(ProposedCommand(.send(command)).encoded, .send(command), origin: last.origin)

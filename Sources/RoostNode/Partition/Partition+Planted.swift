@@ -31,17 +31,11 @@ extension Partition {
         changes.filter { if case .cursor(let cursor) = $0 { cursor.device != .reader } else { true } }
     }
 
-    /// Adds to a user's reactions instead of replacing them.
-    nonisolated func adding(_ jobs: [ChangeDesk.Job], to sets: [UserReactions]) -> [ChangeDesk.Job] {
-        jobs.map { job in
-            guard case .reactions(let change) = job.change.kind else { return job }
-            let users = change.users.map { own in
-                let former = sets.first { $0.user == own.user }?.emoji ?? []
-                return UserReactions(user: own.user, emoji: own.emoji + former.filter { !own.emoji.contains($0) })
-            }
-            var job = job
-            job.change.kind = .reactions(ReactionChange(users: users))
-            return job
+    /// Adds to a user's choice instead of replacing it.
+    nonisolated func adding(_ asked: [Choice], to stored: [Choice]) -> [Choice] {
+        asked.map { own in
+            let former: [String] = stored.first { $0.user == own.user }?.values ?? []
+            return Choice(of: own.user, own.values + former.filter { !own.values.contains($0) })
         }
     }
 

@@ -70,7 +70,7 @@ extension Partition {
     /// conversation, devices are not counted.
     func mayDeliver(_ send: SendCommand) -> Bool {
         guard !inPlace(&streams, { $0.refusesSends(to: send.conversation) }) else { return false }
-        guard inPlace(&state, { $0.hasRoom(for: send) }) else { return false }
+        guard inPlace(&state, { send.hasRoom(in: $0) }) else { return false }
         var count = inPlace(&state) { $0.memberCount(of: send.conversation) }
         if count <= StateLimits.largeConversation {
             let subscriptions = subscriptions

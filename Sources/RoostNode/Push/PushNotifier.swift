@@ -125,7 +125,7 @@ final class PushNotifier: NodeFeature {
         }
         partition.onCore {
             $0.withLoaded(id, for: nil, failed: { _ in note(nil) }) {
-                note($0.state.pushCandidates(in: id, after: user, limit: limit))
+                note($0.state.pushState(of: id)?.candidates(after: user, limit: limit) ?? ([], nil))
             }
         }
         return 1 + (round.missing > missing ? limit : round.candidates[id]?.count ?? 0)
@@ -246,7 +246,8 @@ final class PushNotifier: NodeFeature {
     private func rules(in id: ConversationID, of partition: Partition) -> [PushRules] {
         let subscribed = round.candidates[id]?.compactMap { round.recipients[$0] } ?? []
         return partition.onCore { [active = round.activeDevices, time = parts.clock.time] in
-            $0.state.pushRules(in: id, for: subscribed, activeDevices: active, pending: $0.cursors, now: time)
+            $0.state.pushState(of: id)?.rules(for: subscribed, activeDevices: active, pending: $0.cursors, now: time)
+                ?? []
         }
     }
 }

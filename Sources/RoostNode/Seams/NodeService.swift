@@ -140,6 +140,8 @@ package struct SessionRequest: Sendable {
     package var changes: Bool
     /// It is sent the pieces of streamed answers.
     package var streams: Bool
+    /// The features of message extensions whose changes it wants.
+    package var features: [String] = []
     /// The token's expiry, UNIX seconds.
     package var tokenExpires: Double
     /// When it was issued, UNIX seconds, where that is known.

@@ -10,6 +10,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         /// All of the user's reactions.
         case react([String])
         case pin(Bool)
+        case extended(ExtensionChange)
     }
     /// Nil: the server makes one.
     public var id: MessageID?
@@ -36,10 +37,11 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case .delete: "delete"
         case .react: "react"
         case .pin: "pin"
+        case .extended(let change): change.json?.op ?? ""
         }
     }
 
-    static var ops: [String] { ["edit", "delete", "react", "pin"] }
+    static var ops: [String] { ["edit", "delete", "react", "pin"] + JSONExtensions.changes.flatMap { $0.ops } }
     var frame: ClientFrame { .change(self) }
 
     init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
@@ -55,7 +57,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case "delete": kind = .delete
         case "react": kind = .react(try UserReactions.emoji(in: json))
         case "pin": kind = .pin(try json.optional("pinned") ?? true)
-        default: throw .invalid("op", "a change")
+        default: kind = .extended(try ExtensionChange(asked: json, op: input.op))
         }
     }
 
@@ -73,6 +75,7 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case .delete: break
         case .react(let emoji): json.field("emoji", emoji)
         case .pin(let isPinned): json.field("pinned", isPinned)
+        case .extended(let change): change.json?.writeAskedFields(to: &json)
         }
     }
 
@@ -107,6 +110,9 @@ extension MessageChange.Kind {
             if event.change?.update?.isReplaced == true { break }
             json.field("name", name)
             json.field("avatar", avatar)
+        case .extended(let change):
+            json.field("kind", change.kind)
+            change.json?.writeFields(to: &json)
         }
     }
 
@@ -120,7 +126,7 @@ extension MessageChange.Kind {
             self = .reactions(ReactionChange(users: try json.required("users"), counts: counts))
         case "members": self = .members(try MembersChange(json))
         case "conversation": self = .conversation(name: json["name"]?.string, avatar: json["avatar"]?.string)
-        default: throw .invalid("kind", "a known kind of change")
+        case let kind: self = .extended(try ExtensionChange(received: json, kind: kind))
         }
     }
 }

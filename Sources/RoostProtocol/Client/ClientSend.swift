@@ -71,7 +71,7 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
         json.field("to_user", ifPresent: toUser)
         json.field("type", type)
         json.field("content", content)
-        details?.writeFields(to: &json)
+        details?.writeFields(in: .send, to: &json)
         json.field("ttl", ifPresent: details?.ttl)
         if yieldsToTimer { json.field("ttl_is_max", true) }
     }
@@ -94,7 +94,7 @@ extension ClientInput {
 
     fileprivate func details(in json: JSONObject) throws(FrameError) -> MessageDetails? {
         let (ttls, maxFiles) = (MessageDetails.allowedTTL, Attachment.maxPerMessage)
-        let details = try MessageDetails(
+        var details = try MessageDetails(
             replyTo: json.optional("reply_to", "the seq of a message", \.seq),
             mentions: mentions(in: json) ?? [],
             isSilent: json.optional("silent") ?? false,
@@ -110,6 +110,7 @@ extension ClientInput {
             } ?? [],
             isForwarded: json.optional("forwarded") ?? false,
             stream: json.optional("streaming") == true ? .open : nil)
+        try details.readExtensions(sent: json)
         return details.isEmpty ? nil : details
     }
 

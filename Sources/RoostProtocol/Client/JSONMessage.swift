@@ -13,6 +13,7 @@ extension Message: JSONRecord {
             json.field("sent_at", microseconds: sentAt)
             change.kind.writeFields(of: self, to: &json)
             change.update?.writeFields(to: &json)
+            details?.writeExtensions(in: .change, to: &json)
             return
         }
         if number > 0 { json.field("number", number) }
@@ -21,7 +22,7 @@ extension Message: JSONRecord {
         json.field("type", type)
         json.field("content", content)
         json.field("sent_at", microseconds: sentAt)
-        details?.writeFields(to: &json)
+        details?.writeFields(in: .message, to: &json)
         if let expiresAt { json.field("expires_at", microseconds: expiresAt) }
         state?.writeFields(to: &json)
     }
@@ -44,13 +45,18 @@ extension Message: JSONRecord {
             sender: json.required("sender_id"), originDevice: .reader, type: kind == .edit ? json.required("type") : "",
             content: kind == .edit ? json.required("content") : ByteBuffer(), sentAt: json.time("sent_at"))
         if kind == .edit, json["mentions"] != nil || json["done"] != nil { details = try MessageDetails(json) }
+        if kind == .delete || kind == .hide {
+            var kept: MessageDetails = MessageDetails()
+            try kept.readExtensions(received: json)
+            details = MessageDetails(kept.extensions)
+        }
         change = MessageChange(target: try json.optional("target") ?? seq, author: sender, kind: kind)
         if case .conversation = kind, json["changed"] != nil { change?.update = try ConversationUpdate(json) }
     }
 }
 
 extension MessageDetails {
-    package func writeFields(to json: inout JSONText) {
+    package func writeFields(in place: JSONPlace, to json: inout JSONText) {
         json.field("reply_to", ifPresent: replyTo)
         if !mentions.isEmpty { json.field(mentions: mentions) }
         if !attachments.isEmpty { json.field("attachments", attachments) }
@@ -58,6 +64,7 @@ extension MessageDetails {
         if isForwarded { json.field("forwarded", true) }
         stream?.writeFields(to: &json)
         json.field("meta", ifPresent: meta)
+        writeExtensions(in: place, to: &json)
     }
 
     fileprivate init(_ json: JSONObject) throws(FrameError) {
@@ -68,6 +75,7 @@ extension MessageDetails {
             replyTo: json.optional("reply_to"), mentions: mentions ?? [], isSilent: json.optional("silent") ?? false,
             meta: json.optional("meta"), attachments: json.optional("attachments") ?? [],
             isForwarded: json.optional("forwarded") ?? false, stream: StreamStage(json))
+        try readExtensions(received: json)
         if let end = try json.optional("expires_at", "a time", \.microseconds) {
             let lifetime = Double(end) - Double(try json.time("sent_at"))
             ttl = UInt32(exactly: (lifetime / 1_000_000).rounded())

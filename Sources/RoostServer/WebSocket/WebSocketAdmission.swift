@@ -103,12 +103,14 @@ struct WebSocketAdmission: HTTPService {
         }
         // Ignore unknown features, so that newer clients work with older nodes.
         let features: [String] = (query["features"] ?? "")[...].parts(between: ",").map { String($0) }
-        return SessionRequest(
+        var session: SessionRequest = SessionRequest(
             user: caller.user, device: device, start: start, speaksRoostV1: offer.speaksRoostV1, clientAcks: clientAcks,
             signals: features.contains("signals"), changes: features.contains("changes"),
             streams: features.contains("streams"),
             tokenExpires: caller.expires, tokenIssued: caller.issued, token: caller.token,
             checkToken: check(for: caller.user, device), describe: describe(for: caller.user))
+        session.features = JSONExtensions.changes.map { $0.feature }.filter(features.contains)
+        return session
     }
 
     /// Conversations as their user gets them over HTTP.

@@ -76,7 +76,7 @@ extension MessageReader {
             var (page, bytes): (MessagePage, Int) = (MessagePage(), 0)
             try read(query, seq, seq, &bytes, into: &page)
             guard let message = page.messages.first?.message, message.state?.isDeleted != true else { continue }
-            if !blocked.contains(message.sender) { count += 1 }
+            if message.isInMainLine, !blocked.contains(message.sender) { count += 1 }
         }
         return count
     }

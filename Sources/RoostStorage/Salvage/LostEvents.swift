@@ -165,7 +165,7 @@ struct LostEvents {
         for seq in try Int64.fetchAll(db, sql: sql, arguments: [key, Int64(clamping: event.seq)]) {
             try rows.strip(SeqRange(after: UInt64(seq) - 1, through: UInt64(seq)), of: id, partition)
         }
-        try rows.forgetChanges(through: event.seq, from: event.seq, key)
+        try rows.forgetMessages(through: event.seq, from: event.seq, key, partition)
         try db.insert(
             .messageChanges, key, event.seq, Int64(ChangeKind.replacedUpdate.rawValue), event.seq, ByteBuffer())
         losses.append("seq \(event.seq) of conversation \(id)")

@@ -24,7 +24,7 @@ import Testing
         machine.apply(Self.subscribe(2, "two"), stamp: 10)
         for command in commands { machine.apply(command, stamp: 20) }
         machine.restart()
-        return machine.state.pushRecipient(user(1))?.devices ?? []
+        return PushRecipient(user(1), in: machine.state)?.devices ?? []
     }
 
     @Test func signingOutEndsASubscription() {
@@ -66,7 +66,9 @@ import Testing
                 AdvancePushMarksCommand([
                     PushMark(target, settled: 5, shown: 4), PushMark(target, settled: 2, cleared: 1),
                 ])))
-        #expect(machine.state.pushMark(target) == PushMark(target, settled: 5, shown: 4, cleared: 1))
+        #expect(
+            machine.state.pushState(of: target.conversation)?.mark(of: target)
+                == PushMark(target, settled: 5, shown: 4, cleared: 1))
         machine.apply(Command(DropCursorsCommand([DeviceSighting(user: user(1), device: device(1), seenAt: 0)])))
         #expect(
             machine.last.changes == [.cursorsDropped([target.user: [target.device]])]

@@ -20,14 +20,20 @@ package enum EventType: String, CaseIterable {
     case reportCreated = "report.created"
 }
 
-extension PartitionState {
-    /// What applications are told about an event of the log. Nil if its command was refused.
+/// Puts the events of a partition's log into the form in which applications get them.
+package struct EventDescriber {
+    private let state: PartitionState
+
+    package init(_ state: PartitionState) { self.state = state }
+
+    /// Nil if the event's command was refused.
     package func webhookEvent(for event: LogEvent) -> WebhookEvent? {
         guard let (type, data) = describe(event) else { return nil }
         // An entry can make two events, and another cluster has other entries at the same place.
         let mark = StableHash.mix(StableHash.of(type.rawValue) ^ UInt64(bitPattern: event.time))
         return WebhookEvent(
-            id: "evt_\(partition)_\(event.index)_\(String(mark, radix: 36))", type: type.rawValue, time: event.time,
+            id: "evt_\(state.partition)_\(event.index)_\(String(mark, radix: 36))", type: type.rawValue,
+            time: event.time,
             data: data.bytes)
     }
 
@@ -39,10 +45,12 @@ extension PartitionState {
         case .removed(let conversation):
             return Self.event(.messageSkipped) {
                 $0.field("conversation_id", conversation.description)
-                $0.field("through_seq", retention(of: conversation).floor)
+                $0.field("through_seq", state.retention(of: conversation).floor)
             }
         case .createConversation(let command):
-            guard let row = position(of: command.id).map({ conversations[$0].row }), row.createdAt == event.time else {
+            guard let row = state.position(of: command.id).map({ state.conversations[$0].row }),
+                row.createdAt == event.time
+            else {
                 return nil
             }
             return Self.event(.conversationCreated) {
@@ -53,11 +61,14 @@ extension PartitionState {
                 $0.field("member_ids", Set(command.members + [command.creator]).sorted())
             }
         case .createAccount(let user, let createdAt):
-            return account(user)?.createdAt == createdAt ? describe(user, as: .userCreated) : nil
+            return state.account(user)?.createdAt == createdAt ? describe(user, as: .userCreated) : nil
         case .changeProfile(let user): return describe(user, as: .userUpdated)
         case .deleteAccount(let user): return describe(user, as: .userDeleted)
         case .report(let proposed):
-            guard let report = reports.first(where: { $0.reportedAt == event.time && $0.keyCells == proposed.keyCells })
+            guard
+                let report = state.reports.first(where: {
+                    $0.reportedAt == event.time && $0.keyCells == proposed.keyCells
+                })
             else { return nil }
             return Self.event(.reportCreated) {
                 $0.field("conversation_id", report.conversation.description)
@@ -69,7 +80,7 @@ extension PartitionState {
     }
 
     private func describe(_ user: UserID, as type: EventType) -> (EventType, JSONText)? {
-        guard let account = account(user) else { return nil }
+        guard let account = state.account(user) else { return nil }
         return Self.event(type) {
             $0.field("user_id", user.description)
             $0.field("username", account.shownUsername)
@@ -92,6 +103,7 @@ extension PartitionState {
         case .members(let change):
             !change.added.isEmpty ? .memberAdded : change.removed.isEmpty ? .memberRole : .memberRemoved
         case .conversation: .conversationUpdated
+        case .extended(let change): EventType(rawValue: "message." + change.kind)
         // What users delete for themselves is their own business.
         case .hide: nil
         }

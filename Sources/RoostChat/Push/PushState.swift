@@ -2,47 +2,43 @@ internal import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// Push subscriptions live with their devices, in the user's partition. Marks live with their conversations.
 extension PartitionState {
-    // MARK: Subscriptions
+    /// Nil if there is no such conversation.
+    package func pushState(of conversation: ConversationID) -> PushState? {
+        position(of: conversation).map { PushState(state: conversations[$0], limits: limits) }
+    }
+}
 
+extension PushRecipient {
     /// Nil if none of the user's devices has subscribed.
-    package func pushRecipient(_ user: UserID) -> PushRecipient? {
-        let subscribed = devices(of: user).compactMap { record in
+    package init?(_ user: UserID, in state: PartitionState) {
+        let subscribed = state.devices(of: user).compactMap { record in
             record.push.map { PushRecipient.Device(record.device, $0) }
         }
-        guard !subscribed.isEmpty, let account = self[user: user].record else { return nil }
-        return PushRecipient(user: user, blocked: account.blocked, devices: subscribed)
+        guard !subscribed.isEmpty, let account = state.account(user) else { return nil }
+        self.init(user: user, blocked: account.blocked, devices: subscribed)
     }
+}
 
-    // MARK: Marks
+/// What push knows of one conversation. Marks live with their conversations, and subscriptions with their devices, in the
+/// user's partition.
+package struct PushState {
+    let state: ConversationState
+    let limits: StateLimits
 
-    package func pushMark(_ target: PushTarget) -> PushMark {
-        position(of: target.conversation).map { conversations[$0].pushMark(target) } ?? PushMark(target)
-    }
-
-    /// How many microseconds from now to check what the user's devices show of the conversation. Nil if it is right.
-    func correctionDelay(for user: UserID, in conversation: ConversationID) -> Int64? {
-        position(of: conversation).flatMap { conversations[$0].correctionDelay(for: user) }
-    }
+    package func mark(of target: PushTarget) -> PushMark { state.pushMark(target) }
 
     /// Whether any device may show something of the conversation.
-    func mayBeShown(_ conversation: ConversationID) -> Bool {
-        guard let state = position(of: conversation).map({ conversations[$0] }) else { return false }
-        return state.deviceRows.userCount > limits.rowsAtOnce || state.deviceRows.users.contains(where: state.isShown)
+    var mayBeShown: Bool {
+        state.deviceRows.userCount > limits.rowsAtOnce || state.deviceRows.users.contains(where: state.isShown)
     }
-
-    // MARK: What may be owed
 
     /// Looks at the next `limit` members, and returns in order those who have something unread or whose devices show
     /// something. Former members are included for the latter. `last` is where to continue, or nil at the end.
-    package func pushCandidates(
-        in conversation: ConversationID, after user: UserID?, limit: Int
-    ) -> (users: [UserID], last: UserID?) {
-        guard let state = position(of: conversation).map({ conversations[$0] }) else { return ([], nil) }
+    package func candidates(after user: UserID?, limit: Int) -> (users: [UserID], last: UserID?) {
         var users: [UserID] = []
         var room = limit * Self.formerMembersAPlace
-        let last = visitMembers(of: conversation, since: state.deviceRows.userCount > 0 ? 0 : .max, after: user) {
+        let last = state.members.visit(since: state.deviceRows.userCount > 0 ? 0 : .max, after: user) {
             let isMember = state.members.isCurrent($0)
             let isBehind =
                 isMember && state.members.changesEnd(for: $0) == .max && state.readMark(of: $0) < state.lastSeq
@@ -56,17 +52,21 @@ extension PartitionState {
 
     /// Passing over a former member is cheap, so this many of them take the place of one member in a page.
     private static let formerMembersAPlace: Int = 16
+}
 
+extension PushDuty {
     /// Cached conversations in which a former leader may have left something undone, latest activity first.
-    package func conversationsToPush(activeSince stamp: Int64) -> [ConversationID] {
-        let found = conversations.values.filter { conversation in
+    static func conversations(in state: PartitionState, activeSince stamp: Int64) -> [ConversationID] {
+        let found = state.conversations.values.filter { conversation in
             max(conversation.activeAt, conversation.lastSentAt) >= stamp
-                || conversation.deviceRows.userCount > limits.rowsAtOnce
+                || conversation.deviceRows.userCount > state.limits.rowsAtOnce
                 || conversation.deviceRows.users.contains { conversation.correctionDelay(for: $0) != nil }
         }
         return found.map { ConversationPlace(activeAt: $0.activeAt, conversation: $0.id) }.sorted().map(\.conversation)
     }
+}
 
+extension PartitionState {
     /// Returns up to `limit` conversations that count for the user's badge, preferring the latest activity.
     /// - Parameter now: microseconds since 1970.
     package func unreadRanges(

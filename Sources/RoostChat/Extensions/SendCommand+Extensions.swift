@@ -1,0 +1,50 @@
+package import RoostModel
+package import RoostProtocol
+
+/// These ask all extensions about one send or change.
+extension SendCommand {
+    package var needsCompletion: Bool {
+        guard let details else { return false }
+        return Features.extensions.contains { $0.needsScreening(details) }
+    }
+
+    package func hasRoom(in state: PartitionState) -> Bool {
+        details == nil || Features.extensions.allSatisfy { $0.hasRoom(for: self, in: state) }
+    }
+
+    var refusalByExtensions: Rejection? {
+        guard let details else { return nil }
+        return Features.extensions.lazy.compactMap { $0.refusal(ofSending: details) }.first
+    }
+
+    func refusalByExtensions(ofChanging message: Message, mayModerate: Bool) -> Rejection? {
+        Features.extensions.lazy.compactMap { $0.refusal(ofChanging: message, by: self, mayModerate: mayModerate) }
+            .first
+    }
+
+    package func explanation(of rejection: Rejection) -> (code: ErrorCode, detail: String)? {
+        Features.extensions.lazy.compactMap { $0.explanation(of: rejection, to: self) }.first
+    }
+
+    /// The edit or deletion as the leader proposes it, with all that its readers need to know of the message.
+    /// - Parameter hasExpired: whether the message's time is up.
+    package func completed(for message: Message, hasExpired: Bool) -> SendCommand {
+        var (command, whole): (SendCommand, MessageDetails) = (self, MessageDetails())
+        let former: MessageDetails = message.details ?? MessageDetails()
+        switch change?.kind {
+        case .edit:
+            // Fields that the edit omits keep their value.
+            whole = former
+            (whole.ttl, whole.extensions) = (nil, former.extensions.asSent)
+            if let details, details.stream == nil { whole.mentions = details.mentions }
+        case .delete:
+            // The lifetime of an expired message tells its readers that it leaves no placeholder.
+            (whole.ttl, whole.extensions) = (hasExpired ? former.ttl : nil, former.extensions.asSent.remnant)
+        case .hide: whole.extensions = former.extensions.asSent.remnant
+        default: return self
+        }
+        for kind in Features.extensions { kind.complete(&whole, of: &command, to: message) }
+        command.details = whole.isEmpty ? nil : whole
+        return command
+    }
+}

@@ -1,0 +1,50 @@
+import GRDB
+package import RoostChat
+package import RoostCore
+package import RoostModel
+
+/// Each user's latest choice in one kind of tally, for the messages of one conversation.
+struct TallyRows {
+    let table: CheckedTable
+    let db: Database
+    let partition: PartitionID
+    let key: Int64
+
+    func write(_ choices: [Choice], to target: UInt64) throws {
+        for choice in choices {
+            if choice.values.isEmpty {
+                try db.run(table.delete, key, target, choice.user)
+            } else {
+                try db.insert(table, key, target, choice.user, choice.values.joined(separator: " "))
+            }
+        }
+    }
+
+    func values(of user: UserID, for target: UInt64) throws -> [String] {
+        try choices(db.rows(table.lookup, key, target, user)).first?.values ?? []
+    }
+
+    fileprivate func choices(_ rows: RowCursor) throws -> [Choice] {
+        try StateReader(db, partition).all(table, rows) { row in
+            Choice(of: UserID(try row.uuid(2)), try row.text(3).split(separator: " ").map(String.init))
+        }
+    }
+}
+
+extension TableStore {
+    package func choices(
+        in table: CheckedTable, partition: PartitionID, conversation: ConversationID, target: UInt64, after: UserID?,
+        limit: Int
+    ) throws(StoreError) -> [Choice] {
+        try readState(of: partition) { reader in
+            let (id, db): (ConversationKey, Database) = (
+                ConversationKey(partition: partition, id: conversation), reader.db
+            )
+            guard let key = try ConversationKeys.select(id, db) else { return [] }
+            let sql: String = table.select(
+                "conversation = ? AND target = ? AND user > coalesce(?, x'') ORDER BY user LIMIT ?")
+            return try TallyRows(table: table, db: db, partition: partition, key: key)
+                .choices(db.rows(sql, key, target, after, limit))
+        }
+    }
+}
