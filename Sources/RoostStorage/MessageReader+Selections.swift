@@ -5,12 +5,15 @@ import RoostModel
 
 /// Pages of a `MessageSelection`. Each has an index, so its cost does not grow with the messages that it passes over.
 extension MessageReader {
-    func page(_ query: MessageQuery, of selection: MessageSelection) throws -> MessagePage {
+    /// - Parameter messages: reads the messages that `.events` puts between the conversation's own changes.
+    func page(
+        _ query: MessageQuery, of selection: MessageSelection, messages: (MessageQuery) throws -> MessagePage
+    ) throws -> MessagePage {
         var page = try listed(query, of: selection)
         guard selection == .events else { return page }
         var plain = query
         plain.selection = nil
-        let parts = [page, try self.page(plain)]
+        let parts = [page, try messages(plain)]
         func precedes(_ a: UInt64, _ b: UInt64) -> Bool { query.descending ? a > b : a < b }
         // Beyond the end of a part that was cut short, the other would have gaps.
         let end = parts.filter { !$0.isWhole }.map(\.reached).min(by: precedes)

@@ -32,7 +32,7 @@ struct MessageReader {
     }
 
     func page(_ query: MessageQuery) throws -> MessagePage {
-        if let selection = query.selection { return try page(query, of: selection) }
+        if let selection = query.selection { return try self.page(query, of: selection) { try self.page($0) } }
         var page = MessagePage()
         let search = SeqSearch(db, partition, key)
         guard let stored = try search.bounds() else { return page }

@@ -39,7 +39,7 @@ enum Schema {
             try MessageReader.indexAttachments(db)
         }
         migrator.registerMigration("1.2") { db in
-            try db.execute(sql: histories)
+            for part in [histories, extensions] { try db.execute(sql: part) }
         }
         return migrator
     }
@@ -175,6 +175,22 @@ enum Schema {
         CREATE TABLE base_terms (partition INTEGER PRIMARY KEY, terms BLOB NOT NULL);
         -- Replicas with another history than the cluster. Needs no checksum: one that runs again is found out again.
         CREATE TABLE set_aside (partition INTEGER PRIMARY KEY);
+        """
+
+    private static let extensions: String = """
+        CREATE TABLE votes (
+            conversation INTEGER NOT NULL, target INTEGER NOT NULL, user BLOB NOT NULL, options TEXT NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (conversation, target, user)) WITHOUT ROWID;
+        CREATE TABLE thread_replies (
+            conversation INTEGER NOT NULL, seq INTEGER NOT NULL, root INTEGER NOT NULL, sender BLOB NOT NULL,
+            sent_at INTEGER NOT NULL, gone_at INTEGER NOT NULL, is_aside INTEGER NOT NULL, asides INTEGER NOT NULL,
+            crc INTEGER NOT NULL, PRIMARY KEY (conversation, seq)) WITHOUT ROWID;
+        CREATE INDEX thread_replies_by_root ON thread_replies (conversation, root, seq, gone_at, sender, sent_at, is_aside);
+        CREATE INDEX thread_replies_in_main ON thread_replies (conversation, sender, seq) WHERE NOT is_aside;
+        CREATE TABLE thread_follows (
+            conversation INTEGER NOT NULL, user BLOB NOT NULL, root INTEGER NOT NULL, is_following INTEGER NOT NULL,
+            read INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (conversation, user, root)) WITHOUT ROWID;
+        CREATE INDEX thread_follows_by_root ON thread_follows (conversation, root, user);
         """
 
     /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.

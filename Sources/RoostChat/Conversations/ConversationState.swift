@@ -21,6 +21,8 @@ package struct ConversationState: Sendable, Cacheable {
     var cursors = CursorTable()
     var deviceRows = DeviceRows()
     var access = ConversationAccess()
+    /// The last message outside the main line since the conversation was loaded, or 0. No entry's outcome depends on it.
+    var lastSideSeq: UInt64 = 0
     @OutOfLine var summary: ConversationSummary?
 
     package init(_ row: ConversationRow) {

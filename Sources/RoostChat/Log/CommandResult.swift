@@ -39,6 +39,8 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case inviteEnded = 141
     case banned = 142
     case silenced = 143
+    /// What the change is about has ended.
+    case ended = 200
 
     /// The refusal for a conversation that does not exist. Anybody can compute the id of a direct conversation, so
     /// those always get `notMember`, which does not reveal whether two people talk.
@@ -65,6 +67,7 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
         case .unknownInvite, .inviteEnded: (.invalidField, "there is no such invite")
         case .banned: (.notAllowed, "you are banned from this conversation")
         case .silenced: (.notAllowed, "you are silenced in this conversation")
+        case .ended: (.notAllowed, "seq: this has ended")
         case .unknownKey: (.invalidField, "there is no such key")
         case .tokenRevoked: (.notMember, "the token is revoked")
         case .rateLimited: (.rateLimited, "too many messages to too many members")

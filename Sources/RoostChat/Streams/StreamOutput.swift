@@ -76,7 +76,7 @@ package struct StreamOutput {
         }
     }
 
-    mutating func tell(_ users: [UserID], _ kind: SessionNews.Kind, in conversation: ConversationID) {
+    package mutating func tell(_ users: [UserID], _ kind: SessionNews.Kind, in conversation: ConversationID) {
         tell(listeners(users), kind, in: conversation)
     }
 

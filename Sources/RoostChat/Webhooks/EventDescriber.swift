@@ -8,6 +8,7 @@ package enum EventType: String, CaseIterable {
     case messageDeleted = "message.deleted"
     case messagePinned = "message.pinned"
     case messageReactions = "message.reactions"
+    case messagePoll = "message.poll"
     case messageSkipped = "message.skipped"
     case memberAdded = "member.added"
     case memberRemoved = "member.removed"

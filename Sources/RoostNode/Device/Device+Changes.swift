@@ -41,8 +41,11 @@ extension Device {
     }
 
     /// Gathered and committed as acknowledgements are.
-    func markRead(_ conversation: ConversationID, _ seq: UInt64) {
-        let advance = CursorAdvance(user: request.user, device: .reader, conversation: conversation, seq: seq)
-        node.onCore { $0.acks.note(advance) }
+    func markRead(_ mark: ClientRead) {
+        let advance = CursorAdvance(user: request.user, device: .reader, conversation: mark.conversation, seq: mark.seq)
+        node.onCore {
+            if mark.isOfMainLine { $0.acks.note(advance) }
+            for feature in $0.features.all { feature.noteRead(mark, by: advance.user) }
+        }
     }
 }

@@ -22,7 +22,7 @@ extension Device {
             case .signal(let signal): handle(signal)
             case .change(let change): handle(change)
             case .focus(let shown): focus = shown.conversation
-            case .read(let mark): markRead(mark.conversation, mark.seq)
+            case .read(let mark): markRead(mark)
             case .ping: write(ByteBuffer(staticString: #"{"op":"pong"}"#))
             }
         } catch {

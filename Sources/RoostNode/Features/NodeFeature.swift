@@ -1,5 +1,6 @@
 import RoostChat
 import RoostModel
+import RoostProtocol
 
 /// The parts of a node that a feature may call.
 struct FeatureParts {
@@ -26,6 +27,8 @@ protocol NodeFeature: NodePart {
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool
     /// The user has written, typed or read on a device that is connected here.
     func noteActivity(of user: UserID, on device: DeviceID)
+    /// The user has sent a read mark on such a device.
+    func noteRead(_ mark: ClientRead, by user: UserID)
     /// A replica here has applied these rows, and not all of them are routine.
     func applied(_ changes: [StateChange])
     /// Called once for each stage, for a send that `needsScreening`.
@@ -42,6 +45,7 @@ extension NodeFeature {
     var alerts: [NodeView.Alert] { [] }
     func answer(_ call: ReadCall, from origin: NodeID) -> Bool { false }
     func noteActivity(of user: UserID, on device: DeviceID) {}
+    func noteRead(_ mark: ClientRead, by user: UserID) {}
     func applied(_ changes: [StateChange]) {}
     func screen(_ send: SendCommand, at stage: Screening.Stage, _ done: @escaping Screening.Completion) {
         done(.accept(send))

@@ -10,6 +10,7 @@ struct NodeFeatures {
     let witness: AccountWitness
     let answers: AnswerSender
     let lists: ListToucher
+    let threads: ThreadKeeper
     let all: [any NodeFeature]
     let screening: Screening
     let removals: RemovalQueue
@@ -18,7 +19,8 @@ struct NodeFeatures {
     init(_ parts: FeatureParts) {
         (push, webhooks, files) = (PushNotifier(parts), WebhookPoster(parts), FileKeeper(parts))
         (witness, answers, lists) = (AccountWitness(parts), AnswerSender(parts), ListToucher(parts))
-        all = [push, webhooks, files, witness, answers, lists]
+        threads = ThreadKeeper(parts)
+        all = [push, webhooks, files, witness, answers, lists, threads]
         screening = Screening(parts.life, parts.leaders, by: all)
         removals = RemovalQueue(parts.life, parts.leaders)
         context = parts.life.context

@@ -8,6 +8,10 @@ package struct Gathered<Value: Sendable>: Sendable {
     package var value: Value
     /// Why something is missing.
     package var failure: Rejection?
+
+    package func map<Other: Sendable>(_ transform: (Value) -> Other) -> Gathered<Other> {
+        Gathered<Other>(value: transform(value), failure: failure)
+    }
 }
 
 /// Reads on behalf of a user, which ask only the partitions that they must, and wait for none that is down.

@@ -106,6 +106,11 @@ extension Partition {
         }
     }
 
+    /// These users' sessions describe the conversation to their clients again.
+    func announceChange(of conversation: ConversationID, to users: [UserID]) {
+        stream { _, _, sent in sent.tell(users, .changed, in: conversation) }
+    }
+
     private func tell(_ users: [UserID], of person: Person) {
         stream { _, _, sent in sent.tell(users, of: person) { mayDeliver(of: $0, to: $1) } }
     }

@@ -35,8 +35,8 @@ package protocol JSONChange: ExtensionValue {
 
 /// Frames are read and written by these lists, in nodes and in the Swift SDK.
 package enum JSONExtensions {
-    static let values: [any JSONExtension.Type] = []
-    package static let changes: [any JSONChange.Type] = []
+    static let values: [any JSONExtension.Type] = [ThreadReply.self, ThreadSummary.self, Poll.self]
+    package static let changes: [any JSONChange.Type] = [PollChange.self]
 }
 
 extension MessageDetails {

@@ -15,21 +15,32 @@ public struct ClientAck: ClientOperation, Sendable, Equatable {
 public struct ClientRead: ClientOperation, Sendable, Equatable {
     public var conversation: ConversationID
     public var seq: UInt64
+    /// If it is set, only the thread with this root is read, and not the main line.
+    public var thread: UInt64?
+    /// Whether all threads are read as well as the main line.
+    public var includesThreads: Bool = false
     public init(_ conversation: ConversationID, seq: UInt64) {
         self.conversation = conversation
         self.seq = seq
     }
+
+    package var isOfMainLine: Bool { thread == nil }
 
     static var ops: [String] { ["read"] }
     var frame: ClientFrame { .read(self) }
 
     init(_ json: JSONObject, _ input: ClientInput) throws(FrameError) {
         try self.init(json.required("conversation_id"), seq: json.seq("seq"))
+        thread = try json.optional("thread", "the seq of a message", \.seq)
+        includesThreads = try json.optional("threads") ?? false
+        if thread != nil, includesThreads { throw .invalid("threads", "left out if thread is given") }
     }
 
     package func writeFields(to json: inout JSONText) {
         json.field("conversation_id", conversation)
         json.field("seq", seq)
+        json.field("thread", ifPresent: thread)
+        if includesThreads { json.field("threads", true) }
     }
 
 }

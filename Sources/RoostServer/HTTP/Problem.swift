@@ -107,6 +107,7 @@ extension Problem {
         case .banned: self.init(.forbidden, "not_allowed", "a banned user cannot be added: unban them first")
         case .silenced: self.init(.forbidden, "not_allowed", "you are silenced in this conversation")
         case .blocked: self.init(.forbidden, "not_allowed", "you have blocked this user")
+        case .ended: self.init(.forbidden, "not_allowed", "this has ended")
         case .outdated: self.init(.conflict, "outdated", "the node's build is older than the cluster's")
         case .tokenRevoked: self = .unauthorized("the token is revoked")
         case .rateLimited: self = .rateLimited("too much at once")

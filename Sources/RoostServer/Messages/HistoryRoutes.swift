@@ -19,8 +19,9 @@ struct HistoryRoutes: FeaturePart {
     func add(to table: RouteTable) {
         table.get("/api/conversations/:id/messages", .user, .light) {
             let selection = try $0.selection()
+            let filter: ThreadFilter? = try ThreadFilter($0, besides: selection)
             if let seqs = $0.query("seqs") { return try await some(seqs, $0.id("id"), $0) }
-            return try await page($0, $0.id("id"), $0.caller(), selection)
+            return try await page($0, $0.id("id"), $0.caller(), selection, filter)
         }
         table.delete("/api/conversations/:id/messages/:seq", .user) {
             try await hide($0, $0.seq("seq"), $0.id("id"), $0.caller())
@@ -82,13 +83,15 @@ struct HistoryRoutes: FeaturePart {
     }
 
     private func page(
-        _ request: Request, _ id: ConversationID, _ caller: Caller, _ selection: MessageSelection?
+        _ request: Request, _ id: ConversationID, _ caller: Caller, _ selection: MessageSelection?,
+        _ filter: ThreadFilter?
     ) async throws -> Response {
         func read(before: UInt64?, after: UInt64?, skip: UInt32 = 0, limit: UInt32) async throws -> [Message] {
-            try await node.ask(
-                HistoryRead(
-                    of: id, for: caller.user, before: before, after: after, skip: skip, limit: limit,
-                    selection: selection))
+            let read: HistoryRead = HistoryRead(
+                of: id, for: caller.user, before: before, after: after, skip: skip, limit: limit,
+                selection: selection)
+            if let filter { return try await filter.page(read, at: node) }
+            return try await node.ask(read)
         }
         let size: UInt32 = try request.query("size", in: 1...100) ?? 50
         if let seq: UInt64 = try request.query("around", in: 1...UInt64(Int64.max) - 1) {
@@ -141,12 +144,7 @@ extension Request {
         let all: KeyValuePairs<String, MessageSelection> = [
             "pinned": .pinned, "files": .withAttachments, "events": .events,
         ]
-        let chosen = try all.filter { name, _ in
-            guard let isOn = Bool(query(name) ?? "false") else {
-                throw Problem.invalid("\(name) must be true or false")
-            }
-            return isOn
-        }
+        let chosen = try all.filter { try flag($0.key) }
         guard chosen.isEmpty || chosen.count == 1 && query("page") ?? "1" == "1" && query("seqs") == nil else {
             throw Problem.invalid("pinned, files and events cannot be combined with each other, page or seqs")
         }

@@ -2,6 +2,7 @@ internal import NIOCore
 package import RoostChat
 package import RoostCore
 internal import RoostNode
+internal import RoostProtocol
 
 extension NodeService {
     /// Gives `body` nine tenths of the HTTP timeout, which leaves time to report a failure.
@@ -19,13 +20,15 @@ extension NodeService {
 
     /// - Throws: the partition's refusal, or 503 if it has no leader.
     package func ask<Read: PartitionRead>(
-        _ question: Read, of partition: PartitionID? = nil
+        _ question: Read, of partition: PartitionID? = nil, explaining: [Rejection: Problem] = [:]
     ) async throws(Problem) -> Read.Answer {
         let encoded: ReadAnswer = await read(question.request, of: partition)
         let isLarge: Bool = (try? encoded.get())?.readableBytes ?? 0 > Response.maxBytesOnLoop
         switch await offLoop(if: isLarge, { question.result(encoded) }) {
         case .success(let answer): return answer
-        case .failure(let rejection): throw await problem(rejection, needing: question.request.since)
+        case .failure(let rejection):
+            if let problem = explaining[rejection] { throw problem }
+            throw await problem(rejection, needing: question.request.since)
         }
     }
 
@@ -68,6 +71,9 @@ extension NodeService {
         let result = await propose(command)
         if case .rejected(let rejection) = result {
             if let problem = explaining[rejection] { throw problem }
+            if let why = command.sending?.explanation(of: rejection) {
+                throw Problem(Problem(rejection).status, why.code.rawValue, why.detail)
+            }
             throw await problem(rejection, needing: command.oldestVersion)
         }
         if case .tooSoon(let wait) = result {

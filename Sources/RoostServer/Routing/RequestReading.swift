@@ -31,6 +31,12 @@ extension Request {
         return number
     }
 
+    /// A query parameter that is true or false. It is false if it is absent.
+    func flag(_ name: String) throws(Problem) -> Bool {
+        guard let isOn = Bool(query(name) ?? "false") else { throw .invalid("\(name) must be true or false") }
+        return isOn
+    }
+
     /// A query parameter that is an id.
     func query<Kind>(_ name: String, as type: Identifier<Kind>.Type) throws(Problem) -> Identifier<Kind>? {
         guard let text = query(name), !text.isEmpty else { return nil }

@@ -20,7 +20,7 @@ protocol StoredExtension: SendableMetatype {
 }
 
 enum StoredExtensions {
-    private static let all: [any StoredExtension.Type] = []
+    private static let all: [any StoredExtension.Type] = [ReplyRows.self]
 
     /// An SQL expression with a bit for each extension that has rows in the conversation ?1.
     static let presence: String = all.enumerated().reduce("0") { sum, item in

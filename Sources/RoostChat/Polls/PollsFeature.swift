@@ -1,0 +1,45 @@
+internal import RoostCore
+internal import RoostModel
+internal import RoostProtocol
+
+/// A poll is a message with options. Its votes are a `Tally`, and so is its end.
+enum PollsFeature: Feature {
+    static let reads: [any DeclaredRead.Type] = [VotesRead.self]
+    static let tables: [CheckedTable] = [PollChange.table]
+    static let extensions: [any MessageExtension.Type] = [PollsExtension.self]
+}
+
+private enum PollsExtension: MessageExtension {
+    static var values: [any (ExtensionValue & WireValue).Type] { [Poll.self, PollChange.self] }
+    static var tables: [(table: CheckedTable, column: String)] { [(PollChange.table, "target")] }
+
+    static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
+        guard let asked = change.pollChange else { return nil }
+        guard let poll = message.details?.poll else { return .invalid }
+        if asked.isClosed { return mayModerate ? nil : .notAllowed }
+        if poll.isClosed { return .ended }
+        let options: [Int] = asked.users.flatMap(\.options)
+        guard options.allSatisfy(poll.options.indices.contains) else { return .limitExceeded }
+        return options.count > 1 && !poll.isMultiple ? .conflict : nil
+    }
+
+    static func explanation(of rejection: Rejection, to send: SendCommand) -> (code: ErrorCode, detail: String)? {
+        guard let asked = send.pollChange else { return nil }
+        return switch rejection {
+        case .invalid: (.invalidField, "seq: this message is not a poll")
+        case .ended: (.notAllowed, "seq: this poll is closed")
+        case .notAllowed where asked.isClosed:
+            (.notAllowed, "seq: only its sender, the owner or an admin may close a poll")
+        case .limitExceeded:
+            (.invalidField, "options: each must be below the number of the poll's options, since the first is 0")
+        case .conflict: (.invalidField, "options: this poll takes at most 1 option")
+        default: nil
+        }
+    }
+}
+
+extension SendCommand {
+    fileprivate var pollChange: PollChange? {
+        if case .extended(let change)? = change?.kind { change.poll } else { nil }
+    }
+}

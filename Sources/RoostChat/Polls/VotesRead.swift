@@ -1,0 +1,45 @@
+package import RoostCore
+package import RoostModel
+
+/// A page of who has voted in a poll, and how, sorted by user.
+package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package static let pageSize: Int = 1_000
+
+    package var conversation: ConversationID
+    package var seq: UInt64
+    package var user: UserID
+    package var after: UserID?
+
+    package init(of seq: UInt64, in conversation: ConversationID, for user: UserID, after: UserID? = nil) {
+        (self.conversation, self.seq, self.user, self.after) = (conversation, seq, user, after)
+    }
+
+    static var tag: UInt8 { 204 }
+    static var since: UInt16 { 3 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: user) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.seq, $0.user, $0.after) }) { Self(of: $1, in: $0, for: $2, after: $3) }
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserVotes]> {
+        guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
+        // Former members must not learn who is still active.
+        guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }
+        let (partition, time): (PartitionID, Int64) = (replica.partition, replica.time)
+        return .lookUp(for: user, .messages(in: [conversation])) { store -> ReadStep<[UserVotes]> in
+            let found: Message? = try store.messages(
+                partition: partition, conversation: conversation, at: time, after: seq - 1, before: seq + 1,
+                descending: false, skip: 0, limit: 1, maxBytes: .max
+            ).first?.message
+            guard let found, found.state?.isDeleted != true else { return .refuse(.unknownMessage) }
+            guard found.details?.poll != nil else { return .refuse(.invalid) }
+            let choices: [Choice] = try store.choices(
+                in: PollChange.table, partition: partition, conversation: conversation, target: seq, after: after,
+                limit: Self.pageSize)
+            return .answer(choices.map(UserVotes.init))
+        } then: { step, _ in
+            step
+        }
+    }
+}

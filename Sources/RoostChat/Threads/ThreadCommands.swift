@@ -1,0 +1,93 @@
+package import RoostCore
+package import RoostModel
+
+/// A user has read a thread up to a seq.
+package struct ThreadMark: Sendable, Equatable, WireRecord {
+    package var user: UserID
+    package var conversation: ConversationID
+    /// It may be `ThreadFollow.allThreads`.
+    package var root: UInt64
+    package var seq: UInt64
+
+    package init(user: UserID, conversation: ConversationID, root: UInt64, seq: UInt64) {
+        (self.user, self.conversation, self.root, self.seq) = (user, conversation, root, seq)
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.conversation, $0.root, $0.seq) }, Self.init)
+    }
+}
+
+/// Moves read marks of threads, all in one partition. A mark never goes back.
+package struct MarkThreadsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    private static let maxMarks: Int = 1_000
+
+    package var marks: [ThreadMark]
+
+    package init(_ marks: [ThreadMark]) { self.marks = marks }
+
+    /// The commands for marks of any partitions, in a fixed order.
+    package static func batches(of marks: [ThreadMark], partitions: Int) -> [Self] {
+        let sorted: [ThreadMark] = marks.sorted {
+            ($0.conversation, $0.user, $0.root) < ($1.conversation, $1.user, $1.root)
+        }
+        return Dictionary(grouping: sorted) { PartitionID(of: $0.conversation.uuid, count: partitions) }
+            .sorted { $0.key < $1.key }.flatMap { $0.value.chunks(of: maxMarks).map { Self(Array($0)) } }
+    }
+
+    package static let tag: CommandTag = CommandTag(200, "markThreads")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { marks.first.map { .of($0.conversation) } ?? .given }
+    package var conversations: [ConversationID] { marks.map(\.conversation) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.marks }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        for mark in marks where state.isMember(mark.user, of: mark.conversation) {
+            // A mark beyond the end would hide replies that are yet to come.
+            guard mark.root <= mark.seq, mark.seq <= state.lastSeq(of: mark.conversation) ?? 0 else { continue }
+            output.note(.read(mark.seq), of: mark.user, root: mark.root, in: mark.conversation, state)
+        }
+        return .done
+    }
+}
+
+/// Follows or unfollows a thread. The caller has made sure that `root` is one.
+package struct FollowThreadCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var conversation: ConversationID
+    package var root: UInt64
+    package var user: UserID
+    package var isFollowing: Bool
+
+    package init(conversation: ConversationID, root: UInt64, user: UserID, isFollowing: Bool) {
+        (self.conversation, self.root, self.user, self.isFollowing) = (conversation, root, user, isFollowing)
+    }
+
+    package static let tag: CommandTag = CommandTag(201, "followThread")
+    package static var since: UInt16 { 3 }
+    package static var needsIdentity: Bool { true }
+    package var home: HomePartition { .of(conversation) }
+    package var loads: (conversation: ConversationID, user: UserID)? { (conversation, user) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.root, $0.user, $0.isFollowing) }, Self.init)
+    }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let last = state.lastSeq(of: conversation) else { return .rejected(.noConversation(conversation)) }
+        guard state.isMember(user, of: conversation) else { return .rejected(.notMember) }
+        guard 0 < root, root <= last else { return .rejected(.unknownMessage) }
+        output.note(isFollowing ? .follow(after: last) : .unfollow, of: user, root: root, in: conversation, state)
+        return .done
+    }
+}
+
+extension ApplyOutput {
+    /// Records the effect, and tells the user's lists and sessions that their count may have changed.
+    fileprivate mutating func note(
+        _ effect: ThreadFollow.Effect, of user: UserID, root: UInt64, in conversation: ConversationID,
+        _ state: PartitionState
+    ) {
+        changes.append(.merge(ThreadFollow(effect, of: user, root: root, in: conversation)))
+        state.journal.note(conversation, for: user)
+        news.append((conversation, [user]))
+    }
+}

@@ -1,0 +1,184 @@
+package import RoostCore
+package import RoostModel
+
+/// Finds the thread in which a reply to the message `seq` belongs.
+package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var conversation: ConversationID
+    package var seq: UInt64
+    package var user: UserID
+
+    package init(conversation: ConversationID, seq: UInt64, user: UserID) {
+        (self.conversation, self.seq, self.user) = (conversation, seq, user)
+    }
+
+    static var tag: UInt8 { 200 }
+    static var since: UInt16 { 3 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: user) }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.seq, $0.user) }, Self.init) }
+
+    /// The answer has `root` and `rootFollowers`.
+    package func answer(in replica: ReplicaView) -> ReadStep<ThreadReply> {
+        withRoot(in: replica) { _, _, root, message in
+            var reply: ThreadReply = ThreadReply(root: root)
+            reply.rootFollowers = message?.firstFollowers ?? []
+            return reply
+        }
+    }
+
+    /// `body` gets the root's seq, and the root itself if the user can read it.
+    fileprivate func withRoot<Found: Sendable>(
+        in replica: ReplicaView,
+        _ body: @escaping @Sendable (any ChatStore, ConversationReader, UInt64, Message?) throws -> Found
+    ) -> ReadStep<Found> {
+        guard let position = replica.state.position(of: conversation) else {
+            return .refuse(.noConversation(conversation))
+        }
+        let state: ConversationState = replica.state.conversations[position]
+        guard state.members.isCurrent(user) else { return .refuse(.notMember) }
+        let reader: ConversationReader = ConversationReader(of: state, for: user, in: replica)
+        return .lookUp(for: user, .messages(in: [conversation])) { store -> Found? in
+            let message: Message? = try store.message(seq, for: reader)
+            if let root = message?.details?.thread?.root {
+                return try body(store, reader, root, store.message(root, for: reader))
+            }
+            let isAlive: Bool = message != nil && message?.state?.isDeleted != true
+            return try isAlive || store.hasReplies(to: seq, for: reader) ? body(store, reader, seq, message) : nil
+        } then: { found, _ in
+            found.map { .answer($0) } ?? .refuse(.unknownMessage)
+        }
+    }
+}
+
+/// One thread, whether the user follows it or not.
+package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var root: ThreadRootRead
+    package var blocked: [UserID]
+
+    package init(_ root: ThreadRootRead, blocked: [UserID] = []) { (self.root, self.blocked) = (root, blocked) }
+
+    static var tag: UInt8 { 201 }
+    static var since: UInt16 { 3 }
+    var home: HomePartition { root.home }
+    var needs: StateNeeds { root.needs }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.root, $0.blocked) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<MemberThread> {
+        let isDirect: Bool = replica.state.viewing(root.conversation, as: root.user) { $0.isDirect } ?? false
+        return root.withRoot(in: replica) { store, reader, seq, message in
+            var thread: MemberThread = try store.thread(seq, for: reader, blocked: blocked)
+            thread.root = message
+            // These users get their row with the first reply.
+            let willFollow: Bool = isDirect || message?.firstFollowers.contains(reader.user) == true
+            thread.isFollowing = thread.isFollowing ?? willFollow
+            return thread
+        }
+    }
+}
+
+/// A page of the threads that a user follows in one partition.
+package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package static let maxThreads: UInt32 = 1_000
+    /// It looks at so many of the user's most recently active conversations.
+    private static let maxConversations: Int = 1_000
+
+    package var user: UserID
+    package var after: ThreadPlace?
+    package var limit: UInt32
+    package var onlyUnread: Bool
+    package var withRoots: Bool
+    package var blocked: [UserID]
+
+    package init(
+        user: UserID, after: ThreadPlace?, limit: UInt32, onlyUnread: Bool, withRoots: Bool, blocked: [UserID] = []
+    ) {
+        (self.user, self.after, self.limit) = (user, after, limit)
+        (self.onlyUnread, self.withRoots, self.blocked) = (onlyUnread, withRoots, blocked)
+    }
+
+    static var tag: UInt8 { 202 }
+    static var since: UInt16 { 3 }
+    var needs: StateNeeds { .lists([user]) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.after, $0.limit, $0.onlyUnread, $0.withRoots, $0.blocked) }, Self.init)
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<ThreadPage> {
+        let ids: [ConversationID] = replica.state.conversations(of: user, limit: Self.maxConversations).map(
+            \.conversation)
+        let readers: [ConversationReader] = ids.compactMap { id in
+            replica.state.viewing(id, as: user) { ConversationReader(of: $0, for: user, in: replica) }
+        }
+        guard !readers.isEmpty else { return .answer(ThreadPage()) }
+        return .lookUp(for: user, .messages(in: ids)) { try page(of: readers, in: $0) }
+    }
+
+    private func page(of readers: [ConversationReader], in store: any ChatStore) throws -> ThreadPage {
+        let all: [(place: ThreadPlace, reader: ConversationReader)] = try readers.flatMap { reader in
+            try store.followedThreads(of: reader, onlyUnread: onlyUnread).map { ($0, reader) }
+        }
+        var (page, bytes): (ThreadPage, Int) = (ThreadPage(), 0)
+        for (place, reader) in all.filter({ item in after.map { $0 < item.place } ?? true }).sorted(by: {
+            $0.place < $1.place
+        }) {
+            page.hasMore = page.threads.count >= min(limit, Self.maxThreads) || bytes > ReadLimits.bytes / 2
+            if page.hasMore { break }
+            var thread: MemberThread = try store.thread(place.root, for: reader, blocked: blocked)
+            // Its last reply may have been deleted since the first lookup.
+            guard thread.replies != nil else { continue }
+            if withRoots { thread.root = try store.message(place.root, for: reader) }
+            bytes += thread.root?.payloadBytes ?? 0
+            page.threads.append(thread)
+        }
+        return page
+    }
+}
+
+package struct ThreadPage: Sendable, Equatable, WireRecord {
+    package var threads: [MemberThread] = []
+    package var hasMore: Bool = false
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.threads, $0.hasMore) }, Self.init) }
+
+    /// Joins the pages of several partitions. It ends where the first of them was cut short, so that it has no gaps.
+    package static func joining(_ pages: [ThreadPage], limit: Int) -> ThreadPage {
+        let end: ThreadPlace? = pages.filter(\.hasMore).compactMap { $0.threads.map(\.place).max() }.min()
+        let all: [MemberThread] = pages.flatMap(\.threads).sorted { $0.place < $1.place }
+        let kept: [MemberThread] = Array(all.prefix(limit).prefix { thread in end.map { thread.place <= $0 } ?? true })
+        return ThreadPage(threads: kept, hasMore: end != nil || kept.count < all.count)
+    }
+}
+
+/// A page of history that has only one thread's replies, or only the main line.
+package struct ThreadHistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var history: HistoryRead
+    /// Nil stands for the main line.
+    package var root: UInt64?
+
+    package init(_ history: HistoryRead, root: UInt64?) { (self.history, self.root) = (history, root) }
+
+    static var tag: UInt8 { 203 }
+    static var since: UInt16 { 3 }
+    var home: HomePartition { history.home }
+    var needs: StateNeeds { history.needs }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.history, $0.root) }, Self.init) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {
+        history.answer(in: replica) { try $0.page($1, inThread: root) }
+    }
+}
+
+extension ChatStore {
+    /// The message without `replies`. Nil if there is none that the reader can read.
+    fileprivate func message(_ seq: UInt64, for reader: ConversationReader) throws -> Message? {
+        guard reader.history.contains(where: { $0.contains(seq) }) else { return nil }
+        var query: MessageQuery = reader.newest(in: SeqRange(after: seq - 1, through: seq))
+        query.asksExtensions = false
+        return try page(query).messages.first?.message
+    }
+}
+
+extension Message {
+    /// Who follows a thread that begins at this message.
+    fileprivate var firstFollowers: [UserID] { [sender] + (details?.mentions ?? []).filter { $0 != .everybody } }
+}

@@ -1,0 +1,67 @@
+package import RoostCore
+package import RoostModel
+
+/// A thread as one member sees it.
+package struct MemberThread: Sendable, Equatable {
+    package var conversation: ConversationID
+    package var seq: UInt64
+    /// Nil if they can read no reply.
+    package var replies: ThreadSummary?
+    /// Nil if they have neither followed nor unfollowed it.
+    package var isFollowing: Bool?
+    package var readSeq: UInt64 = 0
+    package var unread: UInt64 = 0
+    package var mentions: UInt64 = 0
+    /// Nil if they cannot read it, or it was not asked for.
+    package var root: Message?
+
+    package init(conversation: ConversationID, seq: UInt64) { (self.conversation, self.seq) = (conversation, seq) }
+
+    package var place: ThreadPlace { ThreadPlace(lastAt: replies?.lastAt ?? 0, conversation: conversation, root: seq) }
+}
+
+extension MemberThread: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.seq, $0.replies, $0.isFollowing, $0.readSeq, $0.unread, $0.mentions, $0.root) }
+        ) {
+            var thread: MemberThread = MemberThread(conversation: $0, seq: $1)
+            (thread.replies, thread.isFollowing, thread.readSeq) = ($2, $3, $4)
+            (thread.unread, thread.mentions, thread.root) = ($5, $6, $7)
+            return thread
+        }
+    }
+}
+
+/// A thread's place in a user's list. The one with the latest reply comes first.
+package struct ThreadPlace: Sendable, Comparable, WireRecord, BinaryCodable {
+    var lastAt: Int64
+    var conversation: ConversationID
+    var root: UInt64
+
+    package init(lastAt: Int64, conversation: ConversationID, root: UInt64) {
+        (self.lastAt, self.conversation, self.root) = (lastAt, conversation, root)
+    }
+
+    package static func < (a: Self, b: Self) -> Bool {
+        (b.lastAt, a.conversation, a.root) < (a.lastAt, b.conversation, b.root)
+    }
+
+    package static var fields: some WireFields<Self> { FieldList({ ($0.lastAt, $0.conversation, $0.root) }, Self.init) }
+}
+
+package protocol ThreadStore {
+    /// The sum of `unread` over the threads that the reader follows. Nil if the conversation has no replies at all.
+    func unreadReplies(for reader: ConversationReader) throws(StoreError) -> UInt64?
+    /// The places of the threads that the reader follows and that have replies, in no order.
+    func followedThreads(of reader: ConversationReader, onlyUnread: Bool) throws(StoreError) -> [ThreadPlace]
+    /// It has no `root`. Mentions by the `blocked` do not count.
+    func thread(_ root: UInt64, for reader: ConversationReader, blocked: [UserID]) throws(StoreError) -> MemberThread
+    /// Whether the reader can read any reply.
+    func hasReplies(to root: UInt64, for reader: ConversationReader) throws(StoreError) -> Bool
+    /// Who follows the thread, sorted by user, and how far each has read it.
+    func followers(
+        of root: UInt64, in conversation: ConversationID, partition: PartitionID
+    ) throws(StoreError) -> [(user: UserID, read: UInt64)]
+    /// A page of the replies to `root`, or of the main line if that is nil.
+    func page(_ query: MessageQuery, inThread root: UInt64?) throws(StoreError) -> MessagePage
+}

@@ -1,0 +1,84 @@
+public import RoostCore
+package import RoostModel
+internal import RoostProtocol
+
+/// Replies are messages of their conversation's log. The tables say which thread each is in, and who follows it. See
+/// docs/decisions/0051-threads.md.
+enum ThreadsFeature: Feature {
+    static let commands: [any StoredCommand.Type] = [MarkThreadsCommand.self, FollowThreadCommand.self]
+    static let reads: [any DeclaredRead.Type] = [
+        ThreadRootRead.self, ThreadRead.self, ThreadsRead.self, ThreadHistoryRead.self,
+    ]
+    static let tables: [CheckedTable] = [ThreadReplyRow.table, ThreadFollow.table]
+    static let extensions: [any MessageExtension.Type] = [ThreadsExtension.self]
+}
+
+private enum ThreadsExtension: MessageExtension {
+    static var values: [any (ExtensionValue & WireValue).Type] { [ThreadReply.self, ThreadSummary.self] }
+    static var countName: String? { "thread_unread" }
+
+    static func needsScreening(_ details: MessageDetails) -> Bool { details.thread != nil }
+
+    /// Screening leaves a reply whose root it did not find as it is, because it may repeat one that was accepted.
+    static func refusal(ofSending details: MessageDetails) -> Rejection? {
+        details.thread.flatMap { $0.rootFollowers == nil ? .unknownMessage : nil }
+    }
+
+    static func explanation(of rejection: Rejection, to send: SendCommand) -> (code: ErrorCode, detail: String)? {
+        guard rejection == .unknownMessage, send.change == nil, let reply = send.details?.thread else { return nil }
+        let field: String = reply.rootFollowers == nil ? "thread" : "reply_to"
+        return (.unknownMessage, "\(field): there is no such message, or it was deleted")
+    }
+
+    static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
+        let former: [UserID] = message.details?.mentions ?? []
+        let added: [UserID] = details.mentions.filter { !former.contains($0) }
+        details.thread?.mentioned = added
+    }
+
+    static func record(
+        _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
+    ) {
+        guard let reply = send.details?.thread, let position = state.position(of: send.conversation) else { return }
+        let members: MemberTable = state.conversations[position].members
+        func note(_ effect: ThreadFollow.Effect, for users: [UserID]) {
+            for user in users where members.isCurrent(user) {
+                output.changes.append(.merge(ThreadFollow(effect, of: user, root: reply.root, in: send.conversation)))
+            }
+        }
+        switch send.change?.kind {
+        case nil:
+            output.changes.append(.merge(ThreadReplyRow(row, reply)))
+            state.conversations[position].lastSideSeq = row.seq
+            // In a direct conversation, a reply that only its sender followed would go unnoticed.
+            note(.followUnlessDecided, for: state.conversations[position].isDirect ? Array(members.users) : [])
+            note(.followUnlessDecided, for: reply.rootFollowers ?? [])
+            note(.follow(after: row.seq - 1), for: reply.mentioned)
+            note(.follow(after: row.seq), for: [send.sender])
+            note(.read(row.seq), for: [send.sender])
+        case .edit: note(.follow(after: row.target - 1), for: reply.mentioned)
+        case .delete: output.changes.append(.merge(ThreadReplyRow(deleting: row.target, in: send.conversation)))
+        default: break
+        }
+    }
+
+    static func count(for reader: ConversationReader, in store: any ChatStore) throws -> UInt64? {
+        try store.unreadReplies(for: reader)
+    }
+}
+
+extension ThreadReply: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.root, $0.isAlsoInMain, $0.rootFollowers, $0.mentioned) }) {
+            var reply: ThreadReply = ThreadReply(root: $0, isAlsoInMain: $1)
+            (reply.rootFollowers, reply.mentioned) = ($2, $3)
+            return reply
+        }
+    }
+}
+
+extension ThreadSummary: WireRecord {
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.count, $0.lastSeq, $0.lastAt, $0.users) }, Self.init)
+    }
+}

@@ -1,0 +1,70 @@
+/// The options of a message that asks a question. The question is the message's content.
+public struct Poll: Sendable, Equatable {
+    public static let optionCounts: ClosedRange<Int> = 2...12
+    /// The longest option, in bytes of UTF-8.
+    public static let maxOption: Int = 400
+
+    public var options: [String]
+    /// Whether one may choose several options.
+    public var isMultiple: Bool
+    public var isClosed: Bool = false
+    /// The indexes of the options that the reader has chosen, in ascending order.
+    public var ownVotes: [Int] = []
+    /// It is empty until the first vote.
+    package var totals: [UInt32] = []
+
+    public init(options: [String], isMultiple: Bool = false) { (self.options, self.isMultiple) = (options, isMultiple) }
+
+    /// How many users have chosen each option.
+    public var counts: [UInt32] {
+        get { options.indices.map { $0 < totals.count ? totals[$0] : 0 } }
+        set { totals = newValue.contains { $0 > 0 } ? newValue : [] }
+    }
+}
+
+/// All options that one user has chosen. There are none if they have taken their vote back.
+public struct UserVotes: Sendable, Equatable {
+    public var user: UserID
+    public var options: [Int]
+
+    public init(user: UserID, options: [Int]) { (self.user, self.options) = (user, options) }
+}
+
+/// Some users' new votes, or the end of a poll, and the resulting totals.
+public struct PollChange: Sendable, Equatable {
+    public var users: [UserVotes]
+    public var counts: [UInt32]
+    public var isClosed: Bool
+
+    public init(users: [UserVotes] = [], counts: [UInt32] = [], isClosed: Bool = false) {
+        (self.users, self.counts, self.isClosed) = (users, counts, isClosed)
+    }
+
+    /// What a client sends in order to vote. The node fills in the user.
+    public static func vote(for options: [Int]) -> Self { Self(users: [UserVotes(user: .everybody, options: options)]) }
+    /// What a client sends in order to close a poll.
+    public static var close: Self { Self(isClosed: true) }
+}
+
+extension Poll: ExtensionValue {
+    package static var tag: UInt8 { 6 }
+    package var asSent: Self? { Self(options: options, isMultiple: isMultiple) }
+    package var payloadBytes: Int { options.reduce(0) { $0 + $1.utf8.count } }
+}
+
+extension PollChange: ExtensionValue {
+    package static var tag: UInt8 { 9 }
+}
+
+extension MessageDetails {
+    public var poll: Poll? {
+        get { extensions[Poll.self] }
+        set { extensions[Poll.self] = newValue }
+    }
+}
+
+extension ExtensionChange {
+    public init(poll change: PollChange) { self.init(change) }
+
+    public var poll: PollChange? { value as? PollChange }
+}

@@ -1,0 +1,54 @@
+/// Makes a message a reply in a thread.
+public struct ThreadReply: Sendable, Equatable {
+    /// The seq of the thread's first message.
+    public var root: UInt64
+    public var isAlsoInMain: Bool
+    /// Who follows the thread because of its root. It is nil until a node has looked the root up.
+    package var rootFollowers: [UserID]?
+    /// Whom this reply or edit mentions anew. Unlike the message's mentions, they outlast its text.
+    package var mentioned: [UserID] = []
+
+    public init(root: UInt64, isAlsoInMain: Bool = false) { (self.root, self.isAlsoInMain) = (root, isAlsoInMain) }
+}
+
+/// What the root of a thread shows of the replies that its reader can read.
+public struct ThreadSummary: Sendable, Equatable {
+    public static let maxUsers: Int = 5
+
+    public var count: UInt64
+    public var lastSeq: UInt64
+    /// When the last reply was sent, in microseconds since 1970.
+    public var lastAt: Int64
+    /// The latest senders, latest first.
+    public var users: [UserID]
+
+    public init(count: UInt64, lastSeq: UInt64, lastAt: Int64, users: [UserID]) {
+        (self.count, self.lastSeq, self.lastAt, self.users) = (count, lastSeq, lastAt, users)
+    }
+}
+
+extension ThreadReply: ExtensionValue {
+    package static var tag: UInt8 { 5 }
+    package var asSent: Self? { Self(root: root, isAlsoInMain: isAlsoInMain) }
+    /// A deleted reply stays in its thread, and its entry must make the same followers when it is replayed.
+    package var remnant: Self? { self }
+    package var sideLine: SideLine? { SideLine(id: root, isAlsoInMain: isAlsoInMain) }
+}
+
+extension ThreadSummary: ExtensionValue {
+    package static var tag: UInt8 { 8 }
+    package var asSent: Self? { nil }
+}
+
+extension MessageDetails {
+    public var thread: ThreadReply? {
+        get { extensions[ThreadReply.self] }
+        set { extensions[ThreadReply.self] = newValue }
+    }
+
+    /// Set if the message is the root of a thread.
+    public var replies: ThreadSummary? {
+        get { extensions[ThreadSummary.self] }
+        set { extensions[ThreadSummary.self] = newValue }
+    }
+}

@@ -1,0 +1,34 @@
+internal import RoostChat
+internal import RoostModel
+internal import RoostNode
+
+/// Narrows a page of history to one thread, or to the main line.
+struct ThreadFilter: Sendable {
+    /// Nil stands for the main line.
+    private let root: UInt64?
+
+    /// Nil if the request asks for neither.
+    init?(_ request: Request, besides selection: MessageSelection?) throws {
+        root = try request.query("thread", in: Message.seqs)
+        let isMain: Bool = try request.flag("main")
+        guard isMain || root != nil else { return nil }
+        guard !isMain || root == nil, request.query("page") ?? "1" == "1", request.query("seqs") == nil,
+            selection == nil || isMain && selection == .events
+        else {
+            throw Problem.invalid(
+                "thread and main cannot be combined with each other, page, seqs, pinned or files, nor thread with events"
+            )
+        }
+    }
+
+    func page(_ read: HistoryRead, at node: any NodeService) async throws -> [Message] {
+        do {
+            return try await node.ask(ThreadHistoryRead(read, root: root))
+        } catch {
+            // Until all nodes know threads, there are none.
+            guard await !node.speaks(MarkThreadsCommand.since) else { throw error }
+            let all: [Message] = try await node.ask(read)
+            return root == nil ? all : []
+        }
+    }
+}
