@@ -6,15 +6,30 @@ const BY_NIGHT = '(prefers-color-scheme: dark)'
 const THEMES = { light: 'not all', dark: 'all', system: BY_NIGHT }
 
 let source = ''
+let added = ''
 /** @type {Map<string, CSSStyleSheet>} All elements with a theme share its sheet. */
 const sheets = new Map()
 
+/** @param {string} name */
+async function fetchStyles(name) {
+  const answer = await fetch(`${HERE}styles/${name}.css`)
+  if (!answer.ok) throw new Error(`status ${answer.status}`)
+  return answer.text()
+}
+
 export async function loadStyles() {
-  source ||= (await Promise.all(FILES.map(async name => {
-    const answer = await fetch(`${HERE}styles/${name}.css`)
-    if (!answer.ok) throw new Error(`status ${answer.status}`)
-    return answer.text()
-  }))).join('\n')
+  source ||= (await Promise.all(FILES.map(fetchStyles))).join('\n')
+}
+
+/**
+ * Adds a file of `styles/` that a first visit does not need, also to the elements that are already in the page.
+ * @param {string} name
+ */
+export async function addStyles(name) {
+  const text = await fetchStyles(name)
+  if (added.includes(text)) return
+  added += text
+  sheets.forEach(fill)
 }
 
 /**
@@ -23,10 +38,14 @@ export async function loadStyles() {
  */
 export function sheetOf(theme) {
   const condition = THEMES[theme ?? ''] ?? THEMES.light
-  const known = sheets.get(condition)
-  if (known) return known
-  const [sheet, rem] = [new CSSStyleSheet(), usualFontSize()]
-  sheet.replaceSync(source.replace(BY_NIGHT, condition).replace(/([\d.]+)rem\b/g, (_, count) => `${count * rem}px`))
+  return sheets.get(condition) ?? fill(new CSSStyleSheet(), condition)
+}
+
+/** @param {CSSStyleSheet} sheet @param {string} condition */
+function fill(sheet, condition) {
+  const rem = usualFontSize()
+  const text = (source + added).replaceAll(BY_NIGHT, condition)
+  sheet.replaceSync(text.replace(/([\d.]+)rem\b/g, (_, count) => `${count * rem}px`))
   sheets.set(condition, sheet)
   return sheet
 }

@@ -1,6 +1,7 @@
 import { explain } from '../errors.js'
 import { note } from '../notes.js'
 import { keep, onDevice, own } from '../storage.js'
+import { addStyles } from '../styles.js'
 
 const NAMES = [
   'camera', 'details', 'directory', 'emoji-picker', 'file', 'forward', 'invitation', 'invite', 'invite-links',
@@ -12,14 +13,29 @@ const VISITED = own('roost.visited')
 const isFirstVisit = !onDevice.getItem(VISITED)
 /** A browser does not ask twice for a module that has failed, so the next try has another address. */
 const failures = new Map()
+const loading = new Map()
+/** The modules that are ready, by their names. */
+export const loaded = new Map()
 
+/** A module that exports `styles`, the name of a file in `styles/`, is ready once that file applies too. */
 export function load(name) {
+  if (!loading.has(name)) loading.set(name, fetchModule(name).finally(() => loaded.has(name) || loading.delete(name)))
+  return loading.get(name)
+}
+
+async function fetchModule(name) {
   const failed = failures.get(name) ?? 0
-  return import(`./${name}.js${failed ? `?${failed}` : ''}`).catch(error => {
+  const module = await import(`./${name}.js${failed ? `?${failed}` : ''}`).catch(error => {
     failures.set(name, failed + 1)
     throw error
   })
+  if (module.styles) await addStyles(module.styles)
+  loaded.set(name, module)
+  return module
 }
+
+/** Calls `use` with a module: at once if it is ready, so that nothing flickers, and never if it fails to load. */
+export const withModule = (name, use) => loaded.has(name) ? use(loaded.get(name)) : load(name).then(use, () => {})
 
 /**
  * Loads all dialogs, so that they open also after the node that served this page has failed. A first visit is kept
