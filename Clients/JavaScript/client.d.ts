@@ -44,6 +44,11 @@ export interface RoostOptions {
   start?: 'now' | 'all'
   /** Puts who joined, left or changed what into `chat.timeline`. These events count as messages do when loading. */
   events?: boolean
+  /**
+   * Keeps the replies of threads out of `chat.messages` and `chat.timeline`, unless they are `alsoInMain`. Without it
+   * they stand among the other messages, as quotes of their root.
+   */
+  threads?: boolean
   /** Where messages are kept on this device. Default: in browsers IndexedDB, apart for each path; else memory. */
   store?: Store
 }
@@ -92,7 +97,7 @@ export class Roost implements Live<RoostState> {
   on(event: 'signedOut', listener: () => void): () => void
   /**
    * A message of somebody else has arrived, once on this device: for notifications, and for programs that answer. A
-   * streamed one comes when it has ended.
+   * streamed one comes when it has ended. Replies in threads come too: answer there with `thread: message.thread`.
    */
   on(event: 'message', listener: (message: Message, conversation: Conversation) => void): () => void
   /**
@@ -138,6 +143,11 @@ export class Roost implements Live<RoostState> {
 
   /** One's own, live, the latest activity first. Always the same object. */
   conversations(): Conversations
+  /**
+   * Loads the threads that one follows, or only those with unread replies. Each call gives a list of its own, which is
+   * live until it is closed. It needs a connection, and rejects with `unsupported` if the nodes are older than 1.2.
+   */
+  threads(options?: { unread?: boolean }): Promise<Threads>
   /** Opens a conversation; `history` is how many messages to have at once (default 50). */
   open(conversationId: string, options?: { history?: number }): Promise<Chat>
   /** The direct conversation with somebody (an id or a username), which is made if need be; with oneself: notes. */
@@ -161,17 +171,26 @@ export class Roost implements Live<RoostState> {
   directory(options?: DirectoryOptions): Promise<DirectoryPage>
   /** Like `acceptInvite`, for one of the directory. Rejects with `unknown_conversation` if it is not open. */
   join(conversationId: string, options?: { history?: number }): Promise<Chat>
-  /** Sends a message's content and files to a conversation, which need not be open, as `forwarded`. */
+  /**
+   * Sends a message's content, files and preview to a conversation, which need not be open, as `forwarded`. A reply
+   * leaves its thread behind, and a poll begins anew without votes.
+   */
   forward(message: Message, conversationId: string): Promise<Message>
+  /**
+   * Asks a node what a link leads to, for the `preview` of a draft. Null if the page gives none or previews are off.
+   * Rejects with `rate_limited`, `unreachable` or `invalid_field`, and with the signal's reason when that is aborted.
+   */
+  previewLink(url: string, options?: { signal?: AbortSignal }): Promise<LinkPreview | null>
   /** In one's own messages, newest first. */
   search(text: string, options?: { conversationId?: string; limit?: number }): Promise<Found[]>
   /** The same page by page. A page may be short or empty and still have a `cursor`. */
   searchPage(text: string, options?: SearchOptions): Promise<SearchPage>
   /**
    * An address for `<img>`, `<video>`, a link or `fetch`. It needs no token and works for at least a minute, so ask for
-   * it when you need it. If it does not load, its node may be down: ask again with `fresh`.
+   * it when you need it. If it does not load, its node may be down: ask again with `fresh`. Of a link's preview it gives
+   * the picture, and rejects with `unknown_file` if `fileId` is null.
    */
-  fileURL(attachment: Attachment, options?: { fresh?: boolean }): Promise<string>
+  fileURL(attachment: Attachment | LinkPreview, options?: { fresh?: boolean }): Promise<string>
   /** The same for an `avatar` that is an uploaded photo; null for any other. One has to be signed in. */
   avatarURL(avatar: string | null, options?: { fresh?: boolean }): Promise<string | null>
 
@@ -276,6 +295,8 @@ export interface ConversationsState {
   hasMore: boolean
   /** Unread messages of all that are neither muted nor archived: for a badge. */
   unread: number
+  /** Unread replies in the threads that one follows, in all conversations that are loaded. */
+  threadUnread: number
 }
 
 export class Conversations implements Live<ConversationsState> {
@@ -284,6 +305,7 @@ export class Conversations implements Live<ConversationsState> {
   readonly loaded: boolean
   readonly hasMore: boolean
   readonly unread: number
+  readonly threadUnread: number
   readonly subscribe: (listener: (state: ConversationsState) => void) => () => void
   readonly getSnapshot: () => ConversationsState
   on(event: 'change', listener: () => void): () => void
@@ -293,7 +315,8 @@ export class Conversations implements Live<ConversationsState> {
 
   // What one sets for oneself, without opening the conversation. Seen at once, undone where the server refuses it.
 
-  markRead(conversationId: string): void
+  /** Marks the main line as read, and with `threads` all of the conversation's threads too. */
+  markRead(conversationId: string, options?: { threads?: boolean }): void
   /** `until`: milliseconds since 1970, by `roost.now()`; true: for ever; false: not any more. */
   mute(conversationId: string, until?: number | boolean): Promise<void>
   archive(conversationId: string, archived?: boolean): Promise<void>
@@ -319,6 +342,7 @@ export interface Conversation extends Rules {
   readonly avatar: string | null
   /** The other one of a `direct` conversation. */
   readonly peer: Person | null
+  /** It may be a reply in a thread. */
   readonly lastMessage: Message | null
   /** When the last message was sent, even if it is gone since. The list is sorted by it. */
   readonly activeAt: number
@@ -326,10 +350,12 @@ export interface Conversation extends Rules {
   readonly readSeq: number
   /** The `seq` up to which one has cleared it, on any device; 0 if never. */
   readonly clearedTo: number
-  /** Without deleted and expired messages. 0 in a conversation that one has left. */
+  /** In the main line, without deleted and expired messages. 0 in a conversation that one has left. */
   readonly unread: number
   /** Unread ones that mention one. */
   readonly mentions: number
+  /** Unread replies in the threads that one follows. Nodes count them, so it changes only with a connection. */
+  readonly threadUnread: number
   /** Who is typing right now, without oneself. */
   readonly typing: User[]
   readonly muted: boolean
@@ -432,30 +458,36 @@ export interface ConversationChanged extends Happening {
 
 // ---------------------------------------------------------------------------------------------------------- a chat
 
-export interface ChatState {
+export interface MessageListState {
   conversation: Conversation
   /** Oldest first, without holes. Those not accepted yet stand at the end. */
   messages: Message[]
-  /** The same messages and, if the client was made with `events`, the events between them: those have a `kind`. */
+  /** The same messages and, in a chat of a client that was made with `events`, the events: those have a `kind`. */
   timeline: (Message | ConversationEvent)[]
   /** Up to 100 of the members; all after `loadMembers`. */
   members: Member[]
-  /** Who is typing right now, without oneself. */
+  /** Who is typing in the conversation right now, without oneself. */
   typing: User[]
-  /** The first message that was unread when the chat was opened: for a line above it. */
+  /** The first message that was unread when it was opened: for a line above it. */
   firstUnread: Message | null
   hasOlder: boolean
   /** Only after `jumpTo`: what follows is not loaded. */
   hasNewer: boolean
 }
 
+export interface ChatState extends MessageListState {}
+
 /**
- * An open conversation. What is done to messages is seen at once and sent when there is a connection, in order. The
- * promises settle with the cluster's answer; whoever does not wait for one can pass it over, a refusal too.
+ * What a `Chat` and a `Thread` have in common. What is done to messages is seen at once and sent when there is a
+ * connection, in order. The promises settle with the cluster's answer; whoever does not wait for one can pass it over,
+ * a refusal too.
  */
-export class Chat implements Live<ChatState> {
-  private constructor()
+declare class MessageList<State extends MessageListState = MessageListState> implements Live<State> {
+  protected constructor()
+  /** The id of the conversation. */
   readonly id: string
+  /** Differs between a chat and each of its threads, so drafts can be kept under it. A chat's key is its `id`. */
+  readonly key: string
   readonly conversation: Conversation
   readonly messages: Message[]
   readonly timeline: (Message | ConversationEvent)[]
@@ -464,8 +496,8 @@ export class Chat implements Live<ChatState> {
   readonly firstUnread: Message | null
   readonly hasOlder: boolean
   readonly hasNewer: boolean
-  readonly subscribe: (listener: (state: ChatState) => void) => () => void
-  readonly getSnapshot: () => ChatState
+  readonly subscribe: (listener: (state: State) => void) => () => void
+  readonly getSnapshot: () => State
   on(event: 'change', listener: () => void): () => void
 
   // -- messages
@@ -498,6 +530,15 @@ export class Chat implements Live<ChatState> {
   /** Adds one's reaction, or takes it back where it is there already. `on` says which. `❤` is `❤️`. */
   react(message: Message, emoji: string, on?: boolean): Promise<Message>
   pin(message: Message, pinned?: boolean): Promise<Message>
+  /**
+   * Replaces one's whole choice in a poll with these indexes of its options; `[]` takes it back. Rejects with
+   * `not_allowed` if the poll is closed by then.
+   */
+  vote(message: Message, options: number[]): Promise<Message>
+  /** Ends a poll for good. Its sender, the owner and admins may. */
+  closePoll(message: Message): Promise<Message>
+  /** Who has voted, and for what. */
+  votes(message: Message): Promise<Voter[]>
   /** Who has it, and who has read it. */
   receipts(message: Message): Promise<Receipt[]>
   /** Who has reacted to it, and with what. */
@@ -520,6 +561,26 @@ export class Chat implements Live<ChatState> {
   /** Shows the messages around this one, such as a hit of a search or what a reply answers. It need not exist. */
   jumpTo(seq: number): Promise<void>
   jumpToLatest(): Promise<void>
+
+  loadMembers(): Promise<Member[]>
+  /** Call it when it is not on screen any more. Closing a chat closes its threads. */
+  close(): void
+}
+
+export type { MessageList }
+
+/** An open conversation. */
+export class Chat extends MessageList<ChatState> {
+  private constructor()
+
+  /**
+   * Opens the thread of a message, which need not have replies yet; of a reply, the thread that it is in. `history` is
+   * how many replies to have at once (default 50). Without a connection it shows what is stored. Rejects with
+   * `unknown_message`, or with `unsupported` if the nodes are older than 1.2.
+   */
+  thread(seq: number, options?: { history?: number }): Promise<Thread>
+  /** Marks the main line. With `{ threads: true }` it marks everything, also in all threads. */
+  markRead(upTo?: Message | { threads: boolean }): void
   pinned(options?: PageOptions): Promise<MessagePage>
   withFiles(options?: PageOptions): Promise<MessagePage>
 
@@ -535,7 +596,6 @@ export class Chat implements Live<ChatState> {
   removePerson(userId: string): Promise<void>
   setRole(userId: string, role: 'admin' | 'member'): Promise<void>
   leave(): Promise<void>
-  loadMembers(): Promise<Member[]>
 
   // -- for owner and admins of a group or channel
 
@@ -550,9 +610,70 @@ export class Chat implements Live<ChatState> {
   silence(user: string, until?: number | boolean): Promise<void>
   /** All who are banned or silenced. */
   restrictions(): Promise<Restriction[]>
+}
 
-  /** Call it when the chat is not on screen any more. */
+export interface ThreadState extends MessageListState {
+  /** It may be `deleted`. Null if one cannot read it, or if it is not stored and there is no connection. */
+  root: Message | null
+  replies: Replies | null
+  /** Followers are notified of replies, and have them counted as unread. */
+  following: boolean
+  /** 0 unless one follows it. */
+  unread: number
+  /** The `seq` up to which one has read this thread. */
+  readSeq: number
+}
+
+/** An open thread. Its `messages` are the replies, without the root. `send`, `stream` and `markRead` act in it. */
+export class Thread extends MessageList<ThreadState> {
+  private constructor()
+  /** The `seq` of its root. */
+  readonly seq: number
+  readonly root: Message | null
+  readonly replies: Replies | null
+  readonly following: boolean
+  readonly unread: number
+  readonly readSeq: number
+  /** Seen at once, and undone if no node takes it. Whoever replies or is mentioned follows again. */
+  follow(on?: boolean): Promise<void>
+}
+
+export interface ThreadsState {
+  /** The one with the latest reply first. */
+  items: FollowedThread[]
+  /** There are older ones: `loadMore`. */
+  hasMore: boolean
+  /** A part of the cluster is down, so some may be missing. They are asked for again. */
+  incomplete: boolean
+}
+
+export class Threads implements Live<ThreadsState> {
+  private constructor()
+  readonly items: FollowedThread[]
+  readonly hasMore: boolean
+  readonly incomplete: boolean
+  readonly subscribe: (listener: (state: ThreadsState) => void) => () => void
+  readonly getSnapshot: () => ThreadsState
+  on(event: 'change', listener: () => void): () => void
+
+  loadMore(): Promise<void>
+  /** Marks all threads of all conversations as read. It needs a connection. */
+  markRead(): Promise<void>
+  /** Call it when the list is not on screen any more. */
   close(): void
+}
+
+export interface FollowedThread {
+  /** `roost.conversations().get` knows it. */
+  readonly conversationId: string
+  /** The `seq` of its root. */
+  readonly seq: number
+  /** It may be `deleted`. Null if one cannot read it. */
+  readonly root: Message | null
+  readonly replies: Replies
+  readonly unread: number
+  /** Unread replies that mention one. */
+  readonly mentions: number
 }
 
 export interface Edit {
@@ -572,6 +693,14 @@ export interface Draft {
    */
   files?: ArrayLike<Blob | FileDraft>
   replyTo?: Message
+  /** The `seq` of the root of the thread to reply in. A `Thread` sets it by itself. */
+  thread?: number | null
+  /** Shows a reply of a thread in the main line too. */
+  alsoInMain?: boolean
+  /** Makes it a poll, with `text` as the question. It takes 2 to 12 different options of at most 400 bytes. */
+  poll?: { options: string[]; multiple?: boolean }
+  /** What `roost.previewLink` gave for a link in the text. */
+  preview?: LinkPreview | null
   /** Ids of members, or `all`. */
   mentions?: string[]
   /** Nobody's phone rings. */
@@ -588,7 +717,7 @@ type Texts = AsyncIterable<string | null | undefined> | Iterable<string>
 /** An iterator is closed at its next piece after the end. A function gets a signal that is aborted at once. */
 export type Pieces = Texts | ((signal: AbortSignal) => Texts | Promise<Texts>)
 
-export interface StreamOptions extends Omit<Draft, 'text' | 'content' | 'files'> {
+export interface StreamOptions extends Omit<Draft, 'text' | 'content' | 'files' | 'poll' | 'preview'> {
   /** Whether a reader's `stop` ends the message with the text so far. Default: true. */
   stoppable?: boolean
 }
@@ -601,7 +730,8 @@ export interface FileDraft extends Pick<Attachment, 'width' | 'height' | 'previe
 /**
  * - `sending`: kept on this device until a node has accepted it, also over a reload
  * - `sent`: stored by the cluster; everybody will get it
- * - `delivered`, `read`: by all others; in large groups it stays `sent`, and `receipts` tells
+ * - `delivered`, `read`: by all others; in large groups it stays `sent`, and `receipts` tells. Others' read
+ *   marks are about the main line, so a reply that is only in its thread gets no further than `delivered`
  * - `failed`: refused, see `error`
  */
 export type MessageState = 'sending' | 'sent' | 'delivered' | 'read' | 'failed'
@@ -631,9 +761,20 @@ export interface Message {
   readonly text: string
   /**
    * What it answers. `message` is null while that is not known on this device, and where it is gone. `seq` is 0 while
-   * that message is not sent yet.
+   * that message is not sent yet. A reply in a thread answers the root unless it quotes another message, so draw no
+   * quote inside a thread if `seq` equals `thread`.
    */
   readonly replyTo: { readonly seq: number; readonly message: Message | null } | null
+  /** The `seq` of the root, if it is a reply in a thread. */
+  readonly thread: number | null
+  /** It is a reply that stands in the main line too. */
+  readonly alsoInMain: boolean
+  /** Null unless it is the root of a thread with replies. A `deleted` message may have them too. */
+  readonly replies: Replies | null
+  /** The question is `text`. */
+  readonly poll: Poll | null
+  /** An edit that removes the link removes its preview. */
+  readonly preview: LinkPreview | null
   readonly attachments: Attachment[]
   readonly mentions: string[]
   /** Never true if the user has blocked the sender. */
@@ -653,6 +794,45 @@ export interface Message {
   /** When it disappears. */
   readonly expiresAt: number | null
   readonly meta: { readonly [key: string]: Json } | null
+}
+
+/** The accepted replies of a thread that are neither deleted nor expired. */
+export interface Replies {
+  readonly count: number
+  readonly lastSeq: number
+  readonly lastAt: number
+  /** The latest 5 different senders, latest first. */
+  readonly userIds: string[]
+  /** The same people, with their names. */
+  readonly users: User[]
+}
+
+export interface Poll {
+  readonly options: string[]
+  /** One may choose several options. */
+  readonly multiple: boolean
+  readonly closed: boolean
+  /** How many have chosen each option. One's own vote is in them at once. */
+  readonly counts: number[]
+  /** The indexes of the options that one has chosen. */
+  readonly myVotes: number[]
+}
+
+export interface Voter {
+  readonly user: User
+  /** Indexes of the poll's options. */
+  readonly options: number[]
+}
+
+/** What a link leads to. The sender chooses all of it but `site`, so show that too. */
+export interface LinkPreview {
+  readonly url: string
+  readonly title: string | null
+  readonly description: string | null
+  /** The real host of `url`. */
+  readonly site: string
+  /** Its picture: `roost.fileURL(preview)` gives the address. */
+  readonly fileId: string | null
 }
 
 /** A file of a message. `roost.fileURL` gives its address. */
@@ -756,7 +936,7 @@ export class RoostError extends Error {
   /**
    * The server's code (docs/client-protocol.md), such as `not_member`, or one of the client's own: `unreachable`,
    * `unauthorized`, `closed`, `full` (too much waits to be sent), `discarded`, `unreadable` (a file to send is gone),
-   * `replaced`, `storage`, `storage_denied`.
+   * `replaced`, `storage`, `storage_denied`, `unsupported` (the node is too old for it).
    */
   readonly code: string
   /** Of an answer by HTTP. */
