@@ -580,6 +580,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/chat/message-text.js"
+        };
+        return (struct web_file){"Web/chat/chat/message-text.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/message-window.js"
         };
         return (struct web_file){"Web/chat/chat/message-window.js", bytes, sizeof bytes};
@@ -904,6 +910,60 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/draw.js"
+        };
+        return (struct web_file){"Web/chat/markdown/draw.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/fences.js"
+        };
+        return (struct web_file){"Web/chat/markdown/fences.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/growing.js"
+        };
+        return (struct web_file){"Web/chat/markdown/growing.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/lexer.js"
+        };
+        return (struct web_file){"Web/chat/markdown/lexer.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/parts.js"
+        };
+        return (struct web_file){"Web/chat/markdown/parts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/read.js"
+        };
+        return (struct web_file){"Web/chat/markdown/read.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/reader.js"
+        };
+        return (struct web_file){"Web/chat/markdown/reader.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/view.js"
+        };
+        return (struct web_file){"Web/chat/markdown/view.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/worker.js"
+        };
+        return (struct web_file){"Web/chat/markdown/worker.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/markup.js"
         };
         return (struct web_file){"Web/chat/markup.js", bytes, sizeof bytes};
@@ -1084,6 +1144,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/markdown.css"
+        };
+        return (struct web_file){"Web/chat/styles/markdown.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/menus.css"
         };
         return (struct web_file){"Web/chat/styles/menus.css", bytes, sizeof bytes};
@@ -1135,6 +1201,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/text/links.js"
         };
         return (struct web_file){"Web/chat/text/links.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/markdown-words.js"
+        };
+        return (struct web_file){"Web/chat/text/markdown-words.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1561,6 +1633,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/reference/openapi.json"
         };
         return (struct web_file){"Web/reference/openapi.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/javascript/marked/marked.min.js"
+        };
+        return (struct web_file){"/usr/share/javascript/marked/marked.min.js", bytes, sizeof bytes};
     }
     return (struct web_file){0};
 }

@@ -54,16 +54,21 @@ private let dave = UserID(UUID128(high: 1, low: 3))
 
     /// The line without its time.
     private func line(
-        _ text: String = "hi", details: MessageDetails? = nil, state: MessageState? = nil,
+        _ text: String = "hi", type: String = "text", details: MessageDetails? = nil, state: MessageState? = nil,
         change: MessageChange.Kind? = nil, elsewhere: Bool = false
     ) -> String {
         var content = ByteBuffer()
         content.writeJSON(string: text)
         let message = Message(
             id: MessageID(.zero), conversation: elsewhere ? ConversationID(.zero) : chat, seq: 12, sender: bob,
-            originDevice: DeviceID(validated: "d"), type: "text", content: content, sentAt: 0, details: details,
+            originDevice: DeviceID(validated: "d"), type: type, content: content, sentAt: 0, details: details,
             state: state, change: change.map { MessageChange(target: 7, author: bob, kind: $0) })
         return String(printer.line(message).dropFirst(9))
+    }
+
+    @Test func showsMarkdownWithoutSignsButWithAddresses() {
+        let shown: String = line("## Yes\n\n- [**this**](https://example.org) &#27;", type: "markdown")
+        #expect(shown == #"#12 bob [markdown] → Yes\n• this (https://example.org) \u001b"#)
     }
 
     @Test func showsMessagesAsTheyAreNow() {

@@ -22,11 +22,11 @@ import Testing
     }
 
     private func nextEdit(_ connection: TestConnection) async throws -> (
-        id: MessageID, text: String, stage: StreamStage?
+        id: MessageID, type: String, text: String, stage: StreamStage?
     ) {
         while let frame = await connection.frame() {
-            guard case .change(let change) = frame, case .edit(_, let content) = change.kind else { continue }
-            return try (#require(change.id), APICoding.value(String.self, of: content), change.stream)
+            guard case .change(let change) = frame, case .edit(let type, let content) = change.kind else { continue }
+            return try (#require(change.id), type, APICoding.value(String.self, of: content), change.stream)
         }
         throw ChannelError.eof
     }
@@ -42,11 +42,11 @@ import Testing
         let server = try await TestServer()
         try await with(server) { session in
             let (pieces, sink) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingOldest(8))
-            async let answer = session.stream(pieces, to: .conversation(id))
+            async let answer = session.stream(pieces, to: .conversation(id), type: "markdown")
             let first = try await server.connection()
             first.welcome()
             let send = try #require(await first.nextSend())
-            #expect(send.details?.stream == .open)
+            #expect(send.details?.stream == .open && send.type == "markdown")
             first.accept(send, seq: 7)
             sink.yield("日本")
             let piece = ClientFrame.signal(ClientSignal(.append(TextPiece(seq: 7, offset: 0, text: "日本")), in: id))
@@ -57,7 +57,7 @@ import Testing
             #expect(await second.frame() == piece)
             second.write(StopFrame(conversation: id, seq: 7, user: .everybody).text)
             let end = try await nextEdit(second)
-            #expect(end.text == "日本" && end.stage == .done)
+            #expect(end.text == "日本" && end.stage == .done && end.type == "markdown")
             second.write(AcceptedFrame(id: end.id, conversation: id, seq: 8, sentAt: 2).text)
             #expect(try await answer == StreamedAnswer(conversation: id, seq: 7, text: "日本", wasStopped: true))
         }

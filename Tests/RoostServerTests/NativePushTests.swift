@@ -121,10 +121,11 @@ import Testing
         #expect(!key.replace(third, now: 5_399) && key.replace(third, now: 5_400))
     }
 
-    private func push(_ text: String, ttl: UInt32? = nil) -> Push {
+    private func push(_ text: String, type: String? = nil, ttl: UInt32? = nil) -> Push {
         var message = Message(
             id: MessageID(.zero), conversation: target().conversation, seq: .max, number: .max, sender: user(0),
-            originDevice: DeviceID(validated: String(repeating: "d", count: 64)), type: ttl == nil ? text : "text",
+            originDevice: DeviceID(validated: String(repeating: "d", count: 64)),
+            type: type ?? (ttl == nil ? text : "text"),
             content: JSONText { $0.value(text) }.bytes, sentAt: 1_800_000_000_000_001)
         message.details = MessageDetails(ttl: ttl)
         return Push(
@@ -144,6 +145,23 @@ import Testing
         let shown: String = try alert(in: payloads.apns(push(text))).required("body")
         #expect(shown.unicodeScalars.count >= 150 && shown.dropLast().allSatisfy { String($0) == character })
         #expect(shown == text || shown.last == "…")
+    }
+
+    @Test func markdownIsPushedWithoutItsSigns() throws {
+        let push: Push = push("# Yes\n\n**See** [this](https://example.org)", type: "markdown")
+        #expect(try alert(in: PushPayloads().apns(push))["body"] == "Yes\nSee this")
+        #expect(try JSONBody(PushPayloads().webPush(push))["text"] == "Yes\nSee this")
+        #expect(String(buffer: PushPayloads().fcm(push)).contains("See this"))
+        #expect(!String(buffer: PushPayloads(content: .names).webPush(push)).contains("See"))
+    }
+
+    @Test(arguments: ["a", "\u{1}", "\"", "😀"])
+    func longMarkdownFits(character: String) {
+        let text: String = String(repeating: character, count: 5_000)
+        let payloads = PushPayloads(senders: [user(0): Person(user: user(0), username: text)], badges: [user(1): .max])
+        let push: Push = push(text, type: "markdown")
+        #expect(payloads.fcm(push).readableBytes <= 4_096 && payloads.apns(push).readableBytes <= 4_096)
+        #expect(payloads.webPush(push).readableBytes <= WebPushKeys.maxPlaintext)
     }
 
     @Test(arguments: [PushConfig.Content.text, .names, .ids])

@@ -65,12 +65,20 @@ import Testing
         #expect(WebSource.program.file(path) != nil)
     }
 
+    @Test func theMarkdownParserIsServedWithItsNotice() throws {
+        for source in [WebSource.program, .directory("/nowhere")] {
+            let file: WebFile = try #require(WebPages.chat(source).file(at: "/marked.min.js"))
+            #expect(String(buffer: file.bytes).contains("Copyright"))
+        }
+    }
+
     @Test func nothingElseIsServed() async throws {
         try await withPages { server, _ in
             for path in [
                 "/nothing", "/css", "/css/", "/package.json", "/.hidden", "/../../secret.txt",
                 "/css/../../../secret.txt",
                 "/%2e%2e/%2e%2e/secret.txt", "/client/../package.json", "//../../secret.txt", "/secret.txt",
+                "/marked.min.js/../marked.js",
             ] {
                 let page = try await get(path, "", try await server.connect())
                 #expect(page.status == 404 && page.code == "not_found", "\(path): \(page.text)")

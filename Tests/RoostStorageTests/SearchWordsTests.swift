@@ -113,6 +113,15 @@ import Testing
         #expect(!SearchPattern(query).matches([word]))
     }
 
+    @Test func anExcerptOfMarkdownHasNoSigns() {
+        let content: ByteBuffer = ByteBuffer(string: ##""# An **apple**\n\n[Shop](https://pears.example)""##)
+        let message: Message = Message(
+            id: MessageID(.zero), conversation: ConversationID(.zero), seq: 1, sender: UserID(.zero),
+            originDevice: DeviceID(validated: "d"), type: "markdown", content: content, sentAt: 0)
+        #expect(SearchPattern("apple").excerpt(of: message) == ["An ", "apple", "\nShop"])
+        #expect(SearchPattern("pears").excerpt(of: message) == ["An apple\nShop (https://", "pears", ".example)"])
+    }
+
     @Test func anExcerptMarksWhatMatches() {
         func excerpt(_ query: String, _ text: String) -> [String]? { SearchPattern(query).excerpt(of: text) }
         #expect(excerpt("appl", "An Apple, please") == ["An ", "Appl", "e, please"])

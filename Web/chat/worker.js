@@ -89,7 +89,7 @@ function inTurn(work) {
 /** The latest is last. */
 const shownOf = async tag => (await registration.getNotifications({ tag })).sort((a, b) => a.data.seq - b.data.seq)
 
-async function notify({ conversation, sender, message }) {
+async function notify({ conversation, sender, message, text: words }) {
   const shownSeq = (await shownOf(conversation.id)).at(-1)?.data.seq ?? 0
   if (message.seq < shownSeq) return
   const t = await translation()
@@ -97,7 +97,7 @@ async function notify({ conversation, sender, message }) {
   const values = { '{name}': name, '{chat}': conversation.name }
   const title = conversation.name ? t('{name} in {chat}').replace(/\{\w+\}/g, key => values[key]) : name
   const isText = message.type === 'text' && typeof message.content === 'string'
-  const text = isText && [...message.content].slice(0, 200).join('')
+  const text = words ?? (isText && [...message.content].slice(0, 200).join(''))
   await registration.showNotification(title, {
     // Nothing runs when such a message expires, so its words must not be here.
     body: message.expires_at ? t('Disappearing message') : text || message.attachments?.[0]?.name || t('New message'),

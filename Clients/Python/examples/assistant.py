@@ -37,7 +37,7 @@ async def main(password: str) -> None:
         async for question in roost.messages():
             try:
                 if question.text:
-                    await roost.answer(question, think(roost, question))
+                    await roost.answer(question, think(roost, question), type="markdown")
             except Exception:  # The answer is marked as interrupted. Go on with the next question.
                 logging.exception("no whole answer")
 

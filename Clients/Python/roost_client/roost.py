@@ -293,9 +293,13 @@ class Roost:
         return Message.of({**fields, **accepted, "sender_id": self.user_id})
 
     async def edit(
-        self, message: Message, content: Json, *, type: str = "text", mentions: list[str] | None = None
+        self, message: Message, content: Json, *, type: str | None = None, mentions: list[str] | None = None
     ) -> Message:
-        """`mentions` replaces those of the message: `[]` removes them, None keeps them."""
+        """`mentions` replaces those of the message: `[]` removes them, None keeps them.
+
+        Without `type`, Markdown stays `markdown`, and anything else becomes `text`.
+        """
+        type = type or ("markdown" if message.type == "markdown" else "text")
         extras = {} if mentions is None else {"mentions": mentions}
         return await self._change(message, "edit", type=type, content=content, **extras)
 

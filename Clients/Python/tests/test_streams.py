@@ -219,7 +219,7 @@ def test_the_example_answers_with_context_and_finishes_what_a_crash_has_left(clu
                     pieces.put_nowait(piece)
                 answers = ann.messages()
                 answer = await anext(answers)
-                assert (answer.text, answer.interrupted) == ("Good day", False)
+                assert (answer.type, answer.text, answer.interrupted) == ("markdown", "Good day", False)
                 await ann.send(chat, "Again")
                 request, pieces = await model.asked.get()
                 turns = [(turn["role"], turn["content"]) for turn in request["messages"]]

@@ -88,9 +88,14 @@ struct MessagePrinter {
     private func isNumbered(_ message: Message) -> Bool { chat == nil || chat == message.conversation }
 
     private func content(_ message: Message) -> String {
-        let text = message.text ?? String(buffer: message.content)
+        let text = message.text.map { Self.readable($0, type: message.type) } ?? String(buffer: message.content)
         let files = message.attachments.map { "[file: \($0.name), \($0.size) bytes]" }
         return ((text.isEmpty ? [] : [text]) + files).joined(separator: " ")
+    }
+
+    /// Markdown loses its signs, but a link keeps its address, because there is nothing to click.
+    static func readable(_ text: String, type: String) -> String {
+        type == MarkdownWords.type ? MarkdownWords.of(text, keepingAddresses: true) : text
     }
 
     func name(of user: UserID) -> String { names(user) ?? String(user.description.prefix(8)) }

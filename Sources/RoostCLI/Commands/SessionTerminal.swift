@@ -236,7 +236,8 @@ struct SessionTerminal {
         await names.load(found.map(\.sender))
         if found.isEmpty { Console.note("nothing found") }
         for message in found.reversed() {
-            let text = (message.content["text"] ?? message.content).stringValue ?? ""
+            let written: String = (message.content["text"] ?? message.content).stringValue ?? ""
+            let text: String = MessagePrinter.readable(written, type: message.type)
             Console.out(
                 Console.harmless("found #\(message.seq) \(printer.name(of: message.sender)) → \(text)", inOneLine: true)
             )

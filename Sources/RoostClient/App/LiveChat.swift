@@ -150,10 +150,11 @@ public final class LiveChat: Identifiable {
     /// As `RoostSession.stream`. It needs a messenger that is resumed, and `suspend` cuts it off.
     @discardableResult
     public func stream<Pieces: AsyncSequence & Sendable>(
-        _ pieces: Pieces, replyTo: ChatMessage? = nil, mayBeStopped: Bool = true
+        _ pieces: Pieces, type: String = "text", replyTo: ChatMessage? = nil, mayBeStopped: Bool = true
     ) async throws -> StreamedAnswer where Pieces.Element == String {
         try await messenger.session()
-            .stream(pieces, to: .conversation(id), replyTo: replyTo.flatMap(seq), mayBeStopped: mayBeStopped)
+            .stream(
+                pieces, to: .conversation(id), type: type, replyTo: replyTo.flatMap(seq), mayBeStopped: mayBeStopped)
     }
 
     /// Asks the sender of a message whose `stream` is `open` to end it.

@@ -87,10 +87,10 @@ public struct SendTicket: Sendable {
 }
 
 extension ClientChange.Kind {
-    public static func edit(text: String) -> Self {
+    public static func edit(text: String, type: String = "text") -> Self {
         var content = ByteBuffer()
         content.writeJSON(string: text)
-        return .edit(type: "text", content: content)
+        return .edit(type: type, content: content)
     }
 }
 

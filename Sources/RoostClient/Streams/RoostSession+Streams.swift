@@ -19,12 +19,14 @@ extension RoostSession {
     ///   what there is. Also whatever `send` throws, and `unknown_message` if somebody deletes the message.
     @discardableResult
     public nonisolated func stream<Pieces: AsyncSequence & Sendable>(
-        _ pieces: Pieces, to target: SendTarget, replyTo: UInt64? = nil, mayBeStopped: Bool = true,
-        id: MessageID = ClientIDs.message()
+        _ pieces: Pieces, to target: SendTarget, type: String = "text", replyTo: UInt64? = nil,
+        mayBeStopped: Bool = true, id: MessageID = ClientIDs.message()
     ) async throws -> StreamedAnswer where Pieces.Element == String {
         let details = MessageDetails(replyTo: replyTo, stream: .open)
-        let begun = try await submit(content: ByteBuffer(string: #""""#), to: target, details: details, id: id)
-            .accepted()
+        let begun = try await submit(
+            content: ByteBuffer(string: #""""#), type: type, to: target, details: details, id: id
+        )
+        .accepted()
         let place = MessagePlace(begun.conversation, begun.seq)
         let halts = await beginAnswer(place, mayBeStopped: mayBeStopped)
         let failure = await withTaskGroup(of: (any Error)?.self) { group in
@@ -46,7 +48,7 @@ extension RoostSession {
         if halt == nil { error = failure ?? (Task.isCancelled ? CancellationError() : nil) }
         let kept: String
         do {
-            kept = try await commit(text, to: place, as: error == nil ? .done : .interrupted)
+            kept = try await commit(text, type: type, to: place, as: error == nil ? .done : .interrupted)
         } catch let refusal {
             throw error ?? refusal
         }
@@ -85,17 +87,19 @@ extension RoostSession {
     }
 
     /// Returns as much of the text as the cluster has taken.
-    private func commit(_ text: String, to place: MessagePlace, as stage: StreamStage) async throws(RoostError)
+    private func commit(_ text: String, type: String, to place: MessagePlace, as stage: StreamStage)
+        async throws(RoostError)
         -> String
     {
-        var end = ClientChange(id: nil, conversation: place.conversation, target: place.seq, kind: .edit(text: text))
+        var end = ClientChange(
+            id: nil, conversation: place.conversation, target: place.seq, kind: .edit(text: text, type: type))
         end.stream = stage
         do {
             _ = try await submit(end).accepted()
             return text
         } catch {
             guard error.code == .tooLarge, !text.isEmpty else { throw error }
-            return try await commit(OutgoingAnswers.shortened(text), to: place, as: .interrupted)
+            return try await commit(OutgoingAnswers.shortened(text), type: type, to: place, as: .interrupted)
         }
     }
 

@@ -6,6 +6,11 @@ internal import RoostProtocol
 
 /// Writes the JSON of pushes.
 struct PushPayloads: Sendable {
+    /// Unicode scalars of a text when nothing longer fits.
+    private static let shortestText: Int = 150
+    /// Unicode scalars of the words of a Markdown text.
+    private static let maxWords: Int = 200
+
     /// Senders whose partition did not answer are missing.
     var senders: [UserID: Person] = [:]
     /// Without the users for whom a partition did not answer: no badge is better than a wrong one.
@@ -26,8 +31,8 @@ struct PushPayloads: Sendable {
             let made = payload(length).bytes
             if made.readableBytes <= bytes { return made }
         }
-        // A scalar takes at most 6 bytes of JSON, so the text and the four names now take at most 1,500.
-        return payload(150).bytes
+        // A scalar takes at most 6 bytes of JSON, so the texts and the four names now take at most 1,650.
+        return payload(Self.shortestText).bytes
     }
 
     /// All that one device is told.
@@ -64,6 +69,10 @@ struct PushPayloads: Sendable {
             $0.field("username", name(sender?.username))
             $0.field("name", name(sender?.name ?? sender?.username))
         }
+        if content == .text, let words = message.markdownWords {
+            // The last resort of `fitting` has room for no more than another name.
+            json.field("text", words.cut(to: length == Self.shortestText ? Self.shortestText / 6 : Self.maxWords))
+        }
         if length != nil || content != .text {
             let text = message.content.withUnsafeReadableBytes { try? JSONNode.root(of: $0).string }
             message.content = JSONText { $0.value(content == .text ? text?.cut(to: length) : nil) }.bytes
@@ -83,6 +92,15 @@ extension String {
                 room -= $0.unicodeScalars.count
                 return room >= 0
             })
+    }
+}
+
+extension Message {
+    /// The beginning of a Markdown text without its signs, or nil for any other type. Each device's push asks for it,
+    /// so no more is read than a push can hold.
+    var markdownWords: String? {
+        guard type == MarkdownWords.type, let text = JSONBody.text(of: content) else { return nil }
+        return MarkdownWords.of(String(text.unicodeScalars.prefix(4_096)))
     }
 }
 

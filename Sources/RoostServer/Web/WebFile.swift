@@ -19,7 +19,9 @@ package struct WebFile: Sendable {
     ]
 
     init(path: String, bytes source: UnsafeRawBufferPointer) {
-        var bytes = path.hasSuffix(".js") || path.hasSuffix(".css") ? Self.withoutComments(source) : Array(source)
+        // A package's script is minified already, and its comment is its copyright notice.
+        let isOurSource: Bool = !path.hasPrefix("/") && (path.hasSuffix(".js") || path.hasSuffix(".css"))
+        var bytes = isOurSource ? Self.withoutComments(source) : Array(source)
         // The lines of the joined client are not those of its sources anyway.
         if path == WebSource.client {
             bytes = zip(bytes, [UInt8.newline] + bytes).compactMap { $0 == .newline && $1 == .newline ? nil : $0 }
@@ -73,13 +75,14 @@ package enum WebSource: Sendable {
 
     fileprivate static let client = "Clients/JavaScript/client.js"
 
-    /// - Parameter path: from the repository's root.
+    /// - Parameter path: from the repository's root, or absolute for the file of a Debian package.
     func file(_ path: String) -> WebFile? {
         switch self {
         case .embedded(let file): return file(path)
         case .directory(let root):
+            let folder: String = path.hasPrefix("/") ? "" : "\(root)/"
             // Refuse `..` and hidden files.
-            return Self.file(path) { $0.contains("/.") ? nil : FileManager.default.contents(atPath: "\(root)/\($0)") }
+            return Self.file(path) { $0.contains("/.") ? nil : FileManager.default.contents(atPath: folder + $0) }
         }
     }
 

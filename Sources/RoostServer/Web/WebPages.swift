@@ -3,7 +3,7 @@ internal import NIOHTTP1
 /// The static pages of a port. They contain no data, so they need no authentication.
 struct WebPages: Sendable {
     private let source: WebSource
-    /// Maps path prefixes to folders of the repository. The first match wins.
+    /// Maps path prefixes to folders of the repository or of a Debian package. The first match wins.
     private let folders: [(path: String, folder: String)]
     private let headers: HTTPHeaders
 
@@ -13,6 +13,7 @@ struct WebPages: Sendable {
             source,
             [
                 ("/client.js", "Clients/JavaScript"), ("/client/", "Clients/JavaScript"),
+                ("/marked.min.js", "/usr/share/javascript/marked"),
                 ("/openapi.json", "Web/reference"), ("/asyncapi.json", "Web/reference"), ("/", "Web/chat"),
             ],
             policy: "connect-src http: https: ws: wss:; img-src http: https: blob: data:; media-src http: https: blob:")

@@ -63,7 +63,13 @@ package struct SearchPattern: Sendable {
 
     /// The passage around the first match, in parts. Those with an odd index are matches.
     package func excerpt(of message: Message) -> [String] {
-        Self.texts(message.content, message.details).lazy.compactMap(excerpt(of:)).first ?? []
+        let texts: [String] = Self.texts(message.content, message.details)
+        // Markdown is searched as it is written, so a match may be in what its words leave out, such as an address.
+        if message.type == MarkdownWords.type, let text = texts.first {
+            if let found = excerpt(of: MarkdownWords.of(text)) { return found }
+            if let found = excerpt(of: MarkdownWords.of(text, keepingAddresses: true)) { return found }
+        }
+        return texts.lazy.compactMap(excerpt(of:)).first ?? []
     }
 
     /// Nil if no term occurs.

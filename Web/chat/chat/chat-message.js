@@ -6,9 +6,9 @@ import { t } from '../language.js'
 import { copy } from '../markup.js'
 import { roost } from '../roost.js'
 import { isEmoji } from '../text/parse.js'
-import { richText } from '../text/rich-text.js'
-import { nameOf, summary } from '../text/summary.js'
+import { isText, nameOf, summary } from '../text/summary.js'
 import { clock, day, exact, sameDay, toTheSecond } from '../text/time.js'
+import { drawText } from './message-text.js'
 
 const TOGETHER_MS = 5 * 60_000
 const LONG = 2000
@@ -94,15 +94,12 @@ export class ChatMessage extends HTMLElement {
 
   #drawText(message, names) {
     const { text } = this.#parts
-    const readable = message.type === 'text' && !message.deleted
+    const readable = isText(message) && !message.deleted
     this.classList.toggle('note', !readable)
     const isAlone = !message.replyTo && !message.attachments[0] && !message.streaming
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
-    text.replaceChildren(richText(message.text, names, this.#limit))
-    if (message.text.length <= this.#limit) return
-    const all = () => text.replaceChildren(richText(message.text, names))
-    text.append('…', element('button', { type: 'button', className: 'link', onclick: all }, t('Read more')))
+    drawText(text, message, names, this.#limit)
   }
 
   #drawQuote({ replyTo }) {

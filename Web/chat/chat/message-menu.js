@@ -7,7 +7,7 @@ import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { routeOf } from '../route.js'
 import { sameEmoji } from '../text/parse.js'
-import { kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
+import { isText, kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
 import { closeWith } from './close-with.js'
 import { current } from './gone.js'
 
@@ -36,7 +36,7 @@ function entries(chat, message, place, { reply, edit }) {
       mayRetry && ['send', t('Send again'), () => attempt(chat.retry(message))],
       canSend && ['reply', t('Reply'), reply],
       copy, download,
-      canSend && message.type === 'text' && ['edit', t('Edit'), edit],
+      canSend && isText(message) && ['edit', t('Edit'), edit],
       message.progress > 0 && ['close', t('Cancel upload'), () => chat.discard(message)],
       ['delete', t('Delete'), () => removeUnsent(chat, message)],
     ]
@@ -51,7 +51,7 @@ function entries(chat, message, place, { reply, edit }) {
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
     isWhole && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
     copy, download,
-    isWhole && message.mine && message.type === 'text' && chat.conversation.canSend && ['edit', t('Edit'), edit],
+    isWhole && message.mine && isText(message) && chat.conversation.canSend && ['edit', t('Edit'), edit],
     there && !silencedUntil &&
       ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
     there && message.reactions.length > 0 && ['smile', t('Reactions'), () => show('reactions', chat, message)],

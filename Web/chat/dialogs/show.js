@@ -6,7 +6,7 @@ import { addStyles } from '../styles.js'
 const NAMES = [
   'camera', 'details', 'directory', 'emoji-picker', 'file', 'forward', 'invitation', 'invite', 'invite-links',
   'new-chat', 'new-group', 'reactions', 'receipts', 'recorder', 'report', 'restrict', 'selection', 'settings',
-  '../attachments/animation', '../attachments/voice-note', '../sidebar/search-results',
+  '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
 ]
 const VISITED = own('roost.visited')
 

@@ -160,12 +160,15 @@ const personRow = person => ({
   open: route => route.go(addressFor(person)),
 })
 
+/** The node has already taken the signs out of Markdown. */
+const excerptOf = ({ type, excerpt }) => excerpt && type !== 'markdown' ? withoutSigns(excerpt) : excerpt
+
 export function messageRow(message) {
   const chat = roost.conversations().get(message.conversationId)
   return {
     who: chat ?? message.sender,
     by: speaker(chat?.type, message),
-    words: nearMatch(message.excerpt ? withoutSigns(message.excerpt) : [summary(message)]),
+    words: nearMatch(excerptOf(message) ?? [summary(message)]),
     time: brief(message.sentAt, roost.now()),
     open: (_, frame) => frame.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
   }

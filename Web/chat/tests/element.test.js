@@ -36,7 +36,7 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     team = await bob.createGroup({ name: 'Team', people: [ann.me.id] })
     const nodes = cluster.urls.flatMap(url => [url, url.replace('http', 'ws')]).join(' ')
     const policy = `default-src 'self'; script-src 'self' ${cluster.urls[0]}; connect-src ${nodes}; ` +
-      `img-src ${nodes} blob: data:; require-trusted-types-for 'script'`
+      `img-src ${nodes} blob: data:; worker-src ${cluster.urls[0]} blob:; require-trusted-types-for 'script'`
     shop = createServer(({ url }, response) => {
       const [type, body] = { '/shop.css': ['css', STYLES], '/shop.js': ['javascript', SCRIPT] }[url] ?? ['html', PAGE]
       response.writeHead(200, { 'content-type': `text/${type}`, 'content-security-policy': policy }).end(body)
@@ -73,6 +73,8 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
     await say('a/b', team)
     await team.send('*welcome*')
     await page.see('roost-message b', 'welcome')
+    await team.send({ type: 'markdown', text: '# Caf&eacute;' })
+    await page.see('.markdown h3', 'Café')
     await page.click('[data-part=about]')
     await page.click('dialog :has(> [aria-label=Close])')
     const state = await page.run(() => [location.hash, history.state, document.title, keys, $('#sidebar').offsetWidth])

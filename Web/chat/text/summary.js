@@ -1,12 +1,16 @@
 import { locale, t } from '../language.js'
 import { format, wordsOf } from './format.js'
-import { beginning, parse } from './parse.js'
+import { markdownWords } from './markdown-words.js'
+import { beginning, cut, parse } from './parse.js'
+
+/** Whether the page knows how to show the type of a message. */
+export const isText = ({ type }) => type === 'text' || type === 'markdown'
 
 /** A message in one line, for lists, quotes and notifications. */
 export function summary(message) {
   if (message.deleted) return t('Message deleted')
-  if (message.type !== 'text') return t('Something this page cannot show')
-  const text = wordsOf(format(beginning(parse(message.text), 200))).replace(/\s+/g, ' ').trim()
+  if (!isText(message)) return t('Something this page cannot show')
+  const text = firstWords(message).replace(/\s+/g, ' ').trim()
   const { attachments: files } = message
   if (message.interrupted) return `${text} (${t('Interrupted')})`.trim()
   if (!files.length) return text || (message.streaming ? t('typing…') : '')
@@ -16,6 +20,9 @@ export function summary(message) {
   if (kind === 'voice') return `🎤 ${text || t('Voice message')}`
   return kind === 'video' ? `🎥 ${text || t('Video')}` : `${kind === 'audio' ? '🎵' : '📎'} ${text || files[0].name}`
 }
+
+const firstWords = ({ type, text, streaming, interrupted }) => type === 'markdown'
+  ? cut(markdownWords(text, streaming || interrupted), 200) : wordsOf(format(beginning(parse(text), 200)))
 
 export const isPicture = ({ type }) => /^image\/(png|jpeg|gif|webp|avif)$/.test(type)
 

@@ -114,7 +114,7 @@ extension PushPayloads {
         // The system may not wake the app to take the notification back when its message expires.
         let texts =
             content == .text && message.expiresAt == nil
-            ? [JSONBody.text(of: message.content), message.attachments.first?.name] : []
+            ? [message.markdownWords ?? JSONBody.text(of: message.content), message.attachments.first?.name] : []
         let text = texts.compactMap { $0 }.first { !$0.isEmpty } ?? ""
         let start = text.cut(to: length)
         // The system shows the key itself unless the app translates it.

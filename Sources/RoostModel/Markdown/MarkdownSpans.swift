@@ -1,0 +1,155 @@
+/// Takes the signs of emphasis, code and links out of one line of Markdown.
+struct MarkdownSpans {
+    typealias Text = MarkdownWords.Text
+
+    /// More backticks than these begin no code. Each length costs at most one search that finds no end.
+    private static let maxTicks: Int = 4
+    private static let entities: [String: Unicode.Scalar] = [
+        "amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'", "nbsp": "\u{a0}",
+    ]
+
+    private let line: Text
+    private let isRow: Bool
+    private let keepsAddresses: Bool
+    /// The words so far. A sign becomes nil when its partner is found, and a line feed separates cells.
+    private var words: [Unicode.Scalar?] = []
+    /// The places in `words` of the signs of emphasis that wait for a partner.
+    private var openers: [Unicode.Scalar: [Int]] = [:]
+    private var brackets: [(places: Range<Int>, followsWord: Bool)] = []
+
+    static func words(of line: Text, isRow: Bool, keepingAddresses: Bool) -> Text {
+        var spans: MarkdownSpans = MarkdownSpans(line: line, isRow: isRow, keepsAddresses: keepingAddresses)
+        var rest: Text = line
+        while let first = rest.first { rest = rest.dropFirst(spans.read(first, in: rest) ?? spans.keep([first])) }
+        let cells: [Text] = spans.words.compactMap(\.self).split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty }
+        return Text(cells.joined(separator: " · ".unicodeScalars))
+    }
+
+    private init(line: Text, isRow: Bool, keepsAddresses: Bool) {
+        (self.line, self.isRow, self.keepsAddresses) = (line, isRow, keepsAddresses)
+    }
+
+    /// Returns how many scalars it has taken, or nil if the first one is no sign here.
+    private mutating func read(_ first: Unicode.Scalar, in rest: Text) -> Int? {
+        switch first {
+        case "\\":
+            let escaped: Text = rest.dropFirst().prefix(1)
+            return escaped.allSatisfy(\.isPunctuation) ? 1 + keep(escaped) : nil
+        case "|": return isRow ? keep(["\n"]) : nil
+        case "`": return readCode(rest)
+        case "<": return readAddress(rest)
+        case "&": return readEntity(rest)
+        case "[", "!": return openBracket(rest)
+        case "]": return closeBracket(rest)
+        case "*", "_", "~": return readEmphasis(first, in: rest)
+        default: return nil
+        }
+    }
+
+    private mutating func keep(_ text: Text) -> Int {
+        for scalar in text { words.append(scalar) }
+        return text.count
+    }
+
+    private mutating func readCode(_ rest: Text) -> Int {
+        let ticks: Text = rest.prefix { $0 == "`" }
+        var after: Text = ticks.count > Self.maxTicks ? [] : rest.dropFirst(ticks.count)
+        while let start = after.firstIndex(of: "`") {
+            let end: Text = after[start...].prefix { $0 == "`" }
+            if end.count == ticks.count { return keep(rest[ticks.endIndex..<start]) + 2 * ticks.count }
+            after = after[end.endIndex...]
+        }
+        return keep(ticks)
+    }
+
+    private mutating func readAddress(_ rest: Text) -> Int? {
+        let address: Text = rest.dropFirst().prefix { !$0.isSpace && !$0.isOne(of: "<>") }
+        guard rest[address.endIndex...].first == ">",
+            address.dropFirst().dropLast().contains(where: { $0.isOne(of: ":@") })
+        else { return nil }
+        return keep(address) + 2
+    }
+
+    private mutating func readEntity(_ rest: Text) -> Int? {
+        guard let end = rest.prefix(11).firstIndex(of: ";") else { return nil }
+        let name: String = String(String.UnicodeScalarView(rest[..<end].dropFirst()))
+        let isHex: Bool = name.lowercased().hasPrefix("#x")
+        let digits: Substring = name.dropFirst(isHex ? 2 : 1)
+        var character: Unicode.Scalar? = Self.entities[name]
+        if name.hasPrefix("#"), digits.allSatisfy(\.isHexDigit), let code = UInt32(digits, radix: isHex ? 16 : 10) {
+            character = code == 0 ? "\u{fffd}" : Unicode.Scalar(code) ?? "\u{fffd}"
+        }
+        guard let character else { return nil }
+        words.append(character)
+        return end - rest.startIndex + 1
+    }
+
+    private mutating func openBracket(_ rest: Text) -> Int? {
+        let signs: Text = rest.prefix(rest.first == "!" ? 2 : 1)
+        guard signs.last == "[" else { return nil }
+        let before: Unicode.Scalar = scalar(before: rest)
+        let followsWord: Bool = (before.isASCII && before.isLetterOrDigit) || before.isOne(of: "_]")
+        brackets.append((words.count..<words.count + signs.count, followsWord))
+        return keep(signs)
+    }
+
+    private mutating func closeBracket(_ rest: Text) -> Int? {
+        let after: Text = rest.dropFirst()
+        let isInline: Bool = after.first == "("
+        let target: Text = isInline ? Self.destination(after) : Self.reference(after)
+        // In a[1][2], the second pair of brackets names no link.
+        guard let bracket = brackets.popLast(), !target.isEmpty, isInline || !bracket.followsWord else {
+            return keep(rest.prefix(1 + target.count))
+        }
+        for place in bracket.places { words[place] = nil }
+        if keepsAddresses { _ = keep([" "] + target) }
+        return 1 + target.count
+    }
+
+    /// Up to the closing parenthesis, or the end of the line.
+    private static func destination(_ text: Text) -> Text {
+        var depth: Int = 0
+        let end: Int? = text.firstIndex {
+            depth += $0 == "(" ? 1 : $0 == ")" ? -1 : 0
+            return depth == 0
+        }
+        return end.map { text[...$0] } ?? text
+    }
+
+    private static func reference(_ text: Text) -> Text {
+        guard text.first == "[", let end = text.dropFirst().firstIndex(where: { $0.isOne(of: "[]") }), text[end] == "]"
+        else { return [] }
+        return text[...end]
+    }
+
+    private mutating func readEmphasis(_ sign: Unicode.Scalar, in rest: Text) -> Int {
+        let run: Text = rest.prefix { $0 == sign }
+        guard sign != "~" || run.count == 2 else { return keep(run) }
+        let (before, after): (Unicode.Scalar, Unicode.Scalar) = (
+            scalar(before: rest), rest[run.endIndex...].first ?? " "
+        )
+        var unpaired: Text = run
+        while !unpaired.isEmpty, Self.faces(sign, before, outer: after), let opener = openers[sign]?.popLast() {
+            words[opener] = nil
+            unpaired = unpaired.dropFirst()
+        }
+        if Self.faces(sign, after, outer: before) {
+            openers[sign, default: []] += words.count..<words.count + unpaired.count
+        }
+        _ = keep(unpaired)
+        return run.count
+    }
+
+    /// Whether a sign of emphasis can belong to the character on one of its sides.
+    private static func faces(_ sign: Unicode.Scalar, _ inner: Unicode.Scalar, outer: Unicode.Scalar) -> Bool {
+        !inner.isSpace && !(outer.isLetterOrDigit && (sign == "_" || inner.isPunctuation))
+    }
+
+    private func scalar(before rest: Text) -> Unicode.Scalar { line[..<rest.startIndex].last ?? " " }
+}
+
+extension Unicode.Scalar {
+    fileprivate var isLetterOrDigit: Bool { properties.isAlphabetic || properties.numericType != nil }
+    /// Only that of ASCII counts, so that emphasis can end with a Japanese full stop.
+    fileprivate var isPunctuation: Bool { ("!"..."~").contains(self) && !isLetterOrDigit }
+}

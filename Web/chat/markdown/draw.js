@@ -1,0 +1,105 @@
+import { copyText } from '../clipboard.js'
+import { element, icon } from '../dom.js'
+import { t } from '../language.js'
+
+/**
+ * @typedef {import('./parts.js').Part} Part
+ * @typedef {import('./parts.js').Span} Span
+ * @typedef {HTMLElement & { span?: Span, inside?: HTMLElement }} Drawn `inside` has the children, if there is a frame
+ */
+
+/** @type {Record<string, (value: any) => Drawn>} These are all the elements that a text can ask for. */
+const MAKERS = {
+  paragraph: () => element('p'),
+  // The page has headings of its own above these.
+  heading: level => element(`h${Math.min(level + 2, 6)}`),
+  quote: () => element('blockquote'),
+  rule: () => element('hr'),
+  bullets: () => element('ul'),
+  numbers: start => element('ol', { start }),
+  item: () => element('li'),
+  task: () => task(t('Not completed'), ''),
+  done: () => task(t('Completed'), '✓'),
+  table: () => table(element('tbody')),
+  row: () => element('tr'),
+  header: align => element('th', { scope: 'col', className: align ?? '' }),
+  cell: align => element('td', { className: align ?? '' }),
+  block: codeBlock,
+  bold: () => element('b'),
+  italic: () => element('i'),
+  struck: () => element('s'),
+  code: () => element('code', { dir: 'ltr' }),
+  mention: () => element('mark', { dir: 'auto' }),
+  // A label can say anything, so the title tells where the link leads.
+  link: href => element('a', { href, title: href, target: '_blank', rel: 'noopener noreferrer' }),
+}
+
+/** @param {string} label @param {string} tick */
+function task(label, tick) {
+  const inside = element('div')
+  return element('li', { className: 'task', inside }, element('span', { role: 'img', ariaLabel: label }, tick), inside)
+}
+
+/** @param {HTMLElement} inside */
+const table = inside => Object.assign(scroller('div', t('Table'), element('table', {}, inside)), { inside })
+
+/** @param {string} language */
+function codeBlock(language) {
+  const inside = element('code')
+  const onclick = () => copyText(block.span?.code ?? '')
+  const button = element('button', { type: 'button', className: 'icon', onclick }, icon('copy', t('Copy code')))
+  /** @type {Drawn} */
+  const block = element('div', { className: 'code', dir: 'ltr', inside },
+    element('div', {}, element('small', {}, language), button), scroller('pre', t('Code'), inside))
+  return block
+}
+
+/** @param {string} tag @param {string} ariaLabel @param {HTMLElement} content */
+function scroller(tag, ariaLabel, content) {
+  // The list of messages would take these keys to move the focus.
+  const onkeydown = (/** @type {KeyboardEvent} */ event) => {
+    if (['ArrowLeft', 'ArrowRight'].includes(event.key)) event.stopPropagation()
+  }
+  return element(tag, { className: 'sideways', role: 'group', tabIndex: 0, ariaLabel, onkeydown }, content)
+}
+
+/**
+ * Makes the children of `parent`, from the one at `from` on, show these parts. Whatever can stay does, and with it the
+ * selection, the focus and the place to which it is scrolled.
+ * @param {HTMLElement} parent @param {Part[]} parts
+ */
+export function draw(parent, parts, from = 0) {
+  /** @type {ChildNode | null} */
+  let next = parent.childNodes[from] ?? null
+  for (const part of parts) {
+    /** @type {Node} */
+    const node = next && fits(next, part) ? next : parent.insertBefore(make(part), next)
+    if (node !== next) next?.remove()
+    if (typeof part === 'string') rewrite(/** @type {Text} */ (node), part)
+    else fill(/** @type {Drawn} */ (node), part)
+    next = node.nextSibling
+  }
+  while (parent.childNodes.length > from + parts.length) parent.lastChild?.remove()
+}
+
+/** @param {Node & { span?: Span }} node @param {Part} part */
+const fits = (node, part) =>
+  typeof part === 'string' ? node instanceof Text : node.span?.kind === part.kind && node.span.value === part.value
+
+/** @param {Part} part */
+const make = part => typeof part === 'string' ? new Text() : MAKERS[part.kind](part.value)
+
+/** @param {Drawn} node @param {Span} span */
+function fill(node, span) {
+  node.span = span
+  draw(node.inside ?? node, span.children)
+}
+
+/** @param {Text} node @param {string} text */
+function rewrite(node, text) {
+  const { data } = node
+  if (data === text) return
+  let same = text.startsWith(data) ? data.length : 0
+  while (same < data.length && data[same] === text[same]) same++
+  node.replaceData(same, data.length - same, text.slice(same))
+}

@@ -1,0 +1,89 @@
+/** A long answer takes the parser some milliseconds. */
+const PATIENCE_MS = 3000
+const START_PATIENCE_MS = 30_000
+const PAUSE_AFTER_FAILURE_MS = 5000
+const MAX_ENTITIES = 200
+const SCRIPT = new URL('worker.js', import.meta.url)
+
+const same = (/** @type {string} */ text) => text
+const rules = { createScriptURL: same, createHTML: same }
+/** @type {typeof rules | undefined} */
+let policy
+/** For pages that demand Trusted Types. The policy sees only the worker's address and the names of entities. */
+const trusted = () => policy ??= Reflect.get(globalThis, 'trustedTypes')?.createPolicy('roost', rules) ?? rules
+
+/** @type {Worker | undefined} */
+let worker
+let failedAt = -Infinity
+/** @type {Promise<unknown>} */
+let lastTurn = Promise.resolve()
+
+/**
+ * Has the worker read one text at a time. `question` is called when its turn has come, and may then return nothing.
+ * The answer is null if the parser cannot be loaded, or gives up on the text.
+ * @param {() => Omit<import('./read.js').Question, 'entities'> | undefined} question
+ * @returns {Promise<import('./read.js').Answer | null>}
+ */
+export function ask(question) {
+  const turn = lastTurn.then(async () => {
+    const reader = worker ??= await start()
+    const asked = question()
+    if (!asked) return null
+    reader.postMessage({ ...asked, entities: entitiesIn(asked.text) })
+    return await nextMessage(reader, PATIENCE_MS)
+  }).catch(() => null)
+  lastTurn = turn
+  return turn
+}
+
+async function start() {
+  if (performance.now() - failedAt < PAUSE_AFTER_FAILURE_MS) throw new Error('the parser has just failed to load')
+  // A worker's script must have the origin of the page, but it may import from another.
+  const address = SCRIPT.origin === location.origin ? SCRIPT.href
+    : URL.createObjectURL(new Blob([`import ${JSON.stringify(SCRIPT)}`], { type: 'text/javascript' }))
+  try {
+    const started = new Worker(trusted().createScriptURL(address), { type: 'module' })
+    await nextMessage(started, START_PATIENCE_MS)
+    return started
+  } catch (error) {
+    failedAt = performance.now()
+    throw error
+  } finally {
+    URL.revokeObjectURL(address)
+  }
+}
+
+/**
+ * Ends the worker if it fails or takes too long.
+ * @param {Worker} sender @param {number} patience @returns {Promise<any>}
+ */
+function nextMessage(sender, patience) {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(giveUp, patience)
+    sender.onerror = giveUp
+    sender.onmessage = ({ data }) => {
+      clearTimeout(timer)
+      resolve(data)
+    }
+
+    function giveUp() {
+      clearTimeout(timer)
+      sender.terminate()
+      worker = undefined
+      reject(new Error('the parser has not answered'))
+    }
+  })
+}
+
+/**
+ * What the named entities of a text mean. Only the browser's HTML parser has their table, and a worker has no such parser.
+ * @param {string} text
+ */
+function entitiesIn(text) {
+  const names = [...new Set(text.match(/&[a-z][a-z\d]{1,31};/gi))].slice(0, MAX_ENTITIES)
+  if (!names.length) return {}
+  // In an attribute, &notes; is not read as &not; and a rest.
+  const html = trusted().createHTML(names.map(name => `<br title="${name}">`).join(''))
+  const meanings = new DOMParser().parseFromString(html, 'text/html').querySelectorAll('br')
+  return Object.fromEntries(names.map((name, index) => [name, meanings[index].title]))
+}
