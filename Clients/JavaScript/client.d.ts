@@ -684,7 +684,7 @@ export interface Edit {
 
 export interface Draft {
   text?: string
-  /** Instead of `text`: any content, with a `type` for clients to agree upon. */
+  /** Instead of `text`: any content, with a `type` for clients to agree upon. A `text` may have the type `markdown`. */
   type?: string
   content?: Json
   /**

@@ -580,12 +580,6 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
-#embed "../../Web/chat/chat/message-text.js"
-        };
-        return (struct web_file){"Web/chat/chat/message-text.js", bytes, sizeof bytes};
-    }
-    if (number-- == 0) {
-        static const unsigned char bytes[] = {
 #embed "../../Web/chat/chat/message-window.js"
         };
         return (struct web_file){"Web/chat/chat/message-window.js", bytes, sizeof bytes};

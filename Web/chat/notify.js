@@ -1,6 +1,6 @@
 import { t } from './language.js'
 import { roost } from './roost.js'
-import { origin, summary } from './text/summary.js'
+import { origin, summary, wordsReady } from './text/summary.js'
 
 /** How old the list of blocked people may be, except for a mention. */
 const BLOCKS_MAX_AGE_MS = 60_000
@@ -17,6 +17,7 @@ export async function notificationOf(message, conversation) {
   // It may have been read on another device meanwhile.
   if ((message.seq ?? 0) <= conversation.readSeq) return
   if (conversation.type !== 'direct' && await isFromBlocked(message)) return
+  await wordsReady(message)
   // The system keeps a notification after the page is closed, when nothing could take its words away in time.
   const body = message.expiresAt ? t('Disappearing message') : summary(message)
   return { title: origin(message, conversation), body }

@@ -1,14 +1,15 @@
 import '../attachments/message-file.js'
 import { hueOf } from '../avatar.js'
+import { withModule } from '../dialogs/show.js'
 import { arrange, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
 import { roost } from '../roost.js'
 import { isEmoji } from '../text/parse.js'
-import { isText, nameOf, summary } from '../text/summary.js'
+import { richText } from '../text/rich-text.js'
+import { isText, nameOf, summary, wordsReady } from '../text/summary.js'
 import { clock, day, exact, sameDay, toTheSecond } from '../text/time.js'
-import { drawText } from './message-text.js'
 
 const TOGETHER_MS = 5 * 60_000
 const LONG = 2000
@@ -99,11 +100,19 @@ export class ChatMessage extends HTMLElement {
     const isAlone = !message.replyTo && !message.attachments[0] && !message.streaming
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
-    drawText(text, message, names, this.#limit)
+    if (message.type !== 'markdown') return drawPlain(text, message, names, this.#limit)
+    // The parser answers later, so it gets an element of its own, which leaves the page with a deleted message.
+    const view = text.querySelector('roost-markdown') ?? element('roost-markdown')
+    if (!view.parentNode) text.replaceChildren(view)
+    const fallBack = () => drawPlain(view, message, names, this.#limit)
+    view.wanted = { message, names, limit: this.#limit, fallBack }
+    withModule('../markdown/view', ({ showMarkdown }) => showMarkdown(view))
+    if (!view.className) fallBack()
   }
 
   #drawQuote({ replyTo }) {
     this.#parts.quote.hidden = !replyTo
+    wordsReady(replyTo?.message)?.then(() => this.#drawQuote(this.message))
     const sender = replyTo?.message?.sender
     this.#parts.quote.classList.toggle('named', Boolean(sender))
     if (sender) this.#parts.quote.style.setProperty('--hue', hueOf(sender.id))
@@ -136,6 +145,13 @@ export class ChatMessage extends HTMLElement {
       write(chip, count > 1 ? `${emoji} ${count}` : emoji)
     })
   }
+}
+
+function drawPlain(root, { text }, names, limit) {
+  root.replaceChildren(richText(text, names, limit))
+  if (text.length <= limit) return
+  const all = () => root.replaceChildren(richText(text, names))
+  root.append('…', element('button', { type: 'button', className: 'link', onclick: all }, t('Read more')))
 }
 
 function remark({ state, error, waiting, deleted, pinned, editedAt, interrupted, attachments }) {

@@ -1,7 +1,7 @@
 import { write } from '../dom.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
-import { summary } from '../text/summary.js'
+import { summary, wordsReady } from '../text/summary.js'
 import { lookUp } from './gone.js'
 
 /** The line above the field: which message one answers, or edits. */
@@ -23,6 +23,7 @@ export class WritingAbout {
     this.#parts.about.hidden = message === null
     write(this.#parts.aboutTitle, message === null ? '' : title)
     write(this.#parts.aboutText, message ? summary(message) : '')
+    wordsReady(message)?.then(() => this.draw(chat))
     return !about || message !== null
   }
 }

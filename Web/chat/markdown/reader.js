@@ -76,14 +76,14 @@ function nextMessage(sender, patience) {
 }
 
 /**
- * What the named entities of a text mean. Only the browser's HTML parser has their table, and a worker has no such parser.
+ * What the named entities of a text mean. Only the browser's HTML parser has their table, and workers lack it.
  * @param {string} text
  */
 function entitiesIn(text) {
   const names = [...new Set(text.match(/&[a-z][a-z\d]{1,31};/gi))].slice(0, MAX_ENTITIES)
   if (!names.length) return {}
-  // In an attribute, &notes; is not read as &not; and a rest.
-  const html = trusted().createHTML(names.map(name => `<br title="${name}">`).join(''))
-  const meanings = new DOMParser().parseFromString(html, 'text/html').querySelectorAll('br')
-  return Object.fromEntries(names.map((name, index) => [name, meanings[index].title]))
+  const { body } = new DOMParser().parseFromString(trusted().createHTML(`<p>${names.join('<p>')}`), 'text/html')
+  const meanings = names.map((name, index) => [name, body.children[index].textContent ?? name])
+  // HTML reads &notes; as &not; and a rest, which Markdown does not.
+  return Object.fromEntries(meanings.filter(([, meaning]) => !/.;$/.test(meaning)))
 }

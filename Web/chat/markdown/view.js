@@ -1,13 +1,14 @@
 import { element } from '../dom.js'
 import { t } from '../language.js'
+import { markdownWords } from '../text/markdown-words.js'
+import { wordsReady } from '../text/summary.js'
 import { draw } from './draw.js'
 import { ask } from './reader.js'
 
 /**
  * @typedef {object} Wanted
- * @property {string} text
+ * @property {import('/client.js').Message} message
  * @property {string[]} names those who are mentioned
- * @property {boolean} goesOn the text is still being written, or broke off
  * @property {number} limit how many characters are shown before "Read more"
  * @property {() => void} fallBack shows the text as it was written
  */
@@ -22,11 +23,23 @@ const NOTHING = { text: '', count: 0 }
 /** @type {WeakMap<HTMLElement, MarkdownView>} */
 const views = new WeakMap()
 
-/** @param {HTMLElement} root @param {Wanted} wanted */
-export function showMarkdown(root, wanted) {
-  const view = views.get(root) ?? new MarkdownView(root)
-  views.set(root, view)
-  view.show(wanted)
+/** @param {Wanted} wanted */
+const isUnfinished = ({ message }) => message.streaming || message.interrupted
+
+/**
+ * Draws the latest text of an element. Until the parser has answered for the first time, it shows the bare words.
+ * @param {HTMLElement & { wanted: Wanted }} root
+ */
+export function showMarkdown(root) {
+  const { wanted } = root
+  // The menu of the message will need them too.
+  wordsReady(wanted.message)
+  if (!views.has(root)) {
+    views.set(root, new MarkdownView(root))
+    root.className = 'plain'
+    root.replaceChildren(markdownWords(wanted.message.text, isUnfinished(wanted)))
+  }
+  views.get(root)?.show(wanted)
 }
 
 /** Keeps an element up with the latest text. Texts that come while one is being read are skipped. */
@@ -51,7 +64,8 @@ class MarkdownView {
     for (let next; (next = this.#waiting);) {
       this.#waiting = undefined
       const took = await this.#update(next)
-      if (next.goesOn) await new Promise(resolve => setTimeout(resolve, Math.min(took * REST_FACTOR, MAX_REST_MS)))
+      const rest = Math.min(took * REST_FACTOR, MAX_REST_MS)
+      if (next.message.streaming) await new Promise(resolve => setTimeout(resolve, rest))
     }
     this.#isBusy = false
   }
@@ -61,7 +75,8 @@ class MarkdownView {
    * @param {Wanted} wanted
    */
   async #update(wanted) {
-    const { text, names, goesOn, limit } = wanted
+    const { message: { text }, names, limit } = wanted
+    const goesOn = isUnfinished(wanted)
     const settled = goesOn && text.startsWith(this.#settled.text) ? this.#settled : NOTHING
     let began = performance.now()
     const question = () => {
@@ -70,7 +85,7 @@ class MarkdownView {
     }
     const answer = this.#hasFailed && goesOn ? null : await ask(question)
     this.#hasFailed = !answer
-    this.#root.classList.toggle('markdown', Boolean(answer))
+    this.#root.className = answer ? 'markdown' : 'plain'
     if (answer) {
       this.#draw(answer, settled, wanted)
     } else {
@@ -85,7 +100,7 @@ class MarkdownView {
     draw(this.#root, parts, before.count)
     // Each block has the direction of its own text. What is inside follows it, so the marks of a list stay on one side.
     for (const block of this.#root.querySelectorAll(':scope > :not([dir])')) block.setAttribute('dir', 'auto')
-    const text = wanted.text.slice(0, before.text.length + settled.length)
+    const text = wanted.message.text.slice(0, before.text.length + settled.length)
     this.#settled = { text, count: before.count + settled.count }
     if (!isCut) return
     const onclick = () => this.show({ ...wanted, limit: Infinity })

@@ -1,7 +1,7 @@
 import { element, parts, write } from '../dom.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
-import { lastWords, titleOf, typists } from '../text/summary.js'
+import { lastWords, titleOf, typists, wordsReady } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { roost } from '../roost.js'
 import { addressOf } from '../route.js'
@@ -24,7 +24,7 @@ export class ConversationRow extends HTMLElement {
     avatar.show(conversation)
     write(title, titleOf(conversation))
     write(time, brief(conversation.activeAt, roost.now()))
-    writeLine(last, conversation.typing.length ? { words: [typists(conversation)] } : lastWords(conversation))
+    this.#writeLast()
     last.classList.toggle('typing', conversation.typing.length > 0)
     timer.toggleAttribute('hidden', !conversation.ttl)
     muted.toggleAttribute('hidden', !conversation.muted)
@@ -40,6 +40,12 @@ export class ConversationRow extends HTMLElement {
   get conversation() { return this.#shown }
 
   get link() { return this.querySelector('a') }
+
+  #writeLast() {
+    const shown = this.#shown
+    writeLine(this.#parts.last, shown.typing.length ? { words: [typists(shown)] } : lastWords(shown))
+    wordsReady(shown.lastMessage)?.then(() => this.#writeLast())
+  }
 
   #build() {
     this.role = 'listitem'

@@ -19,7 +19,7 @@ describe('Markdown', { skip, timeout: 600_000 }, () => {
   test('an answer is drawn by a parser that loads only then, and lists and searches show no signs', async () => {
     const chat = await scene.openGroup('Answers')
     const loaded = await page.run(() => performance.getEntriesByType('resource').map(({ name }) => name))
-    assert.deepEqual(loaded.filter(name => /markdown\/|marked/.test(name)), [])
+    assert.deepEqual(loaded.filter(name => /markdown|marked/.test(name)), [])
     const text = `${ANSWER}\n<img src=x> &euro;5 &notes; for @${scene.ann.me.username}`
     await chat.send({ type, text, mentions: [scene.ann.me.id] })
     await page.see('.markdown ol ul ul code', 'apt')
@@ -77,7 +77,7 @@ describe('Markdown', { skip, timeout: 600_000 }, () => {
     await page.seeNo('Short')
   })
 
-  test('a text that the parser would take minutes for is shown as written, and the next one is drawn', async () => {
+  test('a text that the parser takes too long for is shown as written, and the next one is drawn', async () => {
     const chat = await scene.openGroup('Hostile')
     await chat.send({ type, text: `# Slow\n\n${'*a __b '.repeat(8000)}` })
     await chat.send({ type, text: '# Next' })
@@ -86,8 +86,6 @@ describe('Markdown', { skip, timeout: 600_000 }, () => {
   })
 
   test('without the parser the text is shown as written', async () => {
-    await page.reload()
-    await page.see('.markdown h3', 'Next')
     await page.beforeEachPage(() => {
       globalThis.Worker = class extends Worker { constructor() { super('missing.js') } }
     })

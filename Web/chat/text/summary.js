@@ -1,6 +1,5 @@
 import { locale, t } from '../language.js'
 import { format, wordsOf } from './format.js'
-import { markdownWords } from './markdown-words.js'
 import { beginning, cut, parse } from './parse.js'
 
 /** Whether the page knows how to show the type of a message. */
@@ -21,8 +20,20 @@ export function summary(message) {
   return kind === 'video' ? `🎥 ${text || t('Video')}` : `${kind === 'audio' ? '🎵' : '📎'} ${text || files[0].name}`
 }
 
-const firstWords = ({ type, text, streaming, interrupted }) => type === 'markdown'
-  ? cut(markdownWords(text, streaming || interrupted), 200) : wordsOf(format(beginning(parse(text), 200)))
+const plainWords = text => wordsOf(format(beginning(parse(text), 200)))
+
+let markdownWords
+
+/** Undefined if `summary` has the code for this message. Otherwise it loads that, and returns a promise. */
+export const wordsReady = message => message?.type !== 'markdown' || markdownWords ? undefined
+  : import('./markdown-words.js').then(module => module.markdownWords, () => plainWords)
+    .then(loaded => { markdownWords = loaded })
+
+function firstWords(message) {
+  const { type, text, streaming, interrupted } = message
+  if (wordsReady(message)) return '…'
+  return type === 'markdown' ? cut(markdownWords(text, streaming || interrupted), 200) : plainWords(text)
+}
 
 export const isPicture = ({ type }) => /^image\/(png|jpeg|gif|webp|avif)$/.test(type)
 

@@ -5,7 +5,8 @@ addEventListener('notificationclick', event => event.waitUntil(clients.openWindo
 async function handle(push) {
   if (push.type === 'push.message') {
     const { conversation, sender, message } = push
-    return registration.showNotification(sender.name ?? 'Tea shop', { body: message.content, tag: conversation.id })
+    const body = push.text ?? message.content
+    return registration.showNotification(sender.name ?? 'Tea shop', { body, tag: conversation.id })
   }
   for (const shown of await registration.getNotifications({ tag: push.conversation_id })) shown.close()
 }
