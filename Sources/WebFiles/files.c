@@ -238,6 +238,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/message-list.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/message-list.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/message-view.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/message-view.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/node-websocket.js"
         };
         return (struct web_file){"Clients/JavaScript/client/node-websocket.js", bytes, sizeof bytes};
@@ -262,15 +274,33 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/pending.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/pending.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/people.js"
         };
         return (struct web_file){"Clients/JavaScript/client/people.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/polls.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/polls.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/presence.js"
         };
         return (struct web_file){"Clients/JavaScript/client/presence.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/previews.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/previews.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -310,6 +340,18 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/repeater.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/repeater.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/replies.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/replies.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/roost.js"
         };
         return (struct web_file){"Clients/JavaScript/client/roost.js", bytes, sizeof bytes};
@@ -331,6 +373,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/session.js"
         };
         return (struct web_file){"Clients/JavaScript/client/session.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/settings.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/settings.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -367,6 +415,24 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/tabs.js"
         };
         return (struct web_file){"Clients/JavaScript/client/tabs.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/thread-list.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/thread-list.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/thread-marks.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/thread-marks.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/thread.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/thread.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

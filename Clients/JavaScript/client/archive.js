@@ -1,10 +1,11 @@
 import { corrected, erased, retold, withChange } from './message-changes.js'
+import { isInMain } from './replies.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
 
 /**
  * The end of each conversation as it is stored on this device: without holes, since a session leaves out nothing, and
- * not longer than somebody wants to see without a connection.
+ * not longer than somebody wants to see without a connection. Its oldest part may be the main line alone.
  */
 export class Archive {
   /**
@@ -68,9 +69,16 @@ export class Archive {
    * A page of history, oldest first: what comes before `before`, or the newest. It is kept where it meets what is
    * stored.
    * @param {string} conversation @param {number | null} before @param {MessageRecord[]} page
+   * @param {boolean} isMainLine it lacks the replies of threads
    */
-  async addPage(conversation, before, page) {
-    if (page.length === 0 || (before !== null && before !== (await this.#start(conversation)))) return
+  async addPage(conversation, before, page, isMainLine = false) {
+    if (page.length === 0) return
+    const start = await this.#start(conversation)
+    // The store may begin with replies, which a main line does not show.
+    const meets = isMainLine ? start <= (before ?? 0) && page[0].seq < start : before === start
+    if (before !== null && !meets) return
+    const end = before ?? page[page.length - 1].seq + 1
+    if (isMainLine && page[0].seq < start) await this.#lackRepliesBefore(conversation, Math.min(start, end))
     if (before === null) await this.remove(conversation, 0, page[0].seq - 1)
     this.#overtaken.delete(conversation)
     this.#from.set(conversation, page[0].seq)
@@ -118,10 +126,19 @@ export class Archive {
   /** @param {string} conversation @param {number} newest */
   async #trim(conversation, newest) {
     this.#trimAt.set(conversation, newest + this.keep / 2)
-    const first = (await storedMessages(this.buffer, conversation)).at(-this.keep)
-    if (!first) return
-    this.#from.set(conversation, first.seq)
-    await this.remove(conversation, 0, first.seq - 1)
+    const stored = await storedMessages(this.buffer, conversation)
+    const cut = stored.at(-this.keep)?.seq
+    if (!cut) return
+    const [{ seq: first = cut } = {}] = stored.filter(isInMain).slice(-this.keep).filter(({ seq }) => seq < cut)
+    const old = stored.filter(each => each.seq < first || (each.seq < cut && !isInMain(each)))
+    if (old.some(({ seq }) => seq > first)) await this.#lackRepliesBefore(conversation, cut)
+    this.#from.set(conversation, first)
+    for (const { seq } of old) this.buffer.put('messages', keyOf(conversation, seq), null)
+  }
+
+  /** @param {string} conversation @param {number} seq */
+  async #lackRepliesBefore(conversation, seq) {
+    if (seq > (await repliesFrom(this.buffer, conversation))) this.buffer.put('heard', `${conversation}/replies`, seq)
   }
 
   /**
@@ -146,6 +163,13 @@ export async function storedMessages(buffer, conversation) {
   const records = await buffer.range('messages', keyOf(conversation, 0), keyOf(conversation, Number.MAX_SAFE_INTEGER))
   return records.map(([, message]) => message)
 }
+
+/**
+ * Before this `seq`, the store may lack the replies of threads.
+ * @param {Pick<import('./write-buffer.js').WriteBuffer, 'get'>} buffer @param {string} conversation
+ * @returns {Promise<number>}
+ */
+export const repliesFrom = async (buffer, conversation) => (await buffer.get('heard', `${conversation}/replies`)) ?? 0
 
 /**
  * Keys sort as numbers do.

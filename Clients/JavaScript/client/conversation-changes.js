@@ -10,7 +10,7 @@ const RULES = ['ttl', 'visibility', 'history', 'slow_seconds']
 /** These fields are known as of the seq in `described_to`. */
 const DESCRIPTION = ['name', 'avatar', ...RULES, 'members', 'member_count', 'left']
 /** No seq says how old these fields are. */
-const SETTINGS = ['muted_until', 'archived', 'pinned', 'silenced_until']
+const SETTINGS = ['muted_until', 'archived', 'pinned', 'silenced_until', 'thread_unread']
 
 /**
  * What a node says of a conversation, put together with what is known. An answer may be older than the messages and
@@ -84,7 +84,7 @@ function withCopies(conversation, change) {
 export function withoutSeqs({ last_message, outlasting, active_at, ...conversation }) {
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { last_seq: 0, read_seq: 0, cleared_to: 0, whole_to: 0, described_to: 0, held_by: 0, seen_to: 0 }
-  return { ...conversation, ...seqs, members, unread: 0, mentions: 0, counted: [], marks: {} }
+  return { ...conversation, ...seqs, members, unread: 0, mentions: 0, counted: [], marks: {}, thread_marks: {} }
 }
 
 /** @param {any} record @param {...string} keys */
@@ -113,7 +113,7 @@ export function withMessage(conversation, message, me, blocked) {
   if (message.seq <= (next.cleared_to ?? 0)) return next
   if (isNewest || (isLast && !next.last_message?.deleted)) next.last_message = message
   next = withOutlasting(next, isNewest ? conversation.last_message : message)
-  if (message.sender_id === me) return read(next, message.seq)
+  if (message.sender_id === me) return message.thread ? next : read(next, message.seq)
   if (message.deleted) return uncount(next, ({ seq }) => seq === message.seq)
   return count(next, message, me, isNewest, blocked)
 }

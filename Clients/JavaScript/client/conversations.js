@@ -1,4 +1,5 @@
 import { Live } from './live.js'
+import { markThread } from './thread-marks.js'
 import { FOREVER } from './views.js'
 
 /** @extends {Live<import('../client').ConversationsState>} */
@@ -21,6 +22,7 @@ export class Conversations extends Live {
       loaded: items.length > 0 || state.cursor !== undefined,
       hasMore: state.cursor !== null,
       unread: items.reduce((sum, { muted, archived, unread }) => sum + (muted || archived ? 0 : unread), 0),
+      threadUnread: items.reduce((sum, { threadUnread }) => sum + threadUnread, 0),
     }
   }
 
@@ -28,6 +30,7 @@ export class Conversations extends Live {
   get loaded() { return this.getSnapshot().loaded }
   get hasMore() { return this.getSnapshot().hasMore }
   get unread() { return this.getSnapshot().unread }
+  get threadUnread() { return this.getSnapshot().threadUnread }
 
   /** @param {string} id */
   get(id) {
@@ -39,9 +42,11 @@ export class Conversations extends Live {
   }
 
   /** @param {string} id */
-  markRead(id) {
+  markRead(id, { threads = false } = {}) {
     const conversation = this.#core.state.conversations.get(id)
-    if (conversation) this.#core.catalog.markRead(id, conversation.last_seq, 0)
+    if (!conversation) return
+    this.#core.catalog.markRead(id, conversation.last_seq, 0)
+    if (threads) markThread(this.#core, id, 0, conversation.last_seq)
   }
 
   /** @param {string} id @param {number | boolean} [until] */

@@ -48,8 +48,8 @@ export class Core {
   /** Nobody has closed it meanwhile. */
   isWanted = false
   maxFrame = Infinity
-  /** @type {Set<(frame: Frame) => void>} the answers that this tab is streaming */
-  writers = new Set()
+  /** @type {Set<(frame: Frame) => void>} the answers that this tab is streaming, and its open threads */
+  listeners = new Set()
 
   /**
    * @param {import('../client').RoostOptions & { nodes: string[], store: import('../client').Store }} options
@@ -73,6 +73,7 @@ export class Core {
       owner.outdated('gone', gone)
     }, edit => owner.outdated('edited', this.views.edit(edit)))
     this.state.hasEvents = options.events ?? false
+    this.state.hasThreads = options.threads ?? false
     this.people = new People(ids => this.#findPeople(ids), () => owner.changed(), user => this.#keepPerson(user))
     this.views = new Views(this.state, this.people, () => this.now())
     this.catalog = new Catalog(this)
@@ -131,7 +132,7 @@ export class Core {
 
   async close() {
     this.isWanted = false
-    for (const hear of this.writers) hear({ op: 'closed' })
+    for (const hear of this.listeners) hear({ op: 'closed' })
     this.expiry.plan()
     this.#leave()
     if (!this.buffer.error) await this.buffer.flush()
@@ -186,7 +187,7 @@ export class Core {
       this.#prepare(frame)
       const conversation = this.catalog.follow(frame, () => this.state.receive(frame))
       if (conversation) for (const part of [this.expiry, this.gaps]) part.watch(conversation)
-      for (const hear of this.writers) hear(frame)
+      for (const hear of this.listeners) hear(frame)
       if (frame.op === 'welcome') this.maxFrame = frame.max_frame ?? Infinity
       if (frame.op === 'clock') this.expiry.plan()
       if (frame.op === 'cleared') this.owner.cleared()

@@ -172,7 +172,7 @@ export class Dispatcher {
   /** @param {Entry} entry @param {Operation} operation */
   #submit(entry, operation) {
     if (waitsForFiles(operation)) return this.#uploads.add(operation, () => this.update())
-    const { target_id: _, ...frame } = operation
+    const { target_id: _id, place: _place, ...frame } = operation
     entry.isSubmitted = true
     this.#connection.feed({ type: 'perform', operation: frame, isUnsent: entry.isUnsent && frame.op === 'send' })
   }

@@ -1,5 +1,6 @@
 import { onDemand } from './environment.js'
 import { RoostError } from './errors.js'
+import { previewRecord } from './previews.js'
 
 /**
  * @typedef {import('./core.js').Core} Core
@@ -16,11 +17,27 @@ export function send(core, id, draft, more = {}) {
   const lifetime = ttl === undefined ? timerOf(core, id) : { ttl }
   const target = replyTo && core.operations.target(id, replyTo)
   const reply = { reply_to: target?.seq, target_id: target?.target_id }
-  const fields = { type, content, ...reply, mentions, silent, ...lifetime, meta, traceparent }
+  const extras = { ...threadOf(core, id, draft), ...extrasOf(draft) }
+  const fields = { type, content, ...reply, ...extras, mentions, silent, ...lifetime, meta, traceparent }
   if (files.length === 0) return core.operations.perform('send', id, { ...fields, ...more })
   return core.files.describe(Array.from(files))
     .then(attachments => core.operations.perform('send', id, { ...fields, attachments }))
 }
+
+/**
+ * Threads do not nest, so a reply to a reply goes into that one's thread.
+ * @param {Core} core @param {string} id @param {import('../client').Draft} draft
+ */
+function threadOf({ state }, id, { thread, alsoInMain }) {
+  if (!thread) return {}
+  return { thread: state.timelines.get(id)?.lookUp(thread)?.thread ?? thread, also_in_main: alsoInMain || undefined }
+}
+
+/** @param {Pick<Message, 'poll' | 'preview'> | import('../client').Draft} source */
+const extrasOf = ({ poll, preview }) => ({
+  poll: poll ? { options: poll.options, multiple: poll.multiple ?? false } : undefined,
+  preview: preview ? previewRecord(preview) : undefined,
+})
 
 /**
  * Resolves with the message once its end is accepted.
@@ -35,13 +52,14 @@ export async function stream(core, id, pieces, { stoppable = true, ...draft } = 
 }
 
 /**
- * Its content and files, without what only makes sense where it came from. No file is uploaded again.
+ * Its content, files, poll and preview, without what only makes sense where it came from. No file is uploaded again.
  * @param {Core} core @param {Message} message @param {string} id of the conversation
  */
-export async function forward(core, { type, content, attachments: files, deleted }, id) {
+export async function forward(core, message, id) {
+  const { type, content, attachments: files, deleted } = message
   if (deleted) throw new RoostError('unknown_message', 'a deleted message can not be forwarded')
   const attachments = files.length > 0 ? files.map(({ id: file_id, ...file }) => ({ ...file, file_id })) : undefined
-  const fields = { type, content, attachments, ...timerOf(core, id), forwarded: true }
+  const fields = { type, content, attachments, ...extrasOf(message), ...timerOf(core, id), forwarded: true }
   const sent = await core.operations.perform('send', id, fields)
   return core.views.message(/** @type {import('./wire').MessageRecord} */ (sent))
 }

@@ -1,8 +1,10 @@
-/** These modules are only for bots, for pages without TLS, and for browsers that show notifications. */
+/** These modules are only for bots, for pages without TLS, for browsers that show notifications, and for threads. */
 export const onDemand = {
   streaming: () => import('./streaming.js'),
   lease: () => import('./lease.js'),
   webPush: () => import('./web-push.js'),
+  thread: () => import('./thread.js'),
+  threadList: () => import('./thread-list.js'),
 }
 
 /** Weeks ahead it calls early: the platform takes longer delays for none. */

@@ -22,3 +22,7 @@ export class RoostError extends Error {
 export function unlessRetryable(error) {
   if (error.retryable) throw error
 }
+
+export const UNSUPPORTED = { code: 'unsupported', detail: 'threads and polls need Roost 1.2: upgrade the nodes' }
+
+export const unsupported = () => new RoostError(UNSUPPORTED.code, UNSUPPORTED.detail)

@@ -1,3 +1,5 @@
+import { RoostError } from './errors.js'
+
 /** @typedef {import('./wire').AttachmentRecord} AttachmentRecord */
 
 const PREVIEW_PIXELS = 16
@@ -50,10 +52,11 @@ export class Files {
     return avatar?.startsWith(UPLOAD) && avatar !== UPLOAD ? this.url({ id: avatar.slice(UPLOAD.length) }, fresh) : null
   }
 
-  /** @param {{ id?: string, blob?: Blob }} attachment @param {boolean} fresh */
-  async url({ id, blob }, fresh) {
+  /** @param {{ id?: string, fileId?: string | null, blob?: Blob }} attachment @param {boolean} fresh */
+  async url({ fileId, id = fileId ?? undefined, blob }, fresh) {
     if (!id) {
-      const url = URL.createObjectURL(/** @type {Blob} */ (blob))
+      if (!blob) throw new RoostError('unknown_file', 'it has no file')
+      const url = URL.createObjectURL(blob)
       this.#core.environment.setTimer(() => URL.revokeObjectURL(url), REUSE_FOR)
       return url
     }

@@ -52,7 +52,8 @@ export class Gaps {
       const last = page[PAGE - 1]?.seq ?? Infinity
       const gone = rest.filter(seq => seq <= last && !page.some(message => message.seq === seq))
       for (const seq of gone) {
-        core.learn([{ op: 'skipped', conversation_id: id, from: seq, to: seq }])
+        const thread = held.find(each => each.seq === seq)?.thread
+        core.learn([{ op: 'skipped', conversation_id: id, from: seq, to: seq, thread }])
         // A node's counts may have been without it already.
         core.catalog.recount(id)
       }

@@ -1,5 +1,6 @@
-import { storedMessages } from './archive.js'
+import { repliesFrom, storedMessages } from './archive.js'
 import { isCutOff, readsAll } from './conversation-changes.js'
+import { rootChange, withReply } from './replies.js'
 import { isEvent } from './timeline.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
@@ -12,7 +13,7 @@ const MAX_PAGE = 100
 /** Of a stale conversation, so many are loaded again. */
 const MAX_RELOADED = 1_000
 
-/** Loads the messages of an open chat: from the store, and from nodes. */
+/** Loads the messages of an open chat or thread: from the store, and from nodes. */
 export class History {
   #core
   #timeline
@@ -20,11 +21,11 @@ export class History {
   /** How many messages the chat was opened with, for as long as a node has failed to give them. */
   #owed = 0
 
-  /** @param {import('./core.js').Core} core @param {string} id */
-  constructor(core, id) {
+  /** @param {import('./core.js').Core} core @param {string} id @param {import('./timeline.js').Timeline} timeline */
+  constructor(core, id, timeline) {
     this.id = id
     this.#core = core
-    this.#timeline = core.state.timeline(id)
+    this.#timeline = timeline
   }
 
   /**
@@ -38,16 +39,35 @@ export class History {
     // The other tabs are told of a message only once it is stored.
     const unstored = tabs.isLeader ? tabs.ask('unstored').filter(isWanted) : []
     const stored = (await storedMessages(buffer, this.id)).filter(isWanted)
+    const from = this.#isMainLine ? 0 : await repliesFrom(buffer, this.id)
     const { last_seq: newest = 0 } = state.conversations.get(this.id) ?? {}
     const isFarBehind = newest - (stored.at(-1)?.seq ?? 0) > FAR_BEHIND
     if (isFarBehind && count > 0) await this.loadOlder(count).catch(() => {})
     // Without a connection old ones are better than none.
     if (this.#timeline.messages.length === 0) {
-      const page = state.upToDate(stored)
-      this.#timeline.prepend(page, page[0]?.seq !== 1)
+      this.#showStored(state.upToDate(stored), from)
       for (const message of state.upToDate(unstored)) this.#timeline.add(message)
     }
     await this.#fill(count).catch(() => (this.#owed = count))
+  }
+
+  /** Whether it leaves out the replies of threads. */
+  get #isMainLine() {
+    return this.#core.state.hasThreads && !this.#timeline.root
+  }
+
+  /** @param {MessageRecord[]} stored @param {number} from where the store begins to have all that belongs here */
+  #showStored(stored, from) {
+    const timeline = this.#timeline
+    const { root, quoted } = timeline
+    const whole = stored.filter(({ seq }) => seq >= from)
+    timeline.prepend(whole.filter(timeline.takes), (whole[0]?.seq ?? Infinity) > (root ?? 1))
+    const storedRoot = stored.find(({ seq }) => seq === root)
+    if (storedRoot && !quoted.has(storedRoot.seq)) quoted.set(storedRoot.seq, storedRoot)
+    // Clients of version 1.1 stored replies without counting them.
+    for (const change of stored.flatMap(each => (!root && !each.deleted && rootChange(each)) || [])) {
+      timeline.update(change.target, held => withReply(held, change))
+    }
   }
 
   /** @param {number} count */
@@ -105,20 +125,31 @@ export class History {
     if (this.#isFinding) return false
     const { state } = this.#core
     const missing = () => this.#timeline.missing(state.now, isCutOff(state, this.id)).slice(0, PAGE)
-    if (!this.#owed && !state.stale.has(this.id) && missing().length === 0) return false
+    if (!this.#owed && !this.#isStale() && missing().length === 0) return false
     this.#isFinding = true
     try {
       if (this.#owed) await this.#fill(this.#owed)
+      let asked
       do {
-        if (state.stale.delete(this.id)) await this.#reload()
+        asked = state.recent.heard
+        if (this.#isStale()) await this.#reload()
         await this.#find(missing())
-      } while (state.stale.has(this.id))
+        // The deletion of a reply may have overtaken the answer about its root.
+      } while (this.#isStale() || (state.recent.heard > asked && missing().length > 0))
       return true
     } catch {
       return false // with the next change, then
     } finally {
       this.#isFinding = false
     }
+  }
+
+  /** What makes a conversation stale does so to its main line and to each open thread. */
+  #isStale() {
+    const { stale, timelines } = this.#core.state
+    const main = timelines.get(this.id)
+    if (main && stale.delete(this.id)) for (const each of [main, ...main.threads.values()]) each.isStale = true
+    return this.#timeline.isStale
   }
 
   /** @param {number[]} seqs */
@@ -137,6 +168,7 @@ export class History {
   async #reload() {
     const [timeline, { state }] = [this.#timeline, this.#core]
     const { first, last } = timeline
+    timeline.isStale = false
     const before = timeline.hasNewer && last ? last.seq + 1 : null
     const keep = this.#keeper(before)
     const asked = state.recent.heard
@@ -150,7 +182,7 @@ export class History {
         hasOlder = page.length === MAX_PAGE
       } while (hasOlder && first && loaded[0].seq > first.seq && loaded.length < MAX_RELOADED)
     } catch (error) {
-      state.stale.add(this.id)
+      timeline.isStale = true
       throw error
     }
     // After a jump it does not connect any more.
@@ -160,20 +192,22 @@ export class History {
   }
 
   /**
-   * Stores a page that is about to be asked for, unless the user may read more or less by then.
+   * Stores a page that is about to be asked for, unless the user may read more or less by then, or it is a thread's.
    * @param {number | null} before @returns {(page: MessageRecord[]) => void}
    */
   #keeper(before) {
     const { state, tabs } = this.#core
-    const conversation = state.conversations.get(this.id)
-    return page => conversation && tabs.ask('keepPage', this.id, before, page, readsAll(conversation))
+    const conversation = !this.#timeline.root && state.conversations.get(this.id)
+    return page => conversation && tabs.ask('keepPage', this.id, before, page, readsAll(conversation), this.#isMainLine)
   }
 
-  /** @param {Record<string, number | string | null>} query @returns {Promise<MessageRecord[]>} */
-  async #page(query) {
+  /** @param {Record<string, number | string | null>} range @returns {Promise<MessageRecord[]>} */
+  async #page(range) {
     const { catalog, state } = this.#core
+    const { root: thread } = this.#timeline
+    const query = { ...range, ...(thread && { thread }), ...(this.#isMainLine && { main: 'true' }) }
     const plain = () => catalog.messages(this.id, query)
-    if (!state.hasEvents) return state.upToDate(await plain())
+    if (!state.hasEvents || thread) return state.upToDate(await plain())
     // A cluster gives no events until its last node is upgraded from 1.0.
     const page = catalog.messages(this.id, { ...query, events: 'true' })
     return state.upToDate(await page.catch(error => (error.status === 503 ? plain() : Promise.reject(error))))

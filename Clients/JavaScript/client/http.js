@@ -6,6 +6,7 @@ import { toJSON } from './sendable.js'
  * @typedef {object} Options
  * @property {boolean} [isRepeatable] that it happens twice does no harm
  * @property {string | null} [token] instead of that of who is signed in
+ * @property {AbortSignal} [signal] ends the call, which then rejects with its reason
  */
 
 const DISK_FULL = 507
@@ -56,7 +57,7 @@ export class Http {
   /**
    * @param {string} method @param {string} path @param {object} [body] @param {Options} options @returns {Promise<any>}
    */
-  async call(method, path, body, { isRepeatable = true, token: given } = {}) {
+  async call(method, path, body, { isRepeatable = true, token: given, signal } = {}) {
     if (this.isOffline) throw new RoostError('unreachable', 'there is no connection', { retryable: true })
     const user = this.account.era
     let token = given === undefined ? await this.account.token() : given
@@ -64,11 +65,12 @@ export class Http {
     let error
     for (const round of [1, 2]) {
       for (const node of this.nodes.all) {
-        error = await this.#ask(node, method, path, body, token).catch(error => error)
+        error = await this.#ask(node, method, path, body, token, signal).catch(error => error)
         if (error?.status === 401 && given === undefined && token) {
           token = await this.account.token({ refused: token })
-          if (token) error = await this.#ask(node, method, path, body, token).catch(error => error)
+          if (token) error = await this.#ask(node, method, path, body, token, signal).catch(error => error)
         }
+        if (signal?.aborted) throw signal.reason
         if (given === undefined && user !== this.account.era) throw new RoostError('closed', 'the user has signed out')
         if (!(error instanceof RoostError)) return error
         if (!error.retryable || !isRepeatable) throw error
@@ -96,14 +98,16 @@ export class Http {
 
   /**
    * @param {string} node @param {string} method @param {string} path @param {object | undefined} body
-   * @param {string | null} token
+   * @param {string | null} token @param {AbortSignal} [cancel]
    */
-  async #ask(node, method, path, body, token) {
+  async #ask(node, method, path, body, token, cancel) {
     /** @type {Record<string, string>} */
     const headers = token ? { authorization: `Bearer ${token}` } : {}
     if (body) headers['content-type'] = 'application/json'
     const options = { method, headers, body: body && toJSON(body) }
-    const signal = /** @type {any} */ (AbortSignal).timeout(10_000)
+    const timeout = /** @type {any} */ (AbortSignal).timeout(10_000)
+    // Browsers without `any` let a cancelled call run to its end.
+    const signal = (cancel && /** @type {any} */ (AbortSignal).any?.([timeout, cancel])) ?? timeout
     return this.#read(node, this.environment.fetch(`${node}/api${path}`, { ...options, signal }))
   }
 

@@ -1,4 +1,4 @@
-import { milliseconds } from './views.js'
+import { milliseconds } from './message-view.js'
 
 /**
  * @typedef {import('./core.js').Core} Core

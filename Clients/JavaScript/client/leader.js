@@ -144,11 +144,11 @@ export class Leader {
   /**
    * A page of history is stored behind all that was shown before it, which it may join or which may empty the store.
    * @param {string} id @param {number | null} before @param {import('./wire').MessageRecord[]} page
-   * @param {boolean} readsAll as it was when the page was asked for
+   * @param {boolean} readsAll as it was when the page was asked for @param {boolean} [isMainLine] it lacks the replies
    */
-  async keepPage(id, before, page, readsAll) {
+  async keepPage(id, before, page, readsAll, isMainLine) {
     await this.#emptied
-    this.#log.push({ op: 'page', conversation_id: id, before, page, readsAll })
+    this.#log.push({ op: 'page', conversation_id: id, before, page, readsAll, isMainLine })
   }
 
   /** For a chat that is opened in this tab: the messages that are shown, and may not be in the store yet. */

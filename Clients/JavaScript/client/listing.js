@@ -136,8 +136,9 @@ export class Listing {
     const wanted = Math.min(known.unread ?? 0, MAX_COUNTED)
     if (stillCounted(known).length >= wanted) return
     let after = known.read_seq ?? 0
+    const main = known.thread_unread === undefined ? null : 'true'
     for (let loaded = 0; loaded < MAX_COUNTED; loaded += PAGE) {
-      const page = await this.#core.catalog.messages(id, { after, size: PAGE }).catch(unlessRetryable)
+      const page = await this.#core.catalog.messages(id, { after, size: PAGE, main }).catch(unlessRetryable)
       if (!page || page.length < PAGE) return
       after = page[PAGE - 1].seq
     }

@@ -1,4 +1,7 @@
 import { timeOf } from './ids.js'
+import { isOfPoll, withPollChange } from './polls.js'
+import { keptPreview } from './previews.js'
+import { withRepliesOf, withReply } from './replies.js'
 
 /**
  * @typedef {import('./wire').MessageRecord} MessageRecord
@@ -13,8 +16,11 @@ import { timeOf } from './ids.js'
  */
 export function withChange(message, change, me) {
   const { kind, seq } = change
+  if (change.reply) return withReply(message, change)
+  if (isOfPoll(kind)) return withPollChange(message, change, me)
   const endsExpired = kind === 'delete' && (change.expired || hasExpired(message, change.sent_at ?? 0))
-  if (change.for === 'me' || endsExpired) return hidden(message)
+  if (change.for === 'me') return hidden(message)
+  if (endsExpired) return message.hidden ? message : { ...hidden(message), expired: true }
   // It was deleted before it would have expired, while this device was away.
   if (kind === 'delete' && wasErased(message)) return tombstone(message)
   if (message.deleted || (seq && seq <= (message.changes?.[kind] ?? 0))) return message
@@ -25,9 +31,11 @@ export function withChange(message, change, me) {
       // A page of history may have a newer edit already.
       if (seq && sent_at < (message.edited_at ?? 0)) return message
       const mentions = change.mentions ? { mentions: [change.mentions].flat() } : {}
-      const { streaming, done, interrupted, ...ended } = changed
+      const { streaming, done, interrupted, preview: _, ...ended } = changed
+      // Only the frames of a node have a sender.
+      const preview = change.sender_id ? change.preview : keptPreview(message, content)
       const stage = change.done && { done: true, interrupted: change.interrupted ?? false }
-      return { ...ended, type, content, ...mentions, ...stage, edited_at: sent_at }
+      return { ...ended, type, content, ...mentions, ...stage, ...(preview && { preview }), edited_at: sent_at }
     }
     case 'delete': return tombstone(message)
     case 'pin': return { ...changed, pinned: change.pinned }
@@ -42,8 +50,12 @@ export function withChange(message, change, me) {
 }
 
 /** @param {MessageRecord} message @returns {MessageRecord} */
-const tombstone = ({ id, conversation_id, seq, number, sender_id, sent_at }) =>
-  ({ id, conversation_id, seq, number, sender_id, sent_at, type: 'deleted', content: null, deleted: true })
+function tombstone({ id, conversation_id, seq, number, sender_id, sent_at, thread, also_in_main, reply_to, replies }) {
+  return {
+    id, conversation_id, seq, number, sender_id, sent_at, type: 'deleted', content: null, deleted: true,
+    ...(thread && { thread, also_in_main, reply_to }), ...(replies && { replies }),
+  }
+}
 
 /**
  * Gone without a placeholder.
@@ -89,17 +101,17 @@ export function erased(message, now) {
  * A message that a node has given again. One that is hidden stays so.
  * @param {MessageRecord | null | undefined} held @param {MessageRecord} told
  */
-export const retold = (held, told) => (held?.seq === told.seq && held.hidden ? held : told)
+export const retold = (held, told) => (held?.seq === told.seq && held.hidden ? withRepliesOf(held, told) : told)
 
 /**
  * A message that is held, after history has given it again: it may be deleted, edited or ended by now, or have been
- * erased too early.
+ * erased too early. It may also have other replies.
  * @param {MessageRecord} held @param {MessageRecord} told
  */
 export function corrected(held, told) {
-  if (held.deleted) return held.expires_at ? told : held
+  if (held.deleted) return held.expires_at ? told : withRepliesOf(held, told)
   const isOpen = held.streaming || lacksEnd(held)
-  return isOpen || told.deleted || (told.edited_at ?? 0) > (held.edited_at ?? 0) ? told : held
+  return isOpen || told.deleted || (told.edited_at ?? 0) > (held.edited_at ?? 0) ? told : withRepliesOf(held, told)
 }
 
 /**
@@ -142,8 +154,8 @@ export const qualified = emoji => emoji.replace(/\ufe0e|\ufe0f/g, '')
  * What an operation of one's own does to its target. Without an answer: what it will do, as of when it was made.
  * @param {Operation} operation @param {{ seq?: number, sent_at?: number }} answer @returns {Change}
  */
-export function asChange({ op, seq: target, id, ...fields }, { seq, sent_at = timeOf(id) / 1_000 } = {}) {
-  return { ...fields, kind: op, target, seq, sent_at }
+export function asChange({ op, seq: target, id, place, ...fields }, { seq, sent_at = timeOf(id) / 1_000 } = {}) {
+  return { ...fields, ...place, kind: op, target, seq, sent_at }
 }
 
 /**
@@ -155,5 +167,6 @@ export function asChange({ op, seq: target, id, ...fields }, { seq, sent_at = ti
 export function asMessage(operation, me, { seq, sent_at, expires_at }) {
   const { op, silent, ttl, ttl_is_max, traceparent, target_id, ...fields } = operation
   const expires = expires_at ? { expires_at } : ttl ? { expires_at: sent_at + ttl } : {}
-  return /** @type {MessageRecord} */ ({ type: 'text', ...fields, ...expires, sender_id: me, seq, sent_at })
+  const quote = fields.thread && { reply_to: fields.thread }
+  return /** @type {MessageRecord} */ ({ type: 'text', ...quote, ...fields, ...expires, sender_id: me, seq, sent_at })
 }

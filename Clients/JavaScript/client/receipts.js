@@ -49,15 +49,19 @@ export function deliveryOf(conversation, seq, me) {
  * @param {import('./core.js').Core} core @param {import('../client').Message} message
  * @returns {Promise<import('../client').Receipt[]>}
  */
-export async function receiptsOf({ http, people, state, views }, { conversationId: id, seq, sender }) {
+export async function receiptsOf({ http, people, state, views }, message) {
+  const { conversationId: id, seq, sender, thread, alsoInMain } = message
+  // Read marks say nothing about threads.
+  const isInMain = !thread || alsoInMain
   const conversation = state.conversations.get(id)
   if (seq === null || !conversation) return []
   if (conversation.member_count > 100) {
     const { receipts } = await http.get(`/conversations/${id}/messages/${seq}/receipts`)
-    return receipts.map((/** @type {any} */ each) => ({ user: people.learn(each), delivered: true, read: each.read }))
+    return receipts.map((/** @type {any} */ each) =>
+      ({ user: people.learn(each), delivered: true, read: isInMain && each.read }))
   }
   return conversation.members.filter(({ user_id }) => user_id !== sender.id).map(member => {
     const receipt = receiptOf(member, conversation, seq) ?? { delivered: false, read: false }
-    return { user: views.person(member.user_id), ...receipt }
+    return { user: views.person(member.user_id), ...receipt, read: isInMain && receipt.read }
   })
 }

@@ -51,6 +51,7 @@ export class Recent {
   addChange(change) {
     const { kind, conversation_id: id, target } = change
     if (kind === 'delete') this.#forgetEdits(id, target, target)
+    if (kind === 'unreply') this.#forgetReply(id, change.reply)
     // To a former member, a message looks deleted once it is edited.
     if (opensPast(change, this.#me())) this.#forgetMessages(id, 0, Infinity)
     this.#changes.push({ heard: ++this.heard, change })
@@ -75,8 +76,8 @@ export class Recent {
   }
 
   /**
-   * Gives a message as it is by now. Reactions and pins from before both the call and the session are left out, because
-   * the message may have later ones and does not say so.
+   * Gives a message as it is by now. Reactions, votes and pins from before both the call and the session are left out,
+   * because the message may have later ones and does not say so. Its `replies` lack those deleted before the call.
    * @param {MessageRecord} told @param {number} [asked] @returns {MessageRecord}
    */
   apply(told, asked = this.heard) {
@@ -85,6 +86,7 @@ export class Recent {
     const changed = this.#changes
       .filter(({ change }) => change.target === seq && change.conversation_id === id)
       .filter(({ heard, change }) => heard > since || change.kind === 'edit' || change.kind === 'delete')
+      .filter(({ heard, change }) => heard > asked || change.kind !== 'unreply')
       .reduce((old, { change }) => withChange(old, change, this.#me()), told)
     const entry = this.#messages.get(keyOf(id, seq))
     return entry && entry.heard > asked ? corrected(entry.message, changed) : changed
@@ -111,6 +113,11 @@ export class Recent {
   #forgetEdits(id, from, to) {
     this.#changes = this.#changes.filter(({ change: { kind, conversation_id, target } }) =>
       kind !== 'edit' || conversation_id !== id || target < from || target > to)
+  }
+
+  /** @param {string} id @param {number} seq */
+  #forgetReply(id, seq) {
+    this.#changes = this.#changes.filter(({ change }) => change.reply !== seq || change.conversation_id !== id)
   }
 
   /** @param {string} id @param {number} from @param {number} to */

@@ -2,6 +2,7 @@ import { Archive } from './archive.js'
 import { expired, opensPast, readsAll } from './conversation-changes.js'
 import { Hearing } from './hearing.js'
 import { asChange, asMessage } from './message-changes.js'
+import { rootChange } from './replies.js'
 import { isEvent } from './timeline.js'
 
 /** @typedef {import('./wire').Frame} Frame */
@@ -94,7 +95,7 @@ export class Records {
   /** @param {Frame} frame */
   async #change(frame) {
     const { archive, state: { hasEvents, me } } = this
-    if (!isEvent(frame)) return archive.change(/** @type {any} */ (frame), me)
+    if (!isEvent(frame)) return this.#changeMessage(/** @type {any} */ (frame))
     if (opensPast(frame, me)) await archive.forget(frame.conversation_id)
     if (!hasEvents) return
     // No stored conversation has their names any more.
@@ -105,15 +106,29 @@ export class Records {
   /** @param {import('./wire').MessageRecord} told @param {boolean} [isSentHere] */
   async #add(told, isSentHere) {
     const [message] = this.state.upToDate([told])
-    if (message) await this.archive.add(message, isSentHere)
+    if (!message) return
+    await this.archive.add(message, isSentHere)
+    await this.#changeRoot(message)
+  }
+
+  /** @param {import('./wire').Change} change */
+  async #changeMessage(change) {
+    await this.archive.change(change, this.state.me)
+    await this.#changeRoot(change)
+  }
+
+  /** @param {Record<string, any>} cause a message, a change or `skipped`, which may be about a reply */
+  async #changeRoot(cause) {
+    const change = rootChange(cause)
+    if (change) await this.archive.change(change, this.state.me)
   }
 
   /** @param {Frame} frame */
-  async #addPage({ conversation_id: id, before, page, readsAll: didReadAll }) {
+  async #addPage({ conversation_id: id, before, page, readsAll: didReadAll, isMainLine }) {
     const conversation = this.state.conversations.get(id)
     if (!conversation || readsAll(conversation) !== didReadAll) return
     // The tab that has loaded the page may not have been told of the latest frames yet.
-    await this.archive.addPage(id, before, this.state.upToDate(page, this.state.recent.sessionStart))
+    await this.archive.addPage(id, before, this.state.upToDate(page, this.state.recent.sessionStart), isMainLine)
   }
 
   /** @param {Frame} frame */
@@ -124,6 +139,7 @@ export class Records {
       case 'message': return this.#add(messageIn(frame))
       case 'changed': return this.#change(frame)
       case 'skipped': return archive.remove(frame.conversation_id, frame.from, frame.to)
+        .then(() => this.#changeRoot(frame))
       case 'page': return this.#addPage(frame)
       case 'loaded': return archive.correct(frame.conversation_id, this.state.upToDate(frame.messages))
       case 'listed': return this.keepList(frame.cursor)
@@ -134,7 +150,7 @@ export class Records {
         if (!this.state.pending.has(operation.id)) this.buffer.put('outbox', operation.id, null)
         if (!answer) return
         if (operation.op === 'send') return this.#add(asMessage(operation, me, answer), true)
-        return archive.change(asChange(operation, answer), me)
+        return this.#changeMessage(asChange(operation, answer))
     }
   }
 }

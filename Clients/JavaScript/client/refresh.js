@@ -1,3 +1,5 @@
+import { repeatMarks } from './thread-marks.js'
+
 /** After a lost connection, within this time: others have lost theirs too. */
 const REFRESH_WITHIN = 2_000
 const RETRY_WITHIN = 5_000
@@ -14,7 +16,9 @@ export async function refresh(core, isCurrent, isAgain) {
     if (!isCurrent()) return
     try {
       await core.account.renewDaily(core.http)
+      const forgetMarks = repeatMarks(core)
       await Promise.all([core.listing.refresh(isCurrent), core.blocks.load(), loadProfile(core)])
+      if (isCurrent()) forgetMarks()
       return
     } catch {
       // A node that can't tell now will tell later.

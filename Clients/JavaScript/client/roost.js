@@ -3,16 +3,19 @@ import { Chat } from './chat.js'
 import { Conversations } from './conversations.js'
 import { Core } from './core.js'
 import { forward } from './drafts.js'
-import { environment } from './environment.js'
-import { RoostError } from './errors.js'
+import { environment, onDemand } from './environment.js'
+import { RoostError, unsupported } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
 import { directory, invitePath, previewInvite, qrCode } from './invites.js'
 import { Live } from './live.js'
+import { Memo } from './memo.js'
 import { memoryStore } from './memory-store.js'
 import { storeName } from './nodes.js'
+import { previewLink } from './previews.js'
 import { disablePush, enablePush } from './push.js'
 import { search, searchPage } from './search.js'
+import { devices, settings, updateSettings } from './settings.js'
 
 /** @extends {Live<import('../client').RoostState>} */
 export class Roost extends Live {
@@ -23,6 +26,8 @@ export class Roost extends Live {
    * @type {Map<string, Chat>}
    */
   #chats = new Map()
+  /** @type {Set<{ changed(): void }>} the open lists of threads */
+  #threadLists = new Set()
   /** @type {import('../client').Status} */
   #status = 'idle'
   /** @type {number | null} */
@@ -121,6 +126,11 @@ export class Roost extends Live {
     return this.#conversations
   }
 
+  async threads({ unread = false } = {}) {
+    const { openThreads } = await onDemand.threadList()
+    return openThreads(this.#core, unread, this.#threadLists, { Live, Memo, unsupported })
+  }
+
   /** @param {string} id */
   async open(id, { history = 50 } = {}) {
     if (!this.#core.state.conversations.has(id)) await this.#core.catalog.fetch(id)
@@ -178,7 +188,10 @@ export class Roost extends Live {
   /** @param {string} text @param {import('../client').SearchOptions} options */
   searchPage(text, options = {}) { return searchPage(this.#core, text, options) }
 
-  /** @param {import('../client').Attachment} attachment */
+  /** @param {string} url @param {{ signal?: AbortSignal }} [options] */
+  previewLink(url, options) { return previewLink(this.#core, url, options) }
+
+  /** @param {import('../client').Attachment | import('../client').LinkPreview} attachment */
   fileURL(attachment, { fresh = false } = {}) { return this.#core.files.url(attachment, fresh) }
 
   /** @param {string | null} avatar */
@@ -235,34 +248,16 @@ export class Roost extends Live {
       this.#core.http.put('/me/password', { old, new: fresh }, { token, isRepeatable: false }))
   }
 
-  async settings() {
-    const [{ hide_last_seen, reachable_by }, { hide_receipts }] =
-      await Promise.all([this.#core.http.get('/settings'), this.#core.http.get('/me')])
-    return { hideLastSeen: hide_last_seen, hideReceipts: hide_receipts, reachableBy: reachable_by }
-  }
+  settings() { return settings(this.#core) }
 
-  /** @param {Partial<import('../client').Settings>} settings */
-  async updateSettings({ hideLastSeen, hideReceipts, reachableBy }) {
-    if (hideReceipts !== undefined) await this.#core.http.put('/me', { hide_receipts: hideReceipts })
-    await this.#core.http.put('/settings', { hide_last_seen: hideLastSeen, reachable_by: reachableBy })
-    return this.settings()
-  }
+  /** @param {Partial<import('../client').Settings>} change */
+  updateSettings(change) { return updateSettings(this.#core, change) }
 
   /** @param {import('../client').PushAddress} address @param {{ clear?: boolean }} [options] */
   enablePush(address, options) { return enablePush(this.#core, address, options) }
   disablePush() { return disablePush(this.#core) }
 
-  async devices() {
-    const current = await this.#core.account.deviceId()
-    const devices = await this.#core.http.get('/devices')
-    return devices.map((/** @type {any} */ device) => ({
-      id: device.device_id,
-      current: device.device_id === current,
-      online: device.status === 'online',
-      createdAt: Date.parse(device.created_at),
-      lastSeen: device.last_online ? Date.parse(device.last_online) : null,
-    }))
-  }
+  devices() { return devices(this.#core) }
 
   /** @param {string} deviceId */
   async removeDevice(deviceId) {
@@ -279,7 +274,7 @@ export class Roost extends Live {
   /** @param {string} [conversation] */
   #changed(conversation) {
     for (const [id, chat] of this.#chats) if (!conversation || conversation === id) chat.changed()
-    this.#conversations.changed()
+    for (const list of [this.#conversations, ...this.#threadLists]) list.changed()
     this.changed()
   }
 

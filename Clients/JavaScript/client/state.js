@@ -1,8 +1,10 @@
 import * as conversations from './conversation-changes.js'
 import { Growing } from './growing.js'
 import { asChange, asMessage, corrected, erased, retold, withChange } from './message-changes.js'
+import { PendingOperations } from './pending.js'
 import { withMarks } from './receipts.js'
 import { Recent } from './recent.js'
+import { isInMain, rootChange } from './replies.js'
 import { isEvent, Timeline } from './timeline.js'
 import { withBlocked } from './unread.js'
 
@@ -11,9 +13,6 @@ import { withBlocked } from './unread.js'
  * @typedef {import('./wire').Change} Change
  * @typedef {import('./wire').MessageRecord} MessageRecord
  * @typedef {import('./wire').ConversationRecord} ConversationRecord
- * @typedef {{
- *   operation: import('./wire').Operation, error?: { code: string, detail: string }, progress?: number
- * }} Pending
  */
 
 /**
@@ -39,15 +38,13 @@ export class State {
   clockOffset = 0
   /** The application wants the conversations' events among their messages. */
   hasEvents = false
+  /** The application shows replies in their threads, and not among the other messages. */
+  hasThreads = false
   /** @type {Set<string>} conversations of which the user may read more or less than when they were loaded */
   stale = new Set()
   /** @type {Map<string, ConversationRecord>} */
   conversations = new Map()
-  /**
-   * What the user did and has no answer yet, or was refused; in order.
-   * @type {Map<string, Pending>}
-   */
-  pending = new Map()
+  pending = new PendingOperations()
   /** @type {Map<string, Frame>} what was told of each last */
   presence = new Map()
   /** @type {Set<string>} whom the user has blocked */
@@ -97,8 +94,7 @@ export class State {
       case 'append': return id
       case 'message': return this.#message(/** @type {any} */ (frame), true)
       case 'changed': return this.#change(/** @type {any} */ (frame))
-      case 'pending': return this.#pending(/** @type {any} */ (frame))
-      case 'uploading': return this.#uploading(frame)
+      case 'pending': case 'uploading': return this.pending.receive(frame)
       case 'answered': return this.#answered(frame)
       case 'conversation': return this.#conversation(frame)
       case 'receipts': return this.#update(id, known => withMarks(known, frame.marks ?? [], this.me))
@@ -127,7 +123,7 @@ export class State {
    * @param {string} conversation
    */
   timeline(conversation) {
-    const timeline = this.timelines.get(conversation) ?? new Timeline()
+    const timeline = this.timelines.get(conversation) ?? new Timeline(this.hasThreads ? isInMain : undefined)
     this.timelines.set(conversation, timeline)
     return timeline
   }
@@ -149,6 +145,7 @@ export class State {
     if (isDelivered) this.recent.addMessage(message)
     const { conversation_id: id, sender_id: sender } = message
     this.timelines.get(id)?.add(message)
+    this.#changeRoot(message)
     if (this.typing.has(id)) this.typing.set(id, (this.typing.get(id) ?? []).filter(user => user !== sender))
     return this.#update(id, known => conversations.withMessage(known, message, this.me, this.blocked))
   }
@@ -160,17 +157,28 @@ export class State {
     if (kind === 'edit') this.onEdited(change)
     this.recent.addChange(change)
     if (target) this.timelines.get(id)?.update(target, message => withChange(message, change, this.me))
+    this.#changeRoot(change)
     if (this.hasEvents && isEvent(change)) this.timelines.get(id)?.add(/** @type {any} */ (change))
     if (conversations.opensPast(change, this.me)) this.stale.add(id)
     return this.#update(id, known => conversations.changed(known, change, this.me, this.blocked))
+  }
+
+  /** @param {Record<string, any>} cause a message, a change or `skipped`, which may be about a reply */
+  #changeRoot(cause) {
+    const change = rootChange(cause)
+    if (!change) return
+    this.recent.addChange(change)
+    this.timelines.get(change.conversation_id)?.update(change.target, root => withChange(root, change, this.me))
   }
 
   /**
    * These are gone for this user, or for all.
    * @param {Frame} frame
    */
-  #skipped({ conversation_id: id, from, to }) {
+  #skipped(frame) {
+    const { conversation_id: id, from, to } = frame
     this.#remove(id, from, to)
+    this.#changeRoot(frame)
     return this.#update(id, known => conversations.without(known, from, to))
   }
 
@@ -204,24 +212,10 @@ export class State {
     for (const id of this.conversations.keys()) this.#update(id, known => withBlocked(known, this.blocked))
   }
 
-  /** @param {Pending} pending */
-  #pending({ operation, error }) {
-    this.pending.set(operation.id, { operation, error })
-    return operation.conversation_id
-  }
-
   /** @param {Frame} frame */
-  #uploading({ id, progress }) {
-    const pending = this.pending.get(id)
-    if (pending) pending.progress = progress
-    return pending?.operation.conversation_id
-  }
-
-  /** @param {Frame} frame */
-  #answered({ operation, answer, error }) {
-    // A message that was refused stays, for the user to see it. What else was refused is as if it had not been done.
-    if (error && operation.op === 'send') this.pending.set(operation.id, { operation, error })
-    else this.pending.delete(operation.id)
+  #answered(frame) {
+    const { operation, answer } = frame
+    this.pending.receive(frame)
     if (!answer) return operation.conversation_id
     if (operation.op === 'send') return this.#message({ op: 'message', ...asMessage(operation, this.me, answer) })
     return this.#change(asChange(operation, answer))

@@ -122,14 +122,14 @@ export async function fill(core, { conversation_id, seq, type }, pieces, stoppab
  * @returns {Promise<{ error?: unknown, lost?: string }>}
  */
 function relay(core, writer, pieces, stoppable) {
-  const { environment, tabs, writers } = core
+  const { environment, tabs, listeners } = core
   const cancel = new AbortController()
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer
   return new Promise(resolve => {
     const end = (outcome = {}) => {
       environment.clearTimer(timer)
-      writers.delete(hear)
+      listeners.delete(hear)
       cancel.abort()
       resolve(outcome)
     }
@@ -164,7 +164,7 @@ function relay(core, writer, pieces, stoppable) {
       }
     }
     if (!core.isWanted) return end({ lost: 'closed' })
-    writers.add(hear)
+    listeners.add(hear)
     act()
     read().then(() => end(), error => end({ error }))
   })

@@ -15,7 +15,8 @@ export const isEvent = ({ kind }) => kind === 'members' || kind === 'conversatio
 
 /**
  * The messages of a conversation that are loaded: without holes, oldest first, up to the newest or up to `hasNewer`.
- * If the application has asked for the conversation's events, they stand among them.
+ * If the application has asked for the conversation's events, they stand among them. Each open thread has a timeline
+ * too, to which the conversation's passes on all that happens.
  */
 export class Timeline {
   /** @type {MessageRecord[]} */
@@ -34,6 +35,29 @@ export class Timeline {
   #beyond = []
   /** What the user has scrolled back to does not count: a new message must not take away what they are reading. */
   #limit = MAX_MESSAGES
+  /** @type {Map<number, Timeline>} the open threads, by root */
+  threads = new Map()
+  /** It has to be loaded again, because the user may read more or less than before. */
+  isStale = false
+
+  /**
+   * @param {(message: Record<string, any>) => boolean} takes whether a message, or a `send`, belongs here
+   * @param {number} [root] of the thread, if it is one. It is held among the `quoted`
+   */
+  constructor(takes = () => true, root = undefined) {
+    this.takes = takes
+    this.root = root
+  }
+
+  /**
+   * The timeline of a thread, which is kept up to date from here on.
+   * @param {number} root
+   */
+  thread(root) {
+    const timeline = this.threads.get(root) ?? new Timeline(({ thread }) => thread === root, root)
+    this.threads.set(root, timeline)
+    return timeline
+  }
 
   get first() {
     return this.messages.at(0)
@@ -44,16 +68,17 @@ export class Timeline {
   }
 
   /**
-   * What has to be asked for: messages that are answered here and not known yet, those that were erased too early, and
-   * streamed ones whose end the user may see again.
+   * What has to be asked for: messages that are answered here and not known yet, those that were erased too early,
+   * roots that have lost a reply, and streamed ones whose end the user may see again.
    * @param {number} now @param {boolean} [isCutOff] no changes reach the user
    */
   missing(now, isCutOff = false) {
     const answered = this.messages.flatMap(({ reply_to: seq }) => seq ?? [])
     const unended = isCutOff ? [] : this.messages.filter(lacksEnd).filter(({ seq }) => !this.quoted.has(seq))
-    const early = this.all.filter(message => message.deleted && message.expires_at && !hasExpired(message, now))
+    const outdated = this.#own.filter(message =>
+      message.replies?.unsure || (message.deleted && message.expires_at && !hasExpired(message, now)))
     const unknown = [...new Set(answered)].filter(seq => !this.quoted.has(seq) && !this.find(seq))
-    return [...[...early, ...unended].map(({ seq }) => seq), ...unknown]
+    return [...[...outdated, ...unended].map(({ seq }) => seq), ...unknown]
   }
 
   /** When the next message disappears, in seconds. */
@@ -62,8 +87,12 @@ export class Timeline {
     return there.reduce((next, { expires_at: at = Infinity }) => Math.min(next, at), Infinity)
   }
 
-  /** Whatever is held, in any order. */
+  /** @returns {MessageRecord[]} whatever is held here and in the open threads, in any order */
   get all() {
+    return this.#own.concat(...[...this.threads.values()].map(({ all }) => all))
+  }
+
+  get #own() {
     return [...this.messages, ...this.#beyond, ...this.quoted.values()].flatMap(message => message ?? [])
   }
 
@@ -71,6 +100,15 @@ export class Timeline {
   find(seq) {
     const message = this.messages[this.#place(seq)]
     return message?.seq === seq ? message : undefined
+  }
+
+  /**
+   * Finds a message that is loaded or quoted, here or in an open thread.
+   * @param {number} seq @returns {MessageRecord | undefined}
+   */
+  lookUp(seq) {
+    const own = this.find(seq) ?? this.quoted.get(seq)
+    return own ?? [...this.threads.values()].map(thread => thread.lookUp(seq)).find(Boolean)
   }
 
   /**
@@ -88,7 +126,8 @@ export class Timeline {
    */
   add(message) {
     this.update(message.seq, known => (known.deleted && !known.expires_at ? known : retold(known, message)))
-    if (this.find(message.seq)) return
+    this.threads.get(message.thread ?? 0)?.add(message)
+    if (!this.takes(message) || this.find(message.seq)) return
     const place = this.#place(message.seq)
     const isBefore = place === 0 && this.messages.length > 0 && this.hasOlder
     if (isBefore || (place === this.messages.length && this.hasNewer)) {
@@ -106,6 +145,7 @@ export class Timeline {
    * @param {number} seq @param {(message: MessageRecord) => MessageRecord} change
    */
   update(seq, change) {
+    for (const thread of this.threads.values()) thread.update(seq, change)
     const quoted = this.quoted.get(seq)
     if (quoted) this.quoted.set(seq, change(quoted))
     this.#beyond = this.#beyond.map(message => (message.seq === seq ? change(message) : message))
@@ -160,6 +200,7 @@ export class Timeline {
 
   /** @param {number} from @param {number} to both included */
   remove(from, to) {
+    for (const thread of this.threads.values()) thread.remove(from, to)
     this.messages.splice(this.#place(from), this.#place(to + 1) - this.#place(from))
     this.#beyond = this.#beyond.filter(({ seq }) => seq < from || seq > to)
     for (const seq of this.quoted.keys()) if (from <= seq && seq <= to) this.quoted.set(seq, null)

@@ -1,8 +1,9 @@
 import { asChange, isAltered, isShown } from './message-changes.js'
+import { isInMain } from './replies.js'
 
 /**
- * A conversation's `unread` and `mentions`. A node gives the numbers; `counted` lists the messages in them that this
- * device has seen, so that it can take one out again without asking.
+ * A conversation's `unread` and `mentions`, which count its main line. A node gives the numbers; `counted` lists the
+ * messages in them that this device has seen, so that it can take one out again without asking.
  *
  * @typedef {import('./wire').ConversationRecord} ConversationRecord
  * @typedef {import('./wire').MessageRecord} MessageRecord
@@ -45,7 +46,7 @@ export function seeing({ conversations, timelines }, id, wanted, unread, isCutOf
   const { read_seq = 0, held_by, seen_to = 0 } = known ?? {}
   const seq = Math.max(wanted, seen_to)
   const answer = [...timelines.get(id)?.messages ?? [], known?.last_message]
-    .find(each => !isCutOff && each?.streaming && each.seq > read_seq && each.seq <= seq)?.seq
+    .find(each => !isCutOff && each?.streaming && isInMain(each) && each.seq > read_seq && each.seq <= seq)?.seq
   if (known?.left || (answer ? answer === held_by && seq === seen_to : seq <= read_seq && !known?.unread)) return
   const fields = answer ? { seq: answer - 1, held: { held_by: answer, seen_to: seq } } : seq === wanted && { unread }
   return { op: 'read', conversation_id: id, seq, ...fields }
@@ -60,7 +61,7 @@ export function count(conversation, message, me, isNews, blocked) {
   const { seq, sender_id, deleted, expires_at } = message
   const { read_seq = 0, cleared_to = 0, unread = 0, mentions = 0, counted = [] } = conversation
   if (sender_id === me || deleted || seq <= Math.max(read_seq, cleared_to)) return conversation
-  if (counted.some(each => each.seq === seq)) return conversation
+  if (!isInMain(message) || counted.some(each => each.seq === seq)) return conversation
   const entry = { seq, ...mentionIn(message, me, blocked), ...(expires_at && { expires_at }) }
   const next = { ...conversation, counted: [...counted, entry].sort((a, b) => a.seq - b.seq).slice(-MAX_COUNTED) }
   return isNews ? { ...next, unread: unread + 1, mentions: mentions + Number(entry.mention) } : next
@@ -200,6 +201,7 @@ function losesLastMessage({ last_message: was }, { last_message: is, cleared_to 
  */
 function concernsUnlisted({ read_seq = 0, cleared_to = 0, last_seq, unread, counted = [] }, frame) {
   const { op, kind, seq, target = seq } = frame
+  if (!isInMain(frame)) return false
   if (frame.for === 'me') return true
   if (!(target > Math.max(read_seq, cleared_to))) return false
   const entry = counted.find(each => each.seq === target)

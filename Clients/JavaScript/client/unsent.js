@@ -1,3 +1,4 @@
+import { keptPreview } from './previews.js'
 import { sendable } from './sendable.js'
 
 /**
@@ -6,7 +7,7 @@ import { sendable } from './sendable.js'
  *
  * @typedef {import('./wire').Operation} Operation
  * @typedef {import('./wire').Frame} Frame
- * @typedef {import('./state.js').Pending} Pending
+ * @typedef {import('./pending.js').Pending} Pending
  */
 
 const NOT_SENT = { code: 'unknown_message', detail: 'the message that this refers to was not sent' }
@@ -34,7 +35,8 @@ export function settle({ operation, error }, { seq, pending: target, isUnsent })
     // A streamed answer has to begin empty.
     if (operation.op === 'edit' && !target.operation.streaming) {
       const { type, content, mentions = target.operation.mentions } = operation
-      const edited = sendable({ ...target.operation, type, content, mentions })
+      const preview = keptPreview(target.operation, content)
+      const edited = sendable({ ...target.operation, type, content, mentions, preview })
       if (edited.error) return [{ ...done, error: edited.error }]
       return [{ op: 'pending', operation: edited.operation, error: target.error }, done]
     }

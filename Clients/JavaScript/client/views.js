@@ -3,9 +3,11 @@ import { RoostError } from './errors.js'
 import { eventOf } from './events.js'
 import { timeOf } from './ids.js'
 import { Memo } from './memo.js'
-import { asChange, asMessage, isShown, reactionsOf, withChange } from './message-changes.js'
+import { asChange, asMessage, erased, isShown, withChange } from './message-changes.js'
+import { messageOf, milliseconds, textOf } from './message-view.js'
 import { deliveryOf } from './receipts.js'
-import { isMentioned, reading } from './unread.js'
+import { isInMain, repliesOf } from './replies.js'
+import { reading } from './unread.js'
 
 /**
  * @typedef {import('./wire').MessageRecord} MessageRecord
@@ -21,6 +23,8 @@ export class Views {
   #messages = new Memo()
   /** @type {Memo<Message>} */
   #quotes = new Memo()
+  /** @type {Memo<import('../client').Replies>} */
+  #replies = new Memo()
   /** @type {Memo<import('../client').Conversation>} */
   #conversations = new Memo()
   /** @type {Memo<import('../client').Person>} */
@@ -62,22 +66,46 @@ export class Views {
 
   /** @param {string} conversation @param {number | undefined} seq */
   #quoted(conversation, seq) {
-    const timeline = seq ? this.state.timelines.get(conversation) : undefined
-    const record = timeline?.find(seq ?? 0) ?? timeline?.quoted.get(seq ?? 0)
+    const record = seq ? this.state.timelines.get(conversation)?.lookUp(seq) : undefined
     return record && this.isThere(record) ? record : undefined
   }
 
   /**
    * Those that are loaded, then those that are on their way.
-   * @param {string} conversation @returns {(Message | import('../client').ConversationEvent)[]}
+   * @param {string} conversation @param {number} [root] of an open thread
+   * @returns {(Message | import('../client').ConversationEvent)[]}
    */
-  timeline(conversation) {
-    const timeline = this.state.timelines.get(conversation)
+  timeline(conversation, root) {
+    const { timelines, hasThreads, now } = this.state
+    const timeline = root ? timelines.get(conversation)?.threads.get(root) : timelines.get(conversation)
     if (!timeline) return []
     const changes = this.#pendingChanges(conversation)
-    const stored = timeline.messages.filter(record => this.isThere(record))
+    const stored = timeline.messages
+      .filter(record => this.isThere(record) || (hasThreads && leadsToReplies(record)))
+      .map(record => erased(record, now))
       .map(record => (record.kind ? eventOf(record, this.people) : this.message(record, changes.get(record.seq))))
-    return timeline.hasNewer ? stored : [...stored, ...this.#pendingMessages(conversation)]
+    return timeline.hasNewer ? stored : [...stored, ...this.#pendingMessages(conversation, timeline.takes)]
+  }
+
+  /**
+   * The root of a thread, and its replies.
+   * @param {MessageRecord | undefined} record @param {Pick<MessageRecord, 'replies'>} [told] if there is no record
+   */
+  root(record, told = {}) {
+    if (!record || (record.hidden && !record.expired)) return { root: null, replies: this.#repliesOf(told) }
+    const changes = this.#pendingChanges(record.conversation_id).get(record.seq)
+    const root = this.message(erased(record, this.state.now), changes)
+    return { root, replies: root.replies }
+  }
+
+  /** @param {Pick<MessageRecord, 'replies'>} root @returns {import('../client').Replies | null} */
+  #repliesOf(root) {
+    const all = repliesOf(root)
+    if (!all || !root.replies) return null
+    const { count, last_seq: lastSeq, last_at, user_ids: userIds } = all
+    const users = userIds.map(id => this.people.get(id))
+    return this.#replies.get(root.replies, users, () =>
+      ({ count, lastSeq, lastAt: Math.round(last_at * 1_000), userIds, users }))
   }
 
   /**
@@ -87,17 +115,19 @@ export class Views {
     const { state, people } = this
     const conversation = state.conversations.get(record.conversation_id)
     const sender = people.get(record.sender_id)
-    const delivery = sender.id === state.me && conversation ? deliveryOf(conversation, record.seq, state.me) : 'sent'
+    const marked = sender.id === state.me && conversation ? deliveryOf(conversation, record.seq, state.me) : 'sent'
+    const delivery = marked === 'read' && !isInMain(record) ? 'delivered' : marked
+    const replies = this.#repliesOf(record)
     const replyTo = this.#quote(this.#quoted(record.conversation_id, record.reply_to))
     const soFar = state.growing.of(record)
     // The end of this answer will not come.
     const isCut = record.streaming && isCutOff(state, record.conversation_id)
-    const inputs = [sender, delivery, replyTo, soFar, isCut, state.blocked.has(sender.id), ...changes]
+    const inputs = [sender, delivery, replyTo, replies, soFar, isCut, state.blocked.has(sender.id), ...changes]
     return this.#messages.get(record, inputs, () => {
       const ended = isCut ? { ...record, streaming: false, interrupted: true } : record
       const grown = soFar ? { ...ended, content: soFar } : ended
       const changed = changes.reduce((old, change) => withChange(old, asChange(change), state.me), grown)
-      return this.#make(changed, sender, { state: delivery, replyTo })
+      return messageOf(changed, sender, state, { state: delivery, replyTo, replies })
     })
   }
 
@@ -108,7 +138,7 @@ export class Views {
   #quote(record) {
     if (!record) return undefined
     const sender = this.people.get(record.sender_id)
-    return this.#quotes.get(record, [sender], () => this.#make(record, sender, { state: 'sent' }))
+    return this.#quotes.get(record, [sender], () => messageOf(record, sender, this.state, { state: 'sent' }))
   }
 
   /** @param {import('./wire').Change} change @returns {import('../client').Edited} */
@@ -117,8 +147,8 @@ export class Views {
     return { conversationId, seq, type, content, text: textOf(content), editedAt, ...(done && { done }) }
   }
 
-  /** @param {string} conversation @returns {Message[]} */
-  #pendingMessages(conversation) {
+  /** @param {string} conversation @param {(send: object) => boolean} takes @returns {Message[]} */
+  #pendingMessages(conversation, takes = () => true) {
     const { slowed_until: slowedUntil = 0, slow_seconds: pause = 0 } = this.state.conversations.get(conversation) ?? {}
     let ahead = 0
     const changes = this.#pendingChanges(conversation)
@@ -127,16 +157,17 @@ export class Views {
     return [...this.state.pending.values()]
       .filter(({ operation }) => operation.op === 'send' && operation.conversation_id === conversation)
       .filter(({ operation }) => !changes.get(operation.id)?.some(({ op }) => op === 'delete'))
-      .map(({ operation, error, progress = 0 }) => {
+      .flatMap(({ operation, error, progress = 0 }) => {
         const sender = this.people.get(this.state.me)
-        const replyTo = this.#quote(this.#quoted(conversation, operation.reply_to)) ?? shown.get(operation.target_id)
+        const replyTo = shown.get(operation.target_id) ??
+          this.#quote(this.#quoted(conversation, operation.reply_to ?? operation.thread))
         const until = !error && slowedUntil > this.now() && slowedUntil + 1_000 * pause * ahead++
         const own = changes.get(operation.id) ?? []
         const message = this.#messages.get(operation, [sender, error, replyTo, progress, until, ...own], () => {
           const sent_at = (timeOf(operation.id) + this.state.clockOffset) / 1_000
           const record = asMessage(operation, this.state.me, { seq: 0, sent_at })
           const changed = own.reduce((old, change) => withChange(old, asChange(change), this.state.me), record)
-          return this.#make(changed, sender, {
+          return messageOf(changed, sender, this.state, {
             state: error ? 'failed' : 'sending',
             error: error ? new RoostError(error.code, error.detail) : null,
             waiting: until ? { reason: 'slow_mode', until } : null,
@@ -145,7 +176,7 @@ export class Views {
           })
         })
         shown.set(operation.id, message)
-        return message
+        return takes(operation) ? [message] : []
       })
   }
 
@@ -163,43 +194,6 @@ export class Views {
       }
     }
     return changes
-  }
-
-  /**
-   * @param {MessageRecord} record @param {import('../client').User} sender
-   * @param {Pick<Message, 'state'> & Partial<Omit<Message, 'replyTo'>> & { replyTo?: Message }} more
-   * @returns {Message}
-   */
-  #make(record, sender, { state, error = null, progress = null, waiting = null, replyTo = undefined }) {
-    return {
-      id: record.id,
-      conversationId: record.conversation_id,
-      seq: record.seq || null,
-      sender,
-      mine: sender.id === this.state.me,
-      state,
-      error,
-      progress,
-      waiting,
-      sentAt: milliseconds(record.sent_at) ?? 0,
-      type: record.type,
-      content: record.content ?? null,
-      text: textOf(record.content),
-      replyTo: record.reply_to || replyTo ? { seq: record.reply_to ?? 0, message: replyTo ?? null } : null,
-      attachments: record.attachments?.map(attachment) ?? [],
-      mentions: record.mentions ?? [],
-      mentionsMe: isMentioned(record, this.state.me) && !this.state.blocked.has(sender.id),
-      editedAt: record.done ? null : milliseconds(record.edited_at),
-      streaming: record.streaming ?? false,
-      interrupted: record.interrupted ?? false,
-      deleted: record.deleted ?? false,
-      reactions: reactionsOf(record),
-      pinned: record.pinned ?? false,
-      forwarded: record.forwarded ?? false,
-      silent: record.silent ?? false,
-      expiresAt: milliseconds(record.expires_at),
-      meta: record.meta ?? null,
-    }
   }
 
   // -------------------------------------------------------------------------------------------- conversations
@@ -236,6 +230,7 @@ export class Views {
         clearedTo: record.cleared_to ?? 0,
         unread,
         mentions,
+        threadUnread: record.left ? 0 : record.thread_unread ?? 0,
         typing,
         muted: mutedUntil !== null && mutedUntil > this.now(),
         mutedUntil,
@@ -280,16 +275,11 @@ export class Views {
   }
 }
 
-/** @param {import('./wire').AttachmentRecord} record @returns {import('../client').Attachment} */
-const attachment = ({ file_id: id, preview, ...rest }) =>
-  // The sender chooses the preview: an address of theirs would tell them who looks at it.
-  ({ ...rest, id, preview: /^data:image\/\w+;base64,[\w+/=]+$/.test(preview ?? '') ? preview : undefined })
-
-/** @param {unknown} content */
-const textOf = content => (typeof content === 'string' ? content : '')
-
-/** @param {number | null | undefined} seconds */
-export const milliseconds = seconds => (seconds == null ? null : Math.round(seconds * 1_000))
+/**
+ * An expired root stays as a placeholder for as long as its replies do, unless the user has hidden it.
+ * @param {MessageRecord} record
+ */
+const leadsToReplies = record => (!record.hidden || record.expired) && repliesOf(record)
 
 /** @param {number | null | undefined} seconds until when something lasts */
 export const endOf = seconds => (seconds === FOREVER ? Infinity : milliseconds(seconds))

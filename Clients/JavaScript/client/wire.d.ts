@@ -13,6 +13,14 @@ export interface MessageRecord {
   content: Json
   sent_at: number
   reply_to?: number
+  thread?: number
+  also_in_main?: boolean
+  replies?: RepliesRecord
+  poll?: { options: string[]; multiple?: boolean; closed?: boolean; counts?: number[] }
+  my_votes?: number[]
+  /** Ours: which of one's own votes are in the poll's `counts`. */
+  counted_votes?: number[]
+  preview?: PreviewRecord
   mentions?: string[]
   attachments?: AttachmentRecord[]
   edited_at?: number
@@ -20,6 +28,8 @@ export interface MessageRecord {
   deleted?: boolean
   /** Ours: the user has deleted it for themselves, so not even a placeholder is shown. */
   hidden?: boolean
+  /** Ours: it is `hidden` only because it has expired. */
+  expired?: boolean
   pinned?: boolean
   forwarded?: boolean
   silent?: boolean
@@ -35,6 +45,36 @@ export interface MessageRecord {
   changes?: Record<string, number>
   /** Makes this one of the conversation's events, with the fields of its `changed` frame, and not a message. */
   kind?: 'members' | 'conversation'
+}
+
+export interface RepliesRecord {
+  count: number
+  last_seq: number
+  last_at: number
+  user_ids: string[]
+  /** Ours: the replies that are not in these numbers, oldest first. */
+  added?: AddedReply[]
+  /** Ours: a reply has gone, so a node has to be asked. */
+  unsure?: boolean
+}
+
+export type AddedReply = Pick<MessageRecord, 'seq' | 'sender_id' | 'sent_at'>
+
+export interface ThreadRecord {
+  conversation_id: string
+  root: Partial<MessageRecord> & { seq: number; unavailable?: boolean }
+  following: boolean
+  read_seq: number
+  unread: number
+  mentions: number
+}
+
+export interface PreviewRecord {
+  url: string
+  site: string
+  title?: string | null
+  description?: string | null
+  file_id?: string | null
 }
 
 export interface AttachmentRecord {
@@ -109,6 +149,9 @@ export interface ConversationRecord {
   cleared_to?: number
   unread?: number
   mentions?: number
+  thread_unread?: number
+  /** Ours: the read marks of threads that no node may have yet, by root. */
+  thread_marks?: Record<string, number>
   last_message?: MessageRecord | null
   /** Its place in the list. */
   active_at?: number
@@ -170,14 +213,16 @@ export interface Change {
   [field: string]: any
 }
 
-/** Something that the user did, on its way to the cluster: the frame that is written, and `target_id`. */
+/** Something that the user did, on its way to the cluster: the frame that is written, `target_id` and `place`. */
 export interface Operation {
-  op: 'send' | 'edit' | 'delete' | 'react' | 'pin'
+  op: 'send' | 'edit' | 'delete' | 'react' | 'pin' | 'vote' | 'close_poll'
   id: string
   conversation_id: string
   attachments?: AttachmentRecord[]
   /** The id of the message that it changes or answers, if that had no `seq` yet. */
   target_id?: string
+  /** Where the reply stands that it deletes, as the `changed` frame of another device would tell it. */
+  place?: Pick<MessageRecord, 'thread' | 'also_in_main'>
   [field: string]: any
 }
 

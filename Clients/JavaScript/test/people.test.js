@@ -38,7 +38,7 @@ suite('a new name', () => {
     const nothing = async () => {}
     await refresh({
       people,
-      state: { user: ann('Old') },
+      state: { user: ann('Old'), conversations: new Map() },
       environment: { pause: nothing, random: () => 0 },
       listing: { refresh: nothing },
       blocks: { load: nothing },

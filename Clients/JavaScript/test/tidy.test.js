@@ -7,13 +7,13 @@ const files = readdirSync(new URL('client', root)).filter(name => name.endsWith(
 const text = name => readFileSync(new URL(name, root), 'utf8')
 
 suite('the sources', () => {
-  test('are all asked for by client.js, but what is for Node alone', () => {
+  test('are all asked for by client.js, but what is for Node alone or for modules that are loaded on demand', () => {
     const named = [...text('client.js').matchAll(/'\.\/client\/(.+)'/g)].map(([, name]) => name)
-    assert.deepEqual(named.sort(), files.filter(name => !name.startsWith('node-')).sort())
+    assert.deepEqual(named.sort(), files.filter(name => !name.startsWith('node-') && name !== 'repeater.js').sort())
   })
 
   test('decide without clocks, sockets and chance where they should', () => {
-    for (const name of ['session', 'outbox', 'unsent', 'inbox', 'backoff', 'nodes', 'state', 'recent', 'timeline', 'message-changes', 'conversation-changes']) {
+    for (const name of ['session', 'outbox', 'unsent', 'inbox', 'backoff', 'nodes', 'state', 'recent', 'timeline', 'message-changes', 'conversation-changes', 'pending', 'replies']) {
       const [found] = text(`client/${name}.js`).match(/setTimeout|performance|Math\.random\(|fetch|WebSocket|Date\.now\(/) ?? []
       assert.equal(found, undefined, name)
     }

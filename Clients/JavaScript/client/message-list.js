@@ -1,0 +1,250 @@
+import { editFields, send, stream } from './drafts.js'
+import { RoostError } from './errors.js'
+import { History } from './history.js'
+import { Live } from './live.js'
+import { Members } from './members.js'
+import { qualified } from './message-changes.js'
+import { votesOf } from './polls.js'
+import { receiptsOf } from './receipts.js'
+import { Typing } from './typing.js'
+
+/**
+ * @typedef {import('../client').Message} Message
+ * @typedef {import('../client').Json} Json
+ */
+
+/**
+ * What a chat and a thread have in common: messages that are loaded, and what the user can do with them.
+ * @template {import('../client').MessageListState} State @extends {Live<State>}
+ */
+export class MessageList extends Live {
+  #core
+  #timeline
+  #history
+  /** @type {Promise<void> | null} */
+  #loaded = null
+  #typing
+  #members
+  /** What was unread when it was opened: behind the first, up to the second. */
+  #unread = [Infinity, 0]
+
+  /** @param {import('./core.js').Core} core @param {string} id @param {number} [root] of a thread */
+  constructor(core, id, root) {
+    super()
+    this.id = id
+    this.key = root ? `${id}/${root}` : id
+    this.#core = core
+    this.#timeline = root ? core.state.timeline(id).thread(root) : core.state.timeline(id)
+    this.#history = new History(core, id, this.#timeline)
+    this.#typing = new Typing(core, id)
+    this.#members = new Members(core, id)
+  }
+
+  /** @returns {import('../client').MessageListState} */
+  listState() {
+    const [{ views }, { root }] = [this.#core, this.#timeline]
+    const timeline = views.timeline(this.id, root)
+    const messages = /** @type {Message[]} */ (timeline.filter(({ kind }) => !kind))
+    const [after, upTo] = this.#unread
+    return {
+      conversation: /** @type {import('../client').Conversation} */ (views.conversation(this.id)),
+      messages,
+      timeline,
+      members: this.#members.shown,
+      typing: views.typing(this.id),
+      firstUnread: messages.find(each => countsAfter(each, after, root) && (each.seq ?? 0) <= upTo) ?? null,
+      hasOlder: this.#timeline.hasOlder,
+      hasNewer: this.#timeline.hasNewer,
+    }
+  }
+
+  get conversation() { return this.getSnapshot().conversation }
+  get messages() { return this.getSnapshot().messages }
+  get timeline() { return this.getSnapshot().timeline }
+  get members() { return this.getSnapshot().members }
+  get typing() { return this.getSnapshot().typing }
+  get firstUnread() { return this.getSnapshot().firstUnread }
+  get hasOlder() { return this.getSnapshot().hasOlder }
+  get hasNewer() { return this.getSnapshot().hasNewer }
+
+  // -------------------------------------------------------------------------------------------- what is loaded
+
+  /**
+   * Once, however often it is opened.
+   * @param {number} count
+   */
+  load(count) {
+    return (this.#loaded ??= this.#load(count))
+  }
+
+  /** @param {number} count */
+  async #load(count) {
+    this.#unread = this.unreadSeqs()
+    await this.#history.load(count)
+    this.changed()
+  }
+
+  /** @returns {[number, number]} what is unread now: behind the first, up to the second */
+  unreadSeqs() {
+    throw new Error('subclasses say it')
+  }
+
+  loadOlder(count = 50) {
+    return this.#history.loadOlder(count).then(() => this.changed())
+  }
+
+  loadNewer(count = 50) {
+    return this.#history.loadNewer(count).then(() => this.changed())
+  }
+
+  /** @param {number} seq */
+  jumpTo(seq) {
+    return this.#history.jumpTo(seq).then(() => this.changed())
+  }
+
+  jumpToLatest() {
+    return this.#history.jumpToLatest().then(() => this.changed())
+  }
+
+  async loadMembers() {
+    await this.#members.load()
+    this.changed()
+    return this.#members.shown
+  }
+
+  /** @override */
+  changed() {
+    super.changed()
+    this.#core.expiry.watch(this.id)
+    this.#history.findMissing().then(hasFound => hasFound && super.changed())
+  }
+
+  // -------------------------------------------------------------------------------------------------- messages
+
+  /** @param {string | import('../client').Draft} message */
+  send(message) {
+    this.#typing.sent()
+    return this.#done(send(this.#core, this.id, this.#here(typeof message === 'string' ? { text: message } : message)))
+  }
+
+  /** @param {import('../client').Pieces} pieces @param {import('../client').StreamOptions} [options] */
+  stream(pieces, options = {}) { return this.#done(stream(this.#core, this.id, pieces, this.#here(options))) }
+
+  /** @template {{ thread?: number | null }} Draft @param {Draft} draft */
+  #here(draft) {
+    return { ...draft, thread: this.#timeline.root ?? draft.thread }
+  }
+
+  /** @param {Message} message */
+  stop({ seq }) { this.#core.tabs.ask('say', { op: 'stop', conversation_id: this.id, seq }) }
+
+  /** @param {Message} message */
+  retry(message) {
+    const { operation } = this.#core.state.pending.get(message.id) ?? {}
+    if (!operation) return Promise.reject(new RoostError('unknown_message', 'there is nothing to send again'))
+    return this.#done(this.#core.operations.submit(operation), message)
+  }
+
+  /** @param {Message} message */
+  discard(message) {
+    if (this.#core.state.pending.has(message.id)) this.#perform('delete', { place: placeOf(message) }, message)
+  }
+
+  /** @param {Message} message @param {Json | import('../client').Edit} content @param {{ mentions?: string[] }} more */
+  edit(message, content, { mentions } = {}) {
+    return this.#perform('edit', editFields(message, content, mentions), message)
+  }
+
+  /** @param {Message} message @param {{ for?: 'all' | 'me' }} options */
+  async delete(message, { for: whom = 'all' } = {}) {
+    const { seq } = this.#core.operations.target(this.id, message)
+    if (whom === 'all' || !seq) return void (await this.#perform('delete', { place: placeOf(message) }, message))
+    await this.#core.http.delete(`/conversations/${this.id}/messages/${seq}?for=me`)
+    this.#core.learn([{ op: 'skipped', conversation_id: this.id, from: seq, to: seq, ...placeOf(message) }])
+  }
+
+  /** @param {Message} message @param {string} spelling @param {boolean} [on] */
+  react(message, spelling, on) {
+    const emoji = qualified(spelling)
+    const mine = message.reactions.filter(({ mine }) => mine).map(({ emoji }) => emoji)
+    const others = mine.filter(each => each !== emoji)
+    const chosen = (on ?? !mine.includes(emoji)) ? [...others, emoji] : others
+    return this.#perform('react', { emoji: chosen }, message)
+  }
+
+  /** @param {Message} message */
+  pin(message, pinned = true) {
+    return this.#perform('pin', { pinned }, message)
+  }
+
+  /** @param {Message} message @param {number[]} options */
+  vote(message, options) {
+    return this.#perform('vote', { options: [...new Set(options)].sort((a, b) => a - b) }, message)
+  }
+
+  /** @param {Message} message */
+  closePoll(message) {
+    return this.#perform('close_poll', {}, message)
+  }
+
+  /** @param {string} op @param {Record<string, any>} fields @param {Message} target */
+  #perform(op, fields, target) {
+    return this.#done(this.#core.operations.change(op, this.id, target, fields), target)
+  }
+
+  /**
+   * The message as it is after the answer. Whoever does not wait for it sees a refusal by the message: that is no
+   * unhandled rejection.
+   * @param {Promise<import('./wire').MessageRecord | null>} answer @param {Message} [target]
+   * @returns {Promise<Message>}
+   */
+  #done(answer, target) {
+    const message = answer.then(sent => {
+      const record = this.#timeline.lookUp(sent?.seq ?? target?.seq ?? 0) ?? sent
+      if (record) return this.#core.views.message(record)
+      return this.messages.find(({ id, mine }) => mine && id === target?.id) ?? /** @type {Message} */ (target)
+    })
+    message.catch(() => {})
+    return message
+  }
+
+  /** @param {Message} message */
+  receipts(message) {
+    return receiptsOf(this.#core, message)
+  }
+
+  /** @param {Message} message */
+  votes(message) {
+    return votesOf(this.#core, message)
+  }
+
+  /** @param {Message} message @returns {Promise<import('../client').Reactor[]>} */
+  async reactions({ seq }) {
+    if (seq === null) return []
+    const { reactions } = await this.#core.http.get(`/conversations/${this.id}/messages/${seq}/reactions`)
+    return reactions.map((/** @type {any} */ { emoji, ...user }) => ({ user: this.#core.people.learn(user), emoji }))
+  }
+
+  // --------------------------------------------------------------------------------------------------- signals
+
+  keystroke() {
+    this.#typing.keystroke()
+  }
+
+  close() {
+    this.#typing.stop()
+  }
+}
+
+/**
+ * Whether it is unread for somebody who has read the main line, or the thread of `root`, up to `readSeq`.
+ * @param {Message} message @param {number} readSeq @param {number} [root]
+ */
+export const countsAfter = ({ seq, mine, deleted, thread, alsoInMain }, readSeq, root) =>
+  !mine && !deleted && (seq ?? 0) > readSeq && (!thread || alsoInMain || thread === root)
+
+/**
+ * Tells the deletion of a reply which root to count again.
+ * @param {Message} message
+ */
+const placeOf = ({ thread, alsoInMain }) => (thread ? { thread, also_in_main: alsoInMain } : undefined)

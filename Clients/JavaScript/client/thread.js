@@ -1,0 +1,169 @@
+// An open thread. It is loaded on demand, and is given what it needs of the other modules: where a node has joined
+// those into one script, an import would load a second copy.
+
+import { mayChangeThreads, repeater } from './repeater.js'
+
+/**
+ * @typedef {import('./core.js').Core} Core
+ * @typedef {import('./wire').ThreadRecord} ThreadRecord
+ * @typedef {import('../client').Message} Message
+ * @typedef {import('../client').ThreadState} ThreadState
+ *
+ * @typedef {object} Parts
+ * @property {typeof import('./message-list.js').MessageList} MessageList
+ * @property {typeof import('./thread-marks.js').markThread} markThread
+ * @property {typeof import('./thread-marks.js').forgetMarks} forgetMarks
+ * @property {() => Error} unsupported
+ */
+
+/**
+ * Opens the thread of a message, or gives the one that is open.
+ * @param {Core} core @param {string} id of the conversation @param {number} seq @param {number} history
+ * @param {Map<number, any>} open the chat's open threads, by root @param {Parts} parts
+ * @returns {Promise<import('../client').Thread | null>} null if the chat was closed meanwhile
+ */
+export async function openThread(core, id, seq, history, open, parts) {
+  const { state } = core
+  const main = state.timelines.get(id)
+  const known = main?.lookUp(seq)?.thread ?? seq
+  const asked = state.recent.heard
+  const told = open.has(known) ? undefined : await ask(core, id, seq).catch(error => {
+    if (error.retryable) return undefined
+    throw error.code === 'not_found' ? parts.unsupported() : error
+  })
+  if (!main || state.timelines.get(id) !== main) return null
+  const root = told?.root.seq ?? known
+  if (!open.has(root)) open.set(root, new (threadClass(parts))(core, id, root, () => open.delete(root), told, asked))
+  const thread = open.get(root)
+  await thread.load(history)
+  return thread
+}
+
+/** @param {Core} core @param {string} id @param {number} seq @returns {Promise<ThreadRecord>} */
+const ask = ({ http }, id, seq) => http.get(`/conversations/${id}/threads/${seq}`)
+
+/** @param {Parts} parts */
+function threadClass({ MessageList, markThread, forgetMarks }) {
+  /** @extends {MessageList<ThreadState>} */
+  class Thread extends MessageList {
+    #core
+    #closed
+    #isOpen = true
+    #refresh
+    /** @type {ThreadRecord | undefined} the last answer of a node */
+    #told
+    #readSeq = 0
+    /** @type {boolean | undefined} what the user has chosen, until a node has answered */
+    #following
+    /** Counts the calls, so that a late answer does not replace a newer one. */
+    #calls = 0
+
+    /**
+     * @param {Core} core @param {string} id @param {number} seq @param {() => void} closed
+     * @param {ThreadRecord | undefined} told @param {number} asked what `recent.heard` was before it was asked for
+     */
+    constructor(core, id, seq, closed, told, asked) {
+      super(core, id, seq)
+      this.seq = seq
+      this.#core = core
+      this.#closed = closed
+      this.#refresh = repeater(core, async () => this.#isOpen && this.#call(() => ask(core, id, seq)))
+      core.listeners.add(this.#hear)
+      if (told) this.#learn(told, asked)
+      if (!told || core.state.recent.heard > asked) this.#refresh()
+    }
+
+    /** @override @returns {ThreadState} */
+    snapshot() {
+      const { state, views } = this.#core
+      const list = this.listState()
+      const { left, thread_marks: marks = {} } = state.conversations.get(this.id) ?? {}
+      const { root, replies } = views.root(state.timelines.get(this.id)?.lookUp(this.seq), this.#told?.root)
+      const written = list.messages.filter(({ mine, seq }) => mine && seq).at(-1)?.seq ?? 0
+      const readSeq = (this.#readSeq = Math.max(this.#readSeq, marks[this.seq] ?? 0, marks[0] ?? 0, written))
+      const following = this.#following ?? this.#told?.following ?? false
+      const unread = following && !left && readSeq < (replies?.lastSeq ?? 0) ? this.#told?.unread ?? 0 : 0
+      return { ...list, root, replies, following, unread, readSeq }
+    }
+
+    get root() { return this.getSnapshot().root }
+    get replies() { return this.getSnapshot().replies }
+    get following() { return this.getSnapshot().following }
+    get unread() { return this.getSnapshot().unread }
+    get readSeq() { return this.getSnapshot().readSeq }
+
+    /** @override @returns {[number, number]} */
+    unreadSeqs() {
+      return this.unread ? [this.readSeq, this.replies?.lastSeq ?? 0] : [Infinity, 0]
+    }
+
+    /** @param {Message} [message] */
+    markRead(message) {
+      const { messages, readSeq, replies } = this.getSnapshot()
+      const wanted = message?.seq ?? Math.max(replies?.lastSeq ?? 0, messages.filter(({ seq }) => seq).at(-1)?.seq ?? 0)
+      // Nodes push no answer that the mark has passed.
+      const answer = messages.find(({ streaming, seq }) => streaming && (seq ?? 0) > readSeq)?.seq ?? Infinity
+      const seq = Math.min(wanted, answer - 1)
+      if (seq > Math.max(readSeq, this.seq)) markThread(this.#core, this.id, this.seq, seq)
+    }
+
+    async follow(following = true) {
+      this.#following = following
+      this.changed()
+      try {
+        await this.#call(() => this.#core.http.put(`/conversations/${this.id}/threads/${this.seq}/me`, { following }))
+      } finally {
+        if (this.#following === following) this.#following = undefined
+        this.changed()
+      }
+    }
+
+    /** @override */
+    close() {
+      if (!this.#isOpen) return
+      this.#isOpen = false
+      super.close()
+      this.#core.listeners.delete(this.#hear)
+      this.#core.state.timelines.get(this.id)?.threads.delete(this.seq)
+      this.#closed()
+    }
+
+    /** @param {() => Promise<ThreadRecord>} request */
+    async #call(request) {
+      const [call, asked] = [++this.#calls, this.#core.state.recent.heard]
+      const told = await request()
+      if (call !== this.#calls) this.#refresh()
+      else if (this.#isOpen) this.#learn(told, asked)
+    }
+
+    /** @param {ThreadRecord} told @param {number} asked */
+    #learn(told, asked) {
+      const [core, { id, seq }] = [this.#core, this]
+      // The text of the root is kept in the timeline alone, where deletions reach it.
+      this.#told = { ...told, root: { seq, replies: told.root.replies, unavailable: told.root.unavailable } }
+      this.#readSeq = Math.max(this.#readSeq, told.read_seq)
+      const given = /** @type {import('./wire').MessageRecord} */ (told.root)
+      const [root = null] = told.root.unavailable ? [] : core.state.upToDate([given], asked)
+      const { quoted } = core.state.timeline(id).thread(seq)
+      if (!root || !quoted.get(seq)) quoted.set(seq, root)
+      if (root) core.learn([{ op: 'loaded', conversation_id: id, messages: [root] }])
+      forgetMarks(core, id, { [seq]: told.read_seq })
+      this.changed()
+    }
+
+    /** @param {import('./wire').Frame} frame */
+    #hear = frame => {
+      const { op, operation, answer } = frame
+      if (op === 'cleared') return this.close()
+      if (op === 'restored') {
+        [this.#told, this.#readSeq] = [undefined, 0]
+        this.#core.state.stale.add(this.id)
+      }
+      const { conversation_id: id, thread, place } = answer ? operation : frame
+      // No root is held whose `replies` could follow this frame.
+      const isUntracked = id === this.id && (place?.thread ?? thread) === this.seq && !this.root
+      if (isUntracked || mayChangeThreads(frame, this.id)) this.#refresh()
+    }
+  }
+  return Thread
+}
