@@ -34,25 +34,26 @@ suite('vectors: start', () => {
   }
 })
 
-suite('vectors: conversations', () => {
+for (const file of ['conversations', 'threads', 'polls']) suite(`vectors: ${file}`, () => {
   const blank = {
     id: 'c', type: 'group', name: 'Tea', created_at: '2026-01-01T00:00:00Z', member_count: 2,
     members: [{ user_id: 'ann', role: 'member' }, { user_id: 'bob', role: 'owner' }],
     last_seq: 0, read_seq: 0, cleared_to: 0, unread: 0, mentions: 0, last_message: null,
   }
 
-  for (const { name, conversation, steps } of vectors('conversations')) {
+  for (const { name, conversation, threads = false, steps } of vectors(file)) {
     test(name, () => {
       let seconds = 1_000
       const state = new State(() => seconds * 1_000)
       const views = new Views(state, new People(async () => [], () => {}), () => state.now * 1_000)
       state.receive({ op: 'me', user: { user_id: 'ann' } })
       state.receive({ op: 'conversation', conversation: { ...blank, ...conversation } })
+      state.hasThreads = threads
       state.timeline('c')
       const known = () => state.conversations.get('c')
       let asked
       for (const [index, step] of steps.entries()) {
-        const { receive, ask, page, told, read, clock, accepted, blocked, expect = {} } = step
+        const { receive, ask, page, found, told, read, clock, pending, accepted, refused, blocked, expect = {} } = step
         let fetch = Boolean(blocked) && dependsOnBlocks(known())
         const take = frame => {
           const before = known()
@@ -62,10 +63,11 @@ suite('vectors: conversations', () => {
         if (receive?.time) take({ op: 'clock', offset: (receive.time - seconds) * 1_000 })
         if (receive) take(receive)
         if (ask) asked = state.recent.heard
-        if (page) {
-          const messages = state.upToDate(page, asked)
+        if (step.open_thread) state.timeline('c').thread(step.open_thread).prepend([], false)
+        if (page || found) {
+          const messages = state.upToDate(page ?? found, asked)
           take({ op: 'loaded', conversation_id: 'c', messages })
-          state.timeline('c').prepend(messages, false)
+          if (page) state.timeline('c').prepend(messages, false)
         }
         if (told) {
           const answer = state.recent.withLastMessage({ ...blank, ...told }, asked)
@@ -73,7 +75,13 @@ suite('vectors: conversations', () => {
           fetch = conversation !== answer || state.recent.doubtsCounts(answer, asked)
           take({ op: 'conversation', conversation })
         }
-        if (accepted) take({ op: 'answered', operation: accepted, answer: { seq: step.seq, sent_at: seconds } })
+        if (pending) take({ op: 'pending', operation: pending })
+        if (refused) take({ op: 'answered', operation: refused, error: { code: 'not_allowed', detail: '' } })
+        if (accepted) {
+          const { thread, also_in_main } = (accepted.op === 'delete' && state.timeline('c').lookUp(accepted.seq)) || {}
+          const operation = { ...accepted, ...(thread && { place: { thread, also_in_main } }) }
+          take({ op: 'answered', operation, answer: { seq: step.seq, sent_at: seconds } })
+        }
         if (blocked) take({ op: 'blocked', user_ids: blocked })
         if (read) take(seeing(state, 'c', read))
         if (clock) {
@@ -81,12 +89,22 @@ suite('vectors: conversations', () => {
           take({ op: 'expired', conversation_id: 'c' })
         }
         const seqsOf = flag => views.timeline('c').filter(message => message[flag]).map(({ seq }) => seq)
+        const bySeq = value => Object.fromEntries(views.timeline('c').map(each => [each.seq, value(each)]).filter(([, it]) => it))
+        const [root] = state.timeline('c').threads.keys()
         const { lastMessage, clearedTo, ...shown } = views.conversation('c')
         const seen = {
           ...shown,
           fetch,
           cleared_to: clearedTo,
           read_seq: shown.readSeq,
+          thread_unread: shown.threadUnread,
+          listed: seqsOf('seq'),
+          thread: root && views.timeline('c', root).map(({ seq }) => seq),
+          quotes: bySeq(({ replyTo }) => replyTo?.seq),
+          replies: bySeq(({ replies: all }) => all && { count: all.count, last_seq: all.lastSeq, user_ids: all.userIds }),
+          unsure: state.timeline('c').missing(state.now).filter(seq => state.timeline('c').find(seq)),
+          polls: bySeq(({ poll }) => poll && { counts: poll.counts, mine: poll.myVotes, closed: poll.closed }),
+          previews: seqsOf('preview'),
           last: lastMessage?.content ? lastMessage.seq : null,
           name: shown.title,
           members: shown.memberCount,
