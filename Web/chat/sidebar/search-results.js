@@ -8,7 +8,7 @@ import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { searchable } from '../text/names.js'
 import { nearMatch, withoutSigns } from '../text/excerpt.js'
-import { handleOf, lastWords, speaker, summary } from '../text/summary.js'
+import { handleOf, lastWords, speaker, summary, wordsReady } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { writeLine } from './conversation-row.js'
 import { Hits } from './hits.js'
@@ -159,6 +159,9 @@ const personRow = person => ({
   words: [person.id === roost.me.id ? t('Notes to yourself') : handleOf(person)],
   open: route => route.go(addressFor(person)),
 })
+
+// A row is drawn only once, so the code for its words loads while the node is asked for the messages.
+wordsReady({ type: 'markdown' })
 
 /** The node has already taken the signs out of Markdown. */
 const excerptOf = ({ type, excerpt }) => excerpt && type !== 'markdown' ? withoutSigns(excerpt) : excerpt

@@ -1,5 +1,5 @@
-// Lists and notifications cannot wait for the parser, so this goes line by line and knows only the usual forms.
-// The server's `MarkdownWords` follows the same rules, and `Clients/vectors/markdown.json` tests both.
+// Lists and notifications need their words at once and without the parser, so this goes line by line and knows only
+// the usual forms. The server's `MarkdownWords` follows the same rules: see `Clients/vectors/markdown.json`.
 
 import { cut } from './parse.js'
 
