@@ -1,5 +1,5 @@
-package import NIOCore
-public import RoostCore
+internal import NIOCore
+package import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
@@ -7,6 +7,11 @@ internal import RoostProtocol
 enum PreviewsFeature: Feature, MessageExtension {
     static let extensions: [any MessageExtension.Type] = [Self.self]
     static var values: [any (ExtensionValue & WireValue).Type] { [LinkPreview.self] }
+
+    static func explanation(of rejection: Rejection, to send: SendCommand) -> (code: ErrorCode, detail: String)? {
+        guard rejection == .invalid, send.details?.preview?.file != nil else { return nil }
+        return (.invalidField, "preview.file_id must name an image")
+    }
 
     /// A preview stays only as long as the text has its link.
     static func adapt(_ details: inout MessageDetails, toReplaced content: ByteBuffer) {

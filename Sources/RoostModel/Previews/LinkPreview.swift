@@ -27,11 +27,9 @@ public struct LinkPreview: Sendable, Equatable, Decodable {
     }
 }
 
-extension LinkPreview: ExtensionValue {
+extension LinkPreview: ValueWithPicture {
     package static var tag: UInt8 { 7 }
     package var payloadBytes: Int { [url, site, title, description].reduce(0) { $0 + ($1?.utf8.count ?? 0) } }
-    package var picture: FileID? { file }
-    package var withoutPicture: Self { Self(url: url, site: site, title: title, description: description, file: nil) }
 }
 
 extension MessageDetails {

@@ -22,7 +22,7 @@ extension Device {
             case .signal(let signal): handle(signal)
             case .change(let change): handle(change)
             case .focus(let shown): focus = shown.conversation
-            case .read(let mark): markRead(mark.conversation, mark.seq)
+            case .read(let mark): markRead(mark)
             case .ping: write(ByteBuffer(staticString: #"{"op":"pong"}"#))
             }
         } catch {
@@ -52,8 +52,10 @@ extension Device {
         if let reason = pipelines.refusal(of: send.id, in: conversation, now: now) {
             return refuse(for: reason, id: send.id)
         }
-        let previews = (send.details?.attachments.count ?? 0) * Attachment.maxPreview
-        guard takeMessage(of: send.content.readableBytes + previews, id: send.id, halting: conversation) else { return }
+        guard
+            takeMessage(
+                of: send.content.readableBytes + (send.details?.chargedBytes ?? 0), id: send.id, halting: conversation)
+        else { return }
         guard pipelines.makeRoom(for: conversation, now: now), hasRoomForSend else {
             noteRefused(send.id, .rateLimited, in: conversation)
             return refuse(for: .rateLimited, id: send.id)

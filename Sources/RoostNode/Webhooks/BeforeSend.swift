@@ -61,7 +61,7 @@ enum BeforeSend: Sendable {
             // The client does not know the new content, so a repeated send is still compared with the old.
             var replaced = send
             replaced.originalHash = ContentHash.of(send)
-            replaced.content = content
+            replaced.replaceContent(by: content)
             return .accept(replaced)
         }
     }
