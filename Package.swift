@@ -202,7 +202,7 @@ let package = Package(
             name: "RoostServerTests",
             dependencies: [
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
-                "RoostHTTP", "RoostServer", "RoostOperations", "RoostTLS", "RoostTesting", "CZip", nioCore, nioPosix, nioHTTP1,
+                "RoostHTTP", "RoostServer", "RoostOperations", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1,
                 nioConcurrency, nioTLS, logging, crypto,
                 .product(name: "NIOEmbedded", package: "swift-nio"),
                 .product(name: "X509", package: "swift-certificates"),

@@ -40,8 +40,10 @@ import Testing
             #expect(link.appears(in: text), "\(text)")
         }
         for text in [
-            "", "tea", "https://www.shop.example/teapot", "https://www.shop.example/tea/green", "www.shop.example/tea.php",
-            "https://my.www.shop.example/tea", "https://archive.example/www.shop.example/tea", "https://www.shop.example",
+            "", "tea", "https://www.shop.example/teapot", "https://www.shop.example/tea/green",
+            "www.shop.example/tea.php",
+            "https://my.www.shop.example/tea", "https://archive.example/www.shop.example/tea",
+            "https://www.shop.example",
         ] {
             #expect(!link.appears(in: text), "\(text)")
         }

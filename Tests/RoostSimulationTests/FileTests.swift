@@ -142,10 +142,11 @@ extension World {
         .init(file: file, name: "cat.png", type: "image/png", size: 9, width: 3, height: 2, preview: preview)
     }
 
-    fileprivate func upload(by name: String, preview: String? = "whiskers") throws -> FileID {
+    func upload(by name: String, type: String = "image/png", preview: String? = "whiskers") throws -> FileID {
         let file = FileID(.version4(using: &generator))
-        let announcement = FileCommand.Step.announce(
-            Self.attachment(file, preview: preview), owner: try user(name), cost: 0)
+        var attachment: RoostModel.Attachment = Self.attachment(file, preview: preview)
+        attachment.type = type
+        let announcement = FileCommand.Step.announce(attachment, owner: try user(name), cost: 0)
         for step in [announcement, .receive(digest: "a"), .store] {
             #expect(propose(Command(FileCommand(file, step))) == .done)
         }
@@ -175,11 +176,11 @@ extension World {
         guard case .sent? = propose(.send(send)) else { throw Rejection.notAllowed }
     }
 
-    fileprivate func readers(of file: FileID) throws -> [String] {
+    func readers(of file: FileID) throws -> [String] {
         try users.keys.sorted().filter { read(FileRead(file, for: try user($0))) != .failure(.unknownFile) }
     }
 
-    fileprivate func stage(of file: FileID) -> FileRecord.Stage? {
+    func stage(of file: FileID) -> FileRecord.Stage? {
         try? read(FilesRead(among: [file])).get().first?.stage
     }
 

@@ -1,13 +1,9 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /// Writes `bytes` to `room` as a gzip file. Returns its size, or 0 where it does not fit.
 size_t web_gzip(const unsigned char *bytes, size_t count, unsigned char *room, size_t capacity);
-
-/// Unpacks as much of a gzip file into `room` as fits and can be read. Returns the number of bytes written.
-size_t web_gunzip(const void *bytes, size_t count, void *room, size_t capacity, bool *is_whole);
 
 /// Copies or inflates an entry of a zip into a file, and never writes more than `size`. Returns its CRC, -1 with `errno`,
 /// or -2 if the entry is damaged.

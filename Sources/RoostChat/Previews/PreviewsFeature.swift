@@ -1,5 +1,5 @@
 internal import NIOCore
-package import RoostCore
+public import RoostCore
 package import RoostModel
 internal import RoostProtocol
 

@@ -68,13 +68,19 @@ final class FileKeeper: NodeFeature {
 
     /// Checks that the sender may read the files, and fills in what the uploaders said.
     private func lookUpFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
-        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
+        guard let file = send.details?.usedFiles.dropFirst(index).first else { return done(.accept(send)) }
         parts.leaders.ask(
             FileRead(file, for: send.sender),
             callback { keeper, answer in
                 var send = send
                 switch answer {
-                case .success(let attachment): send.details?.attachments[index] = attachment
+                case .success(let attachment) where send.isAttachment(index):
+                    send.details?.attachments[index] = attachment
+                case .success(let picture):
+                    guard picture.type.lowercased().hasPrefix("image/") else {
+                        return done(.settled(.rejected(.invalid)))
+                    }
+                case .failure(.unknownFile) where !send.isAttachment(index): return done(.accept(send.withoutPictures))
                 case .failure(let rejection): return done(.settled(.rejected(rejection)))
                 }
                 keeper.lookUpFiles(of: send, from: index + 1, done)
@@ -83,17 +89,32 @@ final class FileKeeper: NodeFeature {
 
     /// Records the uses. This comes before the send, so that no message ever names a file that is free to be removed.
     private func claimFiles(of send: SendCommand, from index: Int = 0, _ done: @escaping Screening.Completion) {
-        guard let file = send.details?.attachments.dropFirst(index).first?.file else { return done(.accept(send)) }
+        guard let file = send.details?.usedFiles.dropFirst(index).first else { return done(.accept(send)) }
         let use = FileUse(conversation: send.conversation, sender: send.sender, message: send.id)
         parts.leaders.call(
             .propose(Command(FileCommand(file, .use(use)))),
             callback { keeper, outcome in
                 switch outcome.result {
                 case .done: keeper.claimFiles(of: send, from: index + 1, done)
+                case .rejected(.unknownFile) where !send.isAttachment(index),
+                    .rejected(.limitExceeded) where !send.isAttachment(index):
+                    done(.accept(send.withoutPictures))
                 case .rejected: done(.settled(outcome.result))
                 default: done(.settled(.rejected(.unavailable)))
                 }
             })
+    }
+}
+
+extension SendCommand {
+    /// Whether this place in `usedFiles` is that of an attachment, and not of a picture.
+    fileprivate func isAttachment(_ index: Int) -> Bool { index < details?.attachments.count ?? 0 }
+
+    /// A message may wait on a device for longer than an unused upload is kept, and must not be lost for that.
+    fileprivate var withoutPictures: SendCommand {
+        var send: SendCommand = self
+        if let details { send.details?.extensions = details.extensions.withoutPictures }
+        return send
     }
 }
 

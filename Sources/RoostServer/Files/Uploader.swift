@@ -49,7 +49,7 @@ final class Uploader: Sendable {
     func upload(
         _ bytes: ByteBuffer, for user: UserID, describe: (inout Attachment) -> Void
     ) async throws -> Attachment {
-        guard let store = store.value else { throw Problem(.unavailable) }
+        guard let store = store.value else { throw Problem(Rejection.unavailable) }
         var attachment: Attachment = Attachment(file: makeID(for: user), size: UInt64(bytes.readableBytes))
         describe(&attachment)
         try await announce(attachment, by: user)

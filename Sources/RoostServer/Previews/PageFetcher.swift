@@ -1,4 +1,3 @@
-internal import CZip
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
@@ -19,7 +18,8 @@ struct PageFetcher: Sendable {
     func page(at link: WebLink) async -> (summary: PageSummary, picture: WebLink?)? {
         let types: [String] = ["text/html", "application/xhtml+xml"]
         guard let (found, response) = await get(link, accepting: types, maxBytes: Self.maxPageBytes, mayBeCut: true),
-            let type = response.headers.first(name: "content-type")?.lowercased(), types.contains(where: type.hasPrefix),
+            let type = response.headers.first(name: "content-type")?.lowercased(),
+            types.contains(where: type.hasPrefix),
             let summary = PageSummary(Array(response.body.readableBytesView), contentType: type)
         else { return nil }
         let base: WebLink = summary.base.flatMap(found.resolving) ?? found
@@ -39,7 +39,7 @@ struct PageFetcher: Sendable {
         _ first: WebLink, accepting types: [String], maxBytes: Int, mayBeCut: Bool
     ) async -> (WebLink, OutboundResponse)? {
         let headers: HTTPHeaders = [
-            "accept": types.joined(separator: ", "), "accept-encoding": "gzip",
+            "accept": types.joined(separator: ", "),
             // Many sites send their tags only to a client that calls itself a bot.
             "user-agent": "Mozilla/5.0 (compatible; Roost link preview bot)",
             // Kept connections to such sites would displace those to push services.
@@ -51,11 +51,10 @@ struct PageFetcher: Sendable {
                 method: .GET, url: link.requestURL, headers: headers, maxResponseBytes: maxBytes,
                 allowPrivate: allowedHosts.admits(link.requestURL), acceptsPartialBody: mayBeCut,
                 cutsLongBody: mayBeCut)
-            guard var response = try? await outbound.send(request) else { return nil }
+            guard let response = try? await outbound.send(request) else { return nil }
             if response.status == 200 {
-                guard let body = response.unpackedBody(maxBytes: maxBytes, mayBeCut: mayBeCut) else { return nil }
-                response.body = body
-                return (link, response)
+                // The client has asked for no compression and unpacks nothing, so a body never grows beyond its bound.
+                return response.headers["content-encoding"].allSatisfy { $0 == "identity" } ? (link, response) : nil
             }
             guard [301, 302, 303, 307, 308].contains(response.status),
                 let next = response.headers.first(name: "location").flatMap(link.resolving)
@@ -63,19 +62,6 @@ struct PageFetcher: Sendable {
             link = next
         }
         return nil
-    }
-}
-
-extension OutboundResponse {
-    /// Returns the body without its compression, and never more than `maxBytes` of it.
-    fileprivate func unpackedBody(maxBytes: Int, mayBeCut: Bool) -> ByteBuffer? {
-        let encoding: String = headers.first(name: "content-encoding")?.lowercased() ?? "identity"
-        guard encoding == "gzip" else { return encoding == "identity" ? body : nil }
-        var (unpacked, isWhole): (ByteBuffer, Bool) = (ByteBuffer(), false)
-        unpacked.writeWithUnsafeMutableBytes(minimumWritableBytes: maxBytes) { room in
-            body.withUnsafeReadableBytes { web_gunzip($0.baseAddress, $0.count, room.baseAddress, maxBytes, &isWhole) }
-        }
-        return isWhole || mayBeCut ? unpacked : nil
     }
 }
 

@@ -13,9 +13,11 @@ import Testing
     }
 
     @Test func openGraphComesFirst() {
-        let plain: String = #"<title>A</title><meta name="description" content="a"><meta property="og:type" content="">"#
+        let plain: String =
+            #"<title>A</title><meta name="description" content="a"><meta property="og:type" content="">"#
         let twitter: String = #"<meta name="twitter:title" content="B"><meta name="twitter:image" content="b.png">"#
-        let graph: String = Self.tag + #"<meta property="og:image" content="c.png"><meta property="og:image" content=d>"#
+        let graph: String =
+            Self.tag + #"<meta property="og:image" content="c.png"><meta property="og:image" content=d>"#
         let found: [[String?]] = [plain, plain + twitter, plain + twitter + graph].map { summary($0) }.map {
             [$0?.title, $0?.description, $0?.image]
         }
@@ -36,7 +38,8 @@ import Testing
     }
 
     @Test func characterReferencesAreReplacedOnce() {
-        let title: String = "Tom &amp; Jerry&#8217;s &#x1F375; caf&eacute; &#150; &amp;lt; &quot;R&D&quot; &unknown;&#xD800;"
+        let title: String =
+            "Tom &amp; Jerry&#8217;s &#x1F375; caf&eacute; &#150; &amp;lt; &quot;R&D&quot; &unknown;&#xD800;"
         #expect(
             summary(#"<meta property="og:title" content="\#(title)">"#)?.title
                 == #"Tom & Jerry’s 🍵 café – &lt; "R&D" &unknown;"#)
@@ -74,7 +77,8 @@ import Testing
         let page: WebLink = try #require(WebLink("https://bücher.example/a/b?c#d"))
         let expected: [(reference: String, url: String?)] = [
             ("../お 茶%21.png", "https://xn--bcher-kva.example/%E3%81%8A%20%E8%8C%B6%21.png"),
-            ("e.png?f=1#g", "https://xn--bcher-kva.example/a/e.png?f=1"), ("//é.example/e", "https://xn--9ca.example/e"),
+            ("e.png?f=1#g", "https://xn--bcher-kva.example/a/e.png?f=1"),
+            ("//é.example/e", "https://xn--9ca.example/e"),
             ("http://cdn.example/a b", "http://cdn.example/a%20b"), ("data:image/png;base64,AAAA", nil),
             ("file:///a.png", nil), ("//ada:secret@cdn.example/", nil),
         ]

@@ -1,4 +1,3 @@
-import CZip
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOHTTP1
@@ -30,14 +29,10 @@ import Testing
         try await TestServer.run(node: node, outbound: outbound) { server in
             let (token, connection) = (try await server.user("ada").token, try await server.connect())
             #expect(try await connection.call("GET", "/api/auth").object["previews"] as? Bool == true)
-            try await body { try await connection.call("POST", "/api/previews", token: token, body: #"{"url":"\#($0)"}"#) }
+            try await body {
+                try await connection.call("POST", "/api/previews", token: token, body: #"{"url":"\#($0)"}"#)
+            }
         }
-    }
-
-    private func gzipped(_ bytes: [UInt8]) -> [UInt8] {
-        var room: [UInt8] = Array(repeating: 0, count: 65_536)
-        let count: Int = web_gzip(bytes, bytes.count, &room, 65_536)
-        return Array(room.prefix(count))
     }
 
     @Test func previewsAreOffByDefault() async throws {
@@ -87,7 +82,7 @@ import Testing
         site.redirect("/4", to: "/4")
         site.serve("/5", status: 403, Self.page)
         site.serve("/6", headers: ["content-type: text/plain"], Self.page)
-        site.serve("/7", headers: ["content-type: text/html", "content-encoding: br"], Self.page)
+        site.serve("/7", headers: ["content-type: text/html", "content-encoding: gzip"], Self.page)
         site.answers.withLockedValue { $0["/8"] = Array("SSH-2.0-stand-in\r\n".utf8) }
         try await run(allowing: hosts(site)) { ask in
             var answers: Set<String> = []
@@ -104,29 +99,24 @@ import Testing
     @Test func onlyTheBeginningOfAHugePageIsRead() async throws {
         let site: TestSite = try await TestSite()
         let fetcher: PageFetcher = PageFetcher(outbound: OutboundClient(), allowedHosts: hosts(site))
+        let link: WebLink = try #require(WebLink(site.url + "/endless"))
         for (body, title) in [(Self.page + Self.padding, "Tea"), (Self.padding + Self.page, nil)] {
             site.serve("/endless", body, length: 1 << 50)
-            site.serve("/packed", headers: ["content-type: text/html", "content-encoding: gzip"], gzipped(body))
-            for path in ["/endless", "/packed"] {
-                let link: WebLink = try #require(WebLink(site.url + path))
-                #expect(await fetcher.page(at: link)?.summary.title == title)
-            }
+            #expect(await fetcher.page(at: link)?.summary.title == title)
         }
     }
 
-    @Test func aPictureMustBeWholeAndSmall() async throws {
+    @Test func aPictureIsASmallRasterImage() async throws {
         let site: TestSite = try await TestSite()
         let fetcher: PageFetcher = PageFetcher(outbound: OutboundClient(), allowedHosts: hosts(site))
         let small: [UInt8] = Array("GIF89aA\0B\0".utf8)
         let large: [UInt8] = small + Array(repeating: 0, count: PageFetcher.maxPictureBytes)
         site.serve("/0", small)
-        site.serve("/1", headers: ["content-encoding: gzip"], gzipped(small))
-        site.serve("/2", large)
-        site.serve("/3", headers: ["content-encoding: gzip"], gzipped(large))
-        site.serve("/4", headers: ["content-type: image/png"], "<svg></svg>".utf8)
-        for number in 0...4 {
+        site.serve("/1", large)
+        site.serve("/2", headers: ["content-type: image/png"], "<svg></svg>".utf8)
+        for number in 0...2 {
             let link: WebLink = try #require(WebLink("\(site.url)/\(number)"))
-            #expect(await fetcher.picture(at: link)?.bytes == (number < 2 ? ByteBuffer(bytes: small) : nil))
+            #expect(await fetcher.picture(at: link)?.bytes == (number == 0 ? ByteBuffer(bytes: small) : nil))
         }
     }
 
@@ -150,7 +140,8 @@ import Testing
 
     @Test func aUserHasFewFetchesAtOnce() async throws {
         let outbound: FakeOutbound = FakeOutbound { _ in throw OutboundError.timedOut }
-        try await TestServer.run(node: FakeNode { $0.features.previews.isEnabled = true }, outbound: outbound) { server in
+        try await TestServer.run(node: FakeNode { $0.features.previews.isEnabled = true }, outbound: outbound) {
+            server in
             let route: Route = try #require(RouteTable([PreviewRoutes(services: server.services)]).routes.first)
             var open: [Request] = []
             var statuses: [UInt] = []

@@ -1,6 +1,7 @@
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
+internal import RoostHTTP
 internal import RoostModel
 internal import RoostNode
 internal import Synchronization
