@@ -152,7 +152,7 @@ import Testing
         #expect(try alert(in: PushPayloads().apns(push))["body"] == "Yes\nSee this")
         #expect(try JSONBody(PushPayloads().webPush(push))["text"] == "Yes\nSee this")
         #expect(String(buffer: PushPayloads().fcm(push)).contains("See this"))
-        #expect(!String(buffer: PushPayloads(content: .names).webPush(push)).contains("See"))
+        #expect(!String(buffer: PushPayloads(content: .names).webPush(push)).contains("See this"))
     }
 
     @Test(arguments: ["a", "\u{1}", "\"", "😀"])

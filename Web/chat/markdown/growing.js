@@ -53,7 +53,7 @@ function withSpansClosed(line) {
 function withRuleBelowHeader(lines) {
   const [above, header] = [lines.at(-2) ?? '', lines.at(-1) ?? '']
   const [, indent, cells] = /^([\s>]*)\|(.*)/.exec(header) ?? []
-  if (!cells || /^[\s>]*\|/.test(above) || /^[\s>|:-]*$/.test(cells) || /\|\s*:?-/.test(above)) return lines
+  if (!cells || /^[\s>]*\|/.test(above) || /^[\s|:]*-[\s|:-]*$/.test(cells) || /\|\s*:?-/.test(above)) return lines
   const titles = cells.replace(/(?<!\\)\|\s*$/, '')
   return [...lines.slice(0, -1), `${indent}|${titles} |`, `${indent}${'|-'.repeat(titles.split(/(?<!\\)\|/).length)}|`]
 }

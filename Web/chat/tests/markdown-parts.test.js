@@ -81,6 +81,7 @@ test('a half-written text is drawn as it will go on', () => assertDrawn({
   'a\n-': '(a)',
   '| a | b': 'table(row(header(a)header(b)))',
   '| a | b |\n|--': 'table(row(header(a)header(b)))',
+  '| | |\n|-': 'table(row(header()header()))',
   '```js\na\n``': 'block=js(a)',
 }, { goesOn: true }))
 
