@@ -1,22 +1,45 @@
 import { isDeepStrictEqual } from 'node:util'
 
 /** Where the node's list disagrees with its own history. */
-export function contradictions({ chats }) {
-  return Object.entries(chats).flatMap(([id, { summary, byHistory, left, messages }]) => [
+export function contradictions({ chats, followed }) {
+  return Object.entries(chats).flatMap(([id, { summary, byHistory, left, messages, ...more }]) => [
     ...(summary ? fields(`${id}, by its history`, summary, byHistory) : []),
+    ...(summary ? ofThreads(id, summary, more, followed.filter(({ chat }) => chat === id)) : []),
     ...(left && messages.some(({ streaming }) => streaming) ? [`${id} is left, and still streams`] : []),
   ])
+}
+
+function ofThreads(id, { threadUnread }, { threads, pages, pagesByHistory }, followed) {
+  const unreadOf = some => Object.fromEntries(some.map(({ seq, unread }) => [seq, unread]))
+  const each = Object.entries(threads).map(([seq, thread]) => ({ seq, ...thread }))
+  const byThreads = {
+    threadUnread: each.reduce((sum, { unread }) => sum + unread, 0),
+    followed: unreadOf(each.filter(({ following }) => following)),
+  }
+  return [
+    ...fields(`${id}, by its threads`, { threadUnread, followed: unreadOf(followed) }, byThreads),
+    ...fields(`${id}, pages by its history`, pages, pagesByHistory),
+    ...each.flatMap(({ seq, replies, messages }) => {
+      const live = messages.filter(({ deleted }) => !deleted).reverse()
+      const userIds = [...new Set(live.map(({ sender }) => sender))]
+      return fields(`${id}, thread ${seq}, by its history`, { replies }, {
+        replies: { count: live.length, lastSeq: live[0]?.seq, userIds },
+      })
+    }),
+  ]
 }
 
 /**
  * Where a device shows something else than the node says. Drivers leave out the fields that their SDK does not have.
  * @param {boolean} keepsCopies the device may have messages from before the user left, which no change has reached
  */
-export function differences({ conversations, chats }, shown, keepsCopies) {
+export function differences({ conversations, chats, followed }, shown, keepsCopies) {
   const found = [...(shown.pending ? [`${shown.pending} operations wait`] : []), ...order(conversations, shown.list)]
-  for (const [id, expected] of Object.entries(chats)) {
+  found.push(...fields('the list of threads', { followed }, shown))
+  for (const [id, whole] of Object.entries(chats)) {
     const chat = shown.chats[id]
-    if (expected.summary) found.push(...listed(id, expected, chat))
+    const expected = chat?.isMainLine ? { ...whole, messages: whole.mainLine } : whole
+    if (expected.summary) found.push(...listed(id, expected, chat), ...threads(id, expected, chat))
     else if (expected.left && keepsCopies) found.push(...former(id, expected, chat))
     else if (chat || expected.messages.length > 0) found.push(...timeline(id, expected.messages, chat?.messages ?? []))
   }
@@ -37,6 +60,13 @@ function listed(id, { summary, messages }, chat) {
   // What the user has seen of an answer that goes on is not shown as unread.
   const counts = messages.some(({ streaming }) => streaming) && { unread: undefined, mentions: undefined }
   return [...fields(id, { ...summary, ...counts }, chat.summary), ...timeline(id, messages, chat.messages)]
+}
+
+function threads(id, expected, chat) {
+  return Object.entries(chat?.threads ? expected.threads : {}).flatMap(([seq, { messages, ...thread }]) => {
+    const [what, shown] = [`${id}, thread ${seq}`, chat.threads[seq]]
+    return shown ? [...fields(what, thread, shown), ...timeline(what, messages, shown.messages)] : [`${what} is missing`]
+  })
 }
 
 function former(id, { clearedTo, expired }, chat) {

@@ -23,8 +23,10 @@ class Device {
   #store = memoryStore()
   #sockets = new Set()
   #endStreams = []
+  #followed
 
-  constructor({ url, seed }) {
+  constructor({ url, seed, threads }) {
+    this.threads = threads
     this.url = url
     this.random = seeded(seed)
   }
@@ -34,6 +36,7 @@ class Device {
     await this.roost.login(username, password)
     await this.roost.connect()
     await this.online()
+    this.#followed = await this.roost.threads()
   }
 
   stop() { return this.roost.close() }
@@ -45,6 +48,7 @@ class Device {
     if (!restarts) return
     await this.roost.close()
     this.roost = this.#client()
+    this.#followed = undefined
     // With an empty list, this waits for a connection.
     this.roost.connect().catch(() => {})
     await until(this.roost, ({ status }) => status === 'offline')
@@ -62,9 +66,33 @@ class Device {
 
   async close({ chat }) { (await this.roost.open(chat)).close() }
 
-  async send({ chat, text, mentions, ttl, hurries }) {
-    await this.#answer((await this.roost.open(chat)).send({ text, mentions, ttl: ttl ?? undefined }), hurries)
+  async send({ chat, text, mentions, ttl, poll, hurries }) {
+    await this.#answer((await this.roost.open(chat)).send({ text, mentions, ttl: ttl ?? undefined, poll }), hurries)
   }
+
+  poll(step) { return this.send(step) }
+
+  vote(step) { return this.#change(step, (list, message) => list.vote(message, step.options)) }
+
+  closePoll(step) { return this.#change(step, (list, message) => list.closePoll(message)) }
+
+  /** Without threads it answers as a bot does, without opening the thread. */
+  async reply(step) {
+    const { thread, text, mentions, ttl, alsoInMain, hurries } = step
+    const list = this.threads ? await this.#thread(step) : await this.roost.open(step.chat)
+    await this.#answer(list.send({ thread, text, mentions, ttl: ttl ?? undefined, alsoInMain }), hurries)
+  }
+
+  async readThread(step) {
+    const thread = await this.#thread(step)
+    thread.markRead(step.isAll ? undefined : thread.messages.find(({ seq }) => seq === step.seq))
+  }
+
+  async readAll({ chat }) { (await this.roost.open(chat)).markRead({ threads: true }) }
+
+  async follow(step) { await (await this.#thread(step)).follow(step.on) }
+
+  async #thread({ chat, thread }) { return (await this.roost.open(chat)).thread(thread) }
 
   async stream({ chat, text }) {
     const ended = new Promise(resolve => this.#endStreams.push(resolve))
@@ -114,7 +142,7 @@ class Device {
 
   block({ other, on }) { return on ? this.roost.block(other) : this.roost.unblock(other) }
 
-  async show({ chats: ids }) {
+  async show({ chats: ids, roots }) {
     const chats = {}
     // The list is taken before opening a chat can load what it lacks.
     const list = () => this.roost.conversations().items.filter(({ role }) => role).map(({ id }) => id)
@@ -123,17 +151,22 @@ class Device {
       const summary = this.roost.conversations().get(id)
       const chat = await this.roost.open(id).catch(() => null)
       if (!chat) continue
-      for (const message of chat.messages) if (message.state === 'failed') chat.discard(message)
-      chats[id] = { summary: summary && summaryOf(summary, chat), messages: chat.messages.map(messageOf) }
+      const messages = messagesOf(chat)
+      chats[id] = { summary: summary && summaryOf(summary, chat), isMainLine: this.threads, messages, threads: {} }
+      for (const root of roots[id]) chats[id].threads[root] = threadOf(await chat.thread(root))
     }
-    return { pending: this.roost.pending, list: listed, chats }
+    this.#followed ??= await this.roost.threads()
+    const followed = this.#followed.items
+      .map(({ conversationId: chat, seq, unread, mentions }) => ({ chat, seq, unread, mentions }))
+    return { pending: this.roost.pending, list: listed, chats, followed }
   }
 
-  async #change({ chat: id, seq, hurries }, change) {
-    const chat = await this.roost.open(id)
-    const message = chat.messages.find(each => each.seq === seq)
-    if (!message) throw refusal('unknown_message')
-    await this.#answer(change(chat, message), hurries)
+  async #change(step, change) {
+    const find = ({ messages }) => messages.find(({ seq }) => seq === step.seq)
+    const chat = await this.roost.open(step.chat)
+    const list = find(chat) || step.thread === step.seq || step.op === 'read' ? chat : await this.#thread(step)
+    if (!find(list)) throw refusal('unknown_message')
+    await this.#answer(change(list, find(list)), step.hurries)
   }
 
   async #answer(answer, hurries = false) {
@@ -146,7 +179,7 @@ class Device {
     const check = () => {
       if (this.isOffline) throw new TypeError('no network')
     }
-    return new Roost({ nodes: [this.url], store: this.#store }, {
+    return new Roost({ nodes: [this.url], store: this.#store, threads: this.threads }, {
       ...world,
       fetch: async (url, options) => {
         check()
@@ -168,11 +201,25 @@ class Device {
 const summaryOf = ({ type, title, lastMessage, ttl, history, unread, mentions, clearedTo, ...own }, { members }) => ({
   name: type === 'direct' ? null : title, ttl, history, unread, mentions, clearedTo,
   last: lastMessage?.seq ?? null, lastText: lastMessage?.text ?? null,
-  muted: own.muted, archived: own.archived, pinned: own.pinned,
+  muted: own.muted, archived: own.archived, pinned: own.pinned, threadUnread: own.threadUnread,
   members: Object.fromEntries(members.map(({ id, role }) => [id, role])),
 })
 
-const messageOf = ({ seq, sender, text, deleted, streaming, interrupted, mentionsMe, state, reactions }) => ({
+function messagesOf(list) {
+  for (const message of list.messages) if (message.state === 'failed') list.discard(message)
+  return list.messages.map(messageOf)
+}
+
+const threadOf = thread => ({
+  following: thread.following, unread: thread.unread, rootText: thread.root?.text ?? null,
+  replies: repliesOf(thread), messages: messagesOf(thread),
+})
+
+const repliesOf = ({ replies }) => replies && { count: replies.count, lastSeq: replies.lastSeq, userIds: replies.userIds }
+
+const messageOf = ({ seq, sender, text, deleted, streaming, interrupted, mentionsMe, state, reactions, ...more }) => ({
   seq, sender: sender.id, text, deleted, streaming, interrupted, mentionsMe, state,
   reactions: Object.fromEntries(reactions.map(({ emoji, count }) => [emoji, count])),
+  thread: more.thread, alsoInMain: more.alsoInMain, replies: repliesOf(more),
+  poll: more.poll && { counts: more.poll.counts, closed: more.poll.closed, myVotes: more.poll.myVotes },
 })

@@ -2,14 +2,23 @@ import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { contradictions, differences } from './differences.mjs'
 import { SHORT, stepsOf, USERS } from './steps.mjs'
-import { PASSWORD, User } from './user.mjs'
+import { isInMain, PASSWORD, User } from './user.mjs'
 
 /** A step may end with one of these, which only makes another history. Any other error fails the seed. */
 const REFUSALS = [
   'not_member', 'not_allowed', 'unknown_conversation', 'unknown_message', 'not_found',
   'offline', 'unavailable', 'unreachable',
 ]
-const FOR_MESSAGES = ['edit', 'delete', 'hide', 'react', 'read']
+const any = () => true
+/** The steps that are about a message, and which messages they choose from. */
+const TARGETS = {
+  edit: (message, user) => message.sender_id === user.id,
+  delete: any, hide: any, react: any, reply: any, follow: any,
+  read: isInMain,
+  readThread: ({ thread }) => thread,
+  vote: ({ poll }) => poll,
+  closePoll: ({ poll }) => poll,
+}
 
 /** Plays one seed with three new users, and compares what their devices show with what the node says. */
 export class Play {
@@ -65,9 +74,11 @@ export class Play {
       name, sdk, isFresh, label: `${name}'s ${isFresh ? 'fresh ' : ''}${sdk} device ${this.#devices.length}`,
       ask: request => this.drivers[sdk]({ ...request, device: id }),
     }
-    this.#devices.push(device)
+    // Two of three devices ask for threads, if their SDK has that choice. The others show replies as quotes.
+    const threads = (this.seed + this.#devices.push(device)) % 3 > 0
+    const { url, seed } = this
     const { username } = this.#users[name]
-    return this.#repeat(() => device.ask({ op: 'start', url: this.url, username, password: PASSWORD, seed: this.seed }))
+    return this.#repeat(() => device.ask({ op: 'start', url, username, password: PASSWORD, seed, threads }))
   }
 
   /** On a busy machine, the node may not answer a call in time. */
@@ -114,13 +125,16 @@ export class Play {
     const mentions = step.mentions?.map(name => this.#users[name]?.id ?? name)
     const request = { ...step, chat: this.#chats[step.chat], other: other.id, text, mentions }
     note(`on ${device.label}`)
-    if (FOR_MESSAGES.includes(step.op)) {
+    if (step.op in TARGETS) {
       const history = await user.history(request.chat) ?? []
-      const fitting = history.filter(each => !each.deleted && (step.op !== 'edit' || each.sender_id === user.id))
+      const fitting = history.filter(each => !each.deleted && TARGETS[step.op](each, user))
       // Recent messages are chosen more often.
-      request.seq = fitting[Math.floor(Math.sqrt(step.message) * fitting.length)]?.seq
-      note(`with message ${request.seq}`)
-      if (!request.seq) return
+      const target = fitting[Math.floor(Math.sqrt(step.message) * fitting.length)]
+      note(`with message ${target?.seq}${target?.thread ? ` in thread ${target.thread}` : ''}`)
+      if (!target) return
+      // `thread` is the root of the thread that the message is in, or that it would begin.
+      Object.assign(request, { seq: target.seq, thread: target.thread ?? target.seq })
+      if (step.op === 'vote' && !target.poll.multiple) request.options = step.options.slice(0, 1)
       if (step.op === 'read' && this.#streamed.has(step.chat)) this.#heldReads.push([device, request])
     }
     if (step.op === 'stream') this.#streamed.add(step.chat)
@@ -160,8 +174,10 @@ export class Play {
     const found = await Promise.all(USERS.map(async name => {
       const own = Object.keys(this.#chats).filter(chat => !chat.includes('-') || chat.includes(name))
       const expected = await this.#users[name].expected(own.map(chat => this.#chats[chat]))
+      const roots = Object.fromEntries(Object.entries(expected.chats)
+        .map(([id, { threads = {} }]) => [id, Object.keys(threads).map(Number)]))
       const ofDevices = this.#devices.filter(device => device.name === name).map(async ({ ask, label, isFresh }) => {
-        const shown = await ask({ op: 'show', chats: Object.keys(expected.chats) })
+        const shown = await ask({ op: 'show', chats: Object.keys(expected.chats), roots })
         return differences(expected, shown, !isFresh).map(text => `${label}: ${text}`)
       })
       const ofNode = contradictions(expected).map(text => `the node, to ${name}: ${text}`)

@@ -7,6 +7,7 @@ export const SHORT = 5
 const WEIGHTS = {
   send: 26, edit: 4, delete: 5, hide: 3, react: 2, read: 9, stream: 2, finish: 1, clear: 2, settings: 4, block: 5,
   add: 4, remove: 2, leave: 3, join: 2, rename: 2, timer: 2, history: 2, open: 2, close: 2, offline: 4, online: 4,
+  reply: 18, readThread: 5, readAll: 1, follow: 3, poll: 4, vote: 7, closePoll: 1,
 }
 const OF_GROUPS = ['add', 'remove', 'leave', 'join', 'rename', 'history']
 
@@ -20,8 +21,15 @@ export function stepsOf(seed) {
   // Each seed does without some kinds of step, so that the others meet more often.
   const kinds = Object.entries(WEIGHTS).filter(([op]) => op === 'send' || random() < 0.8)
     .flatMap(([op, weight]) => Array(weight).fill(op))
+  const send = other =>
+    ({ mentions: pick([[], [], [other], ['all']]), ttl: pick([null, null, null, SHORT, SHORT, 3_600]) })
   const fields = {
-    send: other => ({ mentions: pick([[], [], [other], ['all']]), ttl: pick([null, null, null, SHORT, SHORT, 3_600]) }),
+    send,
+    reply: other => ({ ...send(other), alsoInMain: random() < 0.25 }),
+    readThread: () => ({ isAll: random() < 0.5 }),
+    follow: () => ({ on: random() < 0.5 }),
+    poll: () => ({ poll: { options: ['Lake', 'Hills', 'Sea'], multiple: random() < 0.5 } }),
+    vote: () => ({ options: pick([[], [0], [1], [2], [0, 2]]) }),
     edit: other => ({ mentions: pick([[], [other]]) }),
     read: () => ({ isAll: random() < 0.5 }),
     settings: () => ({ setting: pick(['muted', 'archived', 'pinned']), on: random() < 0.7 }),
@@ -39,5 +47,5 @@ export function stepsOf(seed) {
     const choices = { device: random(), message: random(), hurries: random() < 0.25 }
     return { op, user, other, chat, ...choices, ...fields[op]?.(other) }
   }
-  return [...Array.from({ length: 35 }, step), { op: 'expire' }, ...Array.from({ length: 25 }, step)]
+  return [...Array.from({ length: 45 }, step), { op: 'expire' }, ...Array.from({ length: 35 }, step)]
 }

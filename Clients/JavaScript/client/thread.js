@@ -28,7 +28,8 @@ export async function openThread(core, id, seq, history, open, parts) {
   const known = main?.lookUp(seq)?.thread ?? seq
   const asked = state.recent.heard
   const told = open.has(known) ? undefined : await ask(core, id, seq).catch(error => {
-    if (error.retryable) return undefined
+    // A former member may still read the replies.
+    if (error.retryable || error.code === 'not_member') return undefined
     throw error.code === 'not_found' ? parts.unsupported() : error
   })
   if (!main || state.timelines.get(id) !== main) return null

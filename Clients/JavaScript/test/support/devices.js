@@ -24,6 +24,7 @@ export class Device {
   ahead = 0
   isOffline = false
   events = false
+  threads = false
   /** Holds back the answer to a call of this address until it resolves. */
   beforeAnswer = _url => {}
   /** May replace an answer. */
@@ -32,7 +33,8 @@ export class Device {
   /** @param {string[]} nodes @param {string | Device} who a name for a new account, or another device of the user */
   static async of(nodes, who, fields = {}) {
     const device = Object.assign(new Device(), { nodes }, fields)
-    const options = { store: device.store, events: device.events, world: device.#world(), as: who.roost?.me.username }
+    const { store, events, threads } = device
+    const options = { store, events, threads, world: device.#world(), as: who.roost?.me.username }
     device.roost = await signUp(device.nodes, who.roost ? null : who, options)
     await device.#connect()
     return device
@@ -45,7 +47,8 @@ export class Device {
   async restart(fields = {}) {
     await this.roost.close()
     Object.assign(this, fields)
-    this.roost = new Roost({ nodes: this.nodes, store: this.store, events: this.events }, this.#world())
+    const { nodes, store, events, threads } = this
+    this.roost = new Roost({ nodes, store, events, threads }, this.#world())
     await this.#connect()
   }
 
