@@ -970,9 +970,51 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/new-poll.js"
+        };
+        return (struct web_file){"Web/chat/polls/new-poll.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/options.js"
+        };
+        return (struct web_file){"Web/chat/polls/options.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/poll.js"
+        };
+        return (struct web_file){"Web/chat/polls/poll.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/votes.js"
+        };
+        return (struct web_file){"Web/chat/polls/votes.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/popover.js"
         };
         return (struct web_file){"Web/chat/popover.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/previews/card.js"
+        };
+        return (struct web_file){"Web/chat/previews/card.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/previews/draft-preview.js"
+        };
+        return (struct web_file){"Web/chat/previews/draft-preview.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/previews/link.js"
+        };
+        return (struct web_file){"Web/chat/previews/link.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1105,6 +1147,18 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/page.css"
         };
         return (struct web_file){"Web/chat/styles/page.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/polls.css"
+        };
+        return (struct web_file){"Web/chat/styles/polls.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/previews.css"
+        };
+        return (struct web_file){"Web/chat/styles/previews.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -40,14 +40,15 @@ export class FileTray extends HTMLElement {
     for (const end of ['drop', 'dragleave']) view.addEventListener(end, () => view.classList.remove('dropping'))
   }
 
-  offer(place) {
+  /** `more` are further entries of the menu. */
+  offer(place, ...more) {
     const choose = properties => chooseFiles(properties, files => this.#add(files))
     // Phones have a better camera app than a page can be.
     const photograph = () => 'capture' in HTMLInputElement.prototype
       ? choose({ accept: 'image/*', capture: 'environment' })
       : show('camera', photo => this.#add([photo]))
     openMenu(t('Attach'), [
-      ['file', t('Photo or file'), () => choose({ multiple: true })], ['camera', t('Camera'), photograph],
+      ['file', t('Photo or file'), () => choose({ multiple: true })], ['camera', t('Camera'), photograph], ...more,
     ], place)
   }
 

@@ -1,5 +1,6 @@
 import '../attachments/message-file.js'
 import { hueOf } from '../avatar.js'
+import { withModule } from '../dialogs/show.js'
 import { arrange, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
@@ -27,13 +28,15 @@ export class ChatMessage extends HTMLElement {
   /** What somebody has watched grow is not folded up under their eyes. */
   #limit = LONG
 
-  /** `place` is `{ before, unread, group, canSend, names }`: the message before, whether the unread ones begin here … */
+  /** `place` is `{ before, unread, group, canSend, names, chat }`: the message before, whether unread ones begin here … */
   show(message, place) {
     const { before, unread, group, canSend } = place
     const drawn = this.#drawn
     const names = place.names(message).join('\n')
     this.#parts ??= this.#build()
     this.#offerStop(message.streaming && canSend)
+    this.#drawOnDemand('poll', '../polls/poll', place.chat, message)
+    this.#drawOnDemand('preview', '../previews/card', place.chat, message)
     if (drawn.message === message && drawn.before === before && drawn.unread === unread && drawn.names === names) return
     this.#drawn = { message, before, unread, names }
 
@@ -73,6 +76,13 @@ export class ChatMessage extends HTMLElement {
     stop.hidden = !isOffered
   }
 
+  /** A part whose code is loaded with the first message that has one. The calls keep their order while they wait. */
+  #drawOnDemand(name, module, chat, message) {
+    const part = this.#parts[name]
+    if (message[name] || !part.hidden) withModule(module, ({ draw }) => draw(part, chat, message))
+    part.hidden = !message[name]
+  }
+
   #drawMessage(message, drawn, names) {
     if (message.streaming) this.#limit = Infinity
     this.ariaBusy = message.streaming || null
@@ -96,7 +106,7 @@ export class ChatMessage extends HTMLElement {
     const { text } = this.#parts
     const readable = message.type === 'text' && !message.deleted
     this.classList.toggle('note', !readable)
-    const isAlone = !message.replyTo && !message.attachments[0] && !message.streaming
+    const isAlone = !message.replyTo && !message.attachments[0] && !message.streaming && !message.poll
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
     text.replaceChildren(richText(message.text, names, this.#limit))

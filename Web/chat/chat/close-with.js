@@ -4,7 +4,8 @@ import { lookUp } from './gone.js'
 
 /**
  * Closes a dialog or a menu when the message that it is about is deleted, cleared or expires. Returns what ends that.
- * @param {import('/client.js').Chat} chat @param {import('/client.js').Message} message @param {HTMLElement} shown
+ * @param {import('/client.js').MessageList} chat @param {import('/client.js').Message} message
+ * @param {HTMLElement} shown
  */
 export function closeWith(chat, message, shown) {
   const check = () => {

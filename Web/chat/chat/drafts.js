@@ -15,7 +15,7 @@ const MAX_STORED_BYTES = 100e6
  * at once, and the rest in a database, which can hold files. Of an answered message no words are kept.
  */
 const store = indexedDBStore(own('roost-drafts'))
-const NO_EXTRAS = { replyTo: null, files: [], asFiles: false }
+const NO_EXTRAS = { replyTo: null, files: [], asFiles: false, link: null }
 const extras = new Map()
 const otherTabs = new BroadcastChannel(KEY)
 
@@ -47,8 +47,8 @@ export async function loadDrafts() {
 export const draftOf = conversationId =>
   ({ text: onDevice.getItem(KEY + conversationId) ?? '', ...NO_EXTRAS, ...extras.get(conversationId) })
 
-/** Changes some of `text`, `replyTo`, `files` and `asFiles`. */
-export function keepDraft(conversationId, { text = undefined, ...changed }) {
+/** Changes some of `text`, `replyTo`, `files`, `asFiles` and `link`, which holds a link's preview. */
+export function keepDraft(conversationId, { text = /** @type {string | undefined} */ (undefined), ...changed }) {
   if (Object.keys(changed).length) {
     keepExtras(conversationId, { ...NO_EXTRAS, ...extras.get(conversationId), ...changed })
   }
@@ -58,7 +58,7 @@ export function keepDraft(conversationId, { text = undefined, ...changed }) {
 }
 
 function keepExtras(id, kept) {
-  const isEmpty = !kept.replyTo && !kept.files.length
+  const isEmpty = !kept.replyTo && !kept.files.length && !kept.link
   if (!extras.delete(id) && isEmpty) return
   if (!isEmpty) extras.set(id, kept)
   otherTabs.postMessage([id, !isEmpty && kept])
@@ -70,12 +70,12 @@ function keepExtras(id, kept) {
 export const dropDraft = conversationId => keepDraft(conversationId, { text: '', ...NO_EXTRAS })
 
 /** Puts a draft in front of what has been written in that chat since. */
-export function addToDraft(conversationId, { text, replyTo, files, asFiles }) {
+export function addToDraft(conversationId, { text, replyTo, files, asFiles, link = null }) {
   if (!text && !replyTo && !files.length) return
   const since = draftOf(conversationId)
   keepDraft(conversationId, {
     text: [text, since.text].filter(Boolean).join('\n'), replyTo: replyTo ?? since.replyTo,
-    files: [...files, ...since.files], asFiles: since.files.length ? since.asFiles : asFiles,
+    files: [...files, ...since.files], asFiles: since.files.length ? since.asFiles : asFiles, link: link ?? since.link,
   })
 }
 

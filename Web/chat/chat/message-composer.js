@@ -1,5 +1,5 @@
 import '../attachments/file-tray.js'
-import { show } from '../dialogs/show.js'
+import { show, withModule } from '../dialogs/show.js'
 import { Follower, parts, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -33,7 +33,7 @@ export class MessageComposer extends Follower {
     input.addEventListener('keydown', event => this.#key(event))
     cancel.addEventListener('click', () => this.#cancel())
     emoji.addEventListener('click', event => this.#pickEmoji(event))
-    attach.addEventListener('click', event => tray.offer(placeOf(event)))
+    attach.addEventListener('click', event => tray.offer(placeOf(event), ['poll', t('Poll'), () => this.#newPoll()]))
     record.addEventListener('click', () => this.#record())
     tray.addEventListener('change', () => {
       keepDraft(this.#chat.id, { files: tray.files, asFiles: tray.asFiles })
@@ -129,6 +129,14 @@ export class MessageComposer extends Follower {
     this.#parts.send.disabled = isEmpty
     this.#parts.send.hidden = isEmpty && !this.#about.editing
     this.#parts.record.hidden = !this.#parts.send.hidden
+    this.#previewLink()
+  }
+
+  /** The code for previews is loaded with the first link that is typed. */
+  #previewLink() {
+    const { preview, input } = this.#parts
+    if (!('preview' in preview) && !/:\/\/|www\./i.test(input.value)) return
+    withModule('../previews/draft-preview', ({ draw }) => draw(preview, !this.#about.editing && this.#chat?.id, input))
   }
 
   /** An edit changes only the text. */
@@ -168,7 +176,7 @@ export class MessageComposer extends Follower {
     const { editing } = this.#about
     this.#about.editing = null
     if (editing) this.#sendEdit(this.#chat, current(this.#chat, editing), text)
-    else this.#sendNew(this.#chat, { ...draftOf(this.#chat.id), text })
+    else this.#sendNew(this.#chat, { ...draftOf(this.#chat.id), text, preview: this.#parts.preview.preview })
     this.#mentions.close()
     this.restore()
     this.focus()
@@ -187,6 +195,17 @@ export class MessageComposer extends Follower {
     if (text === message.text && !message.error) return
     const isDone = await attempt(edit(chat, message, text).then(() => true))
     if (!isDone && chat === this.#chat && !this.#about.editing) this.edit(message, text)
+  }
+
+  /** A poll takes over the message that the draft answers, and leaves the rest of the draft alone. */
+  #newPoll() {
+    const chat = this.#chat
+    show('../polls/new-poll', chat.id, async (text, poll) => {
+      if (!await send(chat, { ...draftOf(chat.id), text, poll, files: [] })) return false
+      keepDraft(chat.id, { replyTo: null })
+      this.restore()
+      return this.dispatchEvent(new CustomEvent('sent', { composed: true, detail: chat.id }))
+    })
   }
 
   /** A recording becomes part of the draft first, and so is kept whatever ends it. */

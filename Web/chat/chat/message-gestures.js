@@ -61,7 +61,7 @@ const messageOf = event => event.target.closest('roost-message')?.message
 /** Without a mouse there is nothing to hover: a tap on the message opens its menu. */
 const isTap = (target, pointerType) =>
   (pointerType !== 'mouse' || (cannotHover.matches && !String(getSelection()))) &&
-  target.closest('.bubble') && !target.closest('a, button, input')
+  target.closest('.bubble') && !target.closest('a, button, input, label')
 
 /** Left and right go through what is to press in a message. */
 function moveInside(item, event) {

@@ -156,7 +156,7 @@ export class MessageList extends Follower {
     const draw = (item, message, index) => item.show(message, {
       // What goes on above is not known yet: no day begins here until it is.
       before: timeline[start + index - 1] ?? (hasOlder ? message : null),
-      unread: message.id === this.#unread?.id, group, canSend: conversation.canSend, names,
+      unread: message.id === this.#unread?.id, group, canSend: conversation.canSend, names, chat: this.chat,
     })
     const make = ({ kind }) => document.createElement(kind ? 'roost-event' : 'roost-message')
     arrange(this.#items, timeline.slice(start, end), make, draw)

@@ -1,6 +1,6 @@
 import { ask } from '../ask.js'
 import { copyText } from '../clipboard.js'
-import { show } from '../dialogs/show.js'
+import { loaded, show } from '../dialogs/show.js'
 import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -50,6 +50,7 @@ function entries(chat, message, place, { reply, edit }) {
     there && !silencedUntil && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
     isWhole && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
+    ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
     isWhole && message.mine && message.type === 'text' && chat.conversation.canSend && ['edit', t('Edit'), edit],
     there && !silencedUntil &&

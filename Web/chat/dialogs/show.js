@@ -7,6 +7,7 @@ const NAMES = [
   'camera', 'details', 'directory', 'emoji-picker', 'file', 'forward', 'invitation', 'invite', 'invite-links',
   'new-chat', 'new-group', 'reactions', 'receipts', 'recorder', 'report', 'restrict', 'selection', 'settings',
   '../attachments/animation', '../attachments/voice-note', '../sidebar/search-results',
+  '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
 ]
 const VISITED = own('roost.visited')
 

@@ -162,10 +162,11 @@ const personRow = person => ({
 
 export function messageRow(message) {
   const chat = roost.conversations().get(message.conversationId)
+  const [start, ...rest] = nearMatch(message.excerpt ? withoutSigns(message.excerpt) : [summary(message)])
   return {
     who: chat ?? message.sender,
     by: speaker(chat?.type, message),
-    words: nearMatch(message.excerpt ? withoutSigns(message.excerpt) : [summary(message)]),
+    words: [message.poll && message.excerpt ? `📊 ${start}` : start, ...rest],
     time: brief(message.sentAt, roost.now()),
     open: (_, frame) => frame.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
   }

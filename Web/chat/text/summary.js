@@ -8,6 +8,7 @@ export function summary(message) {
   if (message.type !== 'text') return t('Something this page cannot show')
   const text = wordsOf(format(beginning(parse(message.text), 200))).replace(/\s+/g, ' ').trim()
   const { attachments: files } = message
+  if (message.poll) return `📊 ${text}`
   if (message.interrupted) return `${text} (${t('Interrupted')})`.trim()
   if (!files.length) return text || (message.streaming ? t('typing…') : '')
   const [count, kind] = [files.length, kindOf(files[0])]
