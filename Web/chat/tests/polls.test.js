@@ -12,7 +12,8 @@ describe('polls', { skip, timeout: 600_000 }, () => {
   after(() => scene?.stop())
 
   const isAccessible = async () => noAxe || assert.deepEqual(await barriers(page), [])
-  const ask = (chat, multiple = false) => chat.send({ text: 'Where to?', poll: { options: ['Lake', 'Hills'], multiple } })
+  const ask = (chat, multiple = false) =>
+    chat.send({ text: 'Where to?', poll: { options: ['Lake', 'Hills'], multiple } })
   const counted = (chat, ...counts) => until(chat, () => `${chat.messages.at(-1)?.poll.counts}` === `${counts}`)
   /** Waits until the page shows these counts, with a tick behind each of the user's own choices. */
   const shows = (...wanted) => page.until(wanted => wanted === $$('.poll label')

@@ -8,7 +8,7 @@ test('the first link outside code is previewed, unless it has a password', () =>
 })
 
 test('a card leads only to the web, and names the host that a browser would open', () => {
-  const addresses = ['javascript:alert(1)', 'data:text/html,x', '/api', 'https://bank.test@b.test/', 'https://аpple.test']
+  const addresses = ['javascript:alert(1)', 'data:text/html,x', '/api', 'https://a.test@b.test', 'https://аpple.test']
   assert.deepEqual(addresses.map(address => webAddress(address)?.host),
     [undefined, undefined, undefined, 'b.test', 'xn--pple-43d.test'])
 })
