@@ -178,6 +178,7 @@ export class Roost implements Live<RoostState> {
   forward(message: Message, conversationId: string): Promise<Message>
   /**
    * Asks a node what a link leads to, for the `preview` of a draft. Null if the page gives none or previews are off.
+   * If they are off, it does not ask again for an hour.
    * Rejects with `rate_limited`, `unreachable` or `invalid_field`, and with the signal's reason when that is aborted.
    */
   previewLink(url: string, options?: { signal?: AbortSignal }): Promise<LinkPreview | null>
