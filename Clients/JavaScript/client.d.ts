@@ -178,6 +178,7 @@ export class Roost implements Live<RoostState> {
   forward(message: Message, conversationId: string): Promise<Message>
   /**
    * Asks a node what a link leads to, for the `preview` of a draft. Null if the page gives none or previews are off.
+   * If they are off, it does not ask again for an hour.
    * Rejects with `rate_limited`, `unreachable` or `invalid_field`, and with the signal's reason when that is aborted.
    */
   previewLink(url: string, options?: { signal?: AbortSignal }): Promise<LinkPreview | null>
@@ -684,7 +685,7 @@ export interface Edit {
 
 export interface Draft {
   text?: string
-  /** Instead of `text`: any content, with a `type` for clients to agree upon. */
+  /** Instead of `text`: any content, with a `type` for clients to agree upon. A `text` may have the type `markdown`. */
   type?: string
   content?: Json
   /**

@@ -970,6 +970,60 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/draw.js"
+        };
+        return (struct web_file){"Web/chat/markdown/draw.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/fences.js"
+        };
+        return (struct web_file){"Web/chat/markdown/fences.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/growing.js"
+        };
+        return (struct web_file){"Web/chat/markdown/growing.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/lexer.js"
+        };
+        return (struct web_file){"Web/chat/markdown/lexer.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/parts.js"
+        };
+        return (struct web_file){"Web/chat/markdown/parts.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/read.js"
+        };
+        return (struct web_file){"Web/chat/markdown/read.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/reader.js"
+        };
+        return (struct web_file){"Web/chat/markdown/reader.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/view.js"
+        };
+        return (struct web_file){"Web/chat/markdown/view.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/markdown/worker.js"
+        };
+        return (struct web_file){"Web/chat/markdown/worker.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/markup.js"
         };
         return (struct web_file){"Web/chat/markup.js", bytes, sizeof bytes};
@@ -1036,9 +1090,51 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/new-poll.js"
+        };
+        return (struct web_file){"Web/chat/polls/new-poll.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/options.js"
+        };
+        return (struct web_file){"Web/chat/polls/options.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/poll.js"
+        };
+        return (struct web_file){"Web/chat/polls/poll.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/polls/votes.js"
+        };
+        return (struct web_file){"Web/chat/polls/votes.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/popover.js"
         };
         return (struct web_file){"Web/chat/popover.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/previews/card.js"
+        };
+        return (struct web_file){"Web/chat/previews/card.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/previews/draft-preview.js"
+        };
+        return (struct web_file){"Web/chat/previews/draft-preview.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/previews/link.js"
+        };
+        return (struct web_file){"Web/chat/previews/link.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1150,6 +1246,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/markdown.css"
+        };
+        return (struct web_file){"Web/chat/styles/markdown.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/styles/menus.css"
         };
         return (struct web_file){"Web/chat/styles/menus.css", bytes, sizeof bytes};
@@ -1171,6 +1273,18 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/styles/page.css"
         };
         return (struct web_file){"Web/chat/styles/page.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/polls.css"
+        };
+        return (struct web_file){"Web/chat/styles/polls.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/previews.css"
+        };
+        return (struct web_file){"Web/chat/styles/previews.css", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1201,6 +1315,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/text/links.js"
         };
         return (struct web_file){"Web/chat/text/links.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/text/markdown-words.js"
+        };
+        return (struct web_file){"Web/chat/text/markdown-words.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1627,6 +1747,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/reference/openapi.json"
         };
         return (struct web_file){"Web/reference/openapi.json", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "/usr/share/javascript/marked/marked.min.js"
+        };
+        return (struct web_file){"/usr/share/javascript/marked/marked.min.js", bytes, sizeof bytes};
     }
     return (struct web_file){0};
 }

@@ -1,13 +1,17 @@
 import { locale, t } from '../language.js'
 import { format, wordsOf } from './format.js'
-import { beginning, parse } from './parse.js'
+import { beginning, cut, parse } from './parse.js'
+
+/** Whether the page knows how to show the type of a message. */
+export const isText = ({ type }) => type === 'text' || type === 'markdown'
 
 /** A message in one line, for lists, quotes and notifications. */
 export function summary(message) {
   if (message.deleted) return t('Message deleted')
-  if (message.type !== 'text') return t('Something this page cannot show')
-  const text = wordsOf(format(beginning(parse(message.text), 200))).replace(/\s+/g, ' ').trim()
+  if (!isText(message)) return t('Something this page cannot show')
+  const text = firstWords(message).replace(/\s+/g, ' ').trim()
   const { attachments: files } = message
+  if (message.poll) return `📊 ${text}`
   if (message.interrupted) return `${text} (${t('Interrupted')})`.trim()
   if (!files.length) return text || (message.streaming ? t('typing…') : '')
   const [count, kind] = [files.length, kindOf(files[0])]
@@ -15,6 +19,21 @@ export function summary(message) {
   if (count > 1) return `📎 ${text || t('{count} files', { count })}`
   if (kind === 'voice') return `🎤 ${text || t('Voice message')}`
   return kind === 'video' ? `🎥 ${text || t('Video')}` : `${kind === 'audio' ? '🎵' : '📎'} ${text || files[0].name}`
+}
+
+const plainWords = text => wordsOf(format(beginning(parse(text), 200)))
+
+let markdownWords
+
+/** Undefined if `summary` has the code for this message. Otherwise it loads that, and returns a promise. */
+export const wordsReady = message => message?.type !== 'markdown' || markdownWords ? undefined
+  : import('./markdown-words.js').then(module => module.markdownWords, () => plainWords)
+    .then(loaded => { markdownWords = loaded })
+
+function firstWords(message) {
+  const { type, text, streaming, interrupted } = message
+  if (wordsReady(message)) return '…'
+  return type === 'markdown' ? cut(markdownWords(text, streaming || interrupted), 200) : plainWords(text)
 }
 
 export const isPicture = ({ type }) => /^image\/(png|jpeg|gif|webp|avif)$/.test(type)
