@@ -46,7 +46,7 @@ export interface RoostOptions {
   events?: boolean
   /**
    * Keeps the replies of threads out of `chat.messages` and `chat.timeline`, unless they are `alsoInMain`. Without it
-   * they stand among the other messages, as quotes of their root.
+   * they stand among the other messages, as quotes of their root. A reply that has `failed` is always there.
    */
   threads?: boolean
   /** Where messages are kept on this device. Default: in browsers IndexedDB, apart for each path; else memory. */

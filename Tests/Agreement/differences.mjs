@@ -65,7 +65,8 @@ function listed(id, { summary, messages }, chat) {
 function threads(id, expected, chat) {
   return Object.entries(chat?.threads ? expected.threads : {}).flatMap(([seq, { messages, ...thread }]) => {
     const [what, shown] = [`${id}, thread ${seq}`, chat.threads[seq]]
-    return shown ? [...fields(what, thread, shown), ...timeline(what, messages, shown.messages)] : [`${what} is missing`]
+    if (!shown) return [`${what} is missing`]
+    return [...fields(what, thread, shown), ...timeline(what, messages, shown.messages)]
   })
 }
 

@@ -215,7 +215,8 @@ const threadOf = thread => ({
   replies: repliesOf(thread), messages: messagesOf(thread),
 })
 
-const repliesOf = ({ replies }) => replies && { count: replies.count, lastSeq: replies.lastSeq, userIds: replies.userIds }
+const repliesOf = ({ replies }) =>
+  replies && { count: replies.count, lastSeq: replies.lastSeq, userIds: replies.userIds }
 
 const messageOf = ({ seq, sender, text, deleted, streaming, interrupted, mentionsMe, state, reactions, ...more }) => ({
   seq, sender: sender.id, text, deleted, streaming, interrupted, mentionsMe, state,

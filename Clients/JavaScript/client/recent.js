@@ -1,5 +1,5 @@
 import { opensPast } from './conversation-changes.js'
-import { corrected, erased, isAltered, withChange } from './message-changes.js'
+import { corrected, erased, hasExpired, isAltered, withChange } from './message-changes.js'
 
 /**
  * @typedef {import('./wire').Change} Change
@@ -24,10 +24,12 @@ export class Recent {
   /** @type {Map<string, { heard: number, message: MessageRecord }>} oldest first, with their changes applied */
   #messages = new Map()
   #me
+  #now
 
-  /** @param {() => string} me gives the user's id */
-  constructor(me) {
+  /** @param {() => string} me gives the user's id @param {() => number} now gives the cluster's time, in seconds */
+  constructor(me, now) {
     this.#me = me
+    this.#now = now
   }
 
   beginSession() {
@@ -87,6 +89,7 @@ export class Recent {
       .filter(({ change }) => change.target === seq && change.conversation_id === id)
       .filter(({ heard, change }) => heard > since || change.kind === 'edit' || change.kind === 'delete')
       .filter(({ heard, change }) => heard > asked || change.kind !== 'unreply')
+      .filter(({ change: { kind, expires_at } }) => kind !== 'reply' || !hasExpired({ expires_at }, this.#now()))
       .reduce((old, { change }) => withChange(old, change, this.#me()), told)
     const entry = this.#messages.get(keyOf(id, seq))
     return entry && entry.heard > asked ? corrected(entry.message, changed) : changed

@@ -22,7 +22,7 @@ export function rootChange({ conversation_id, thread, kind, seq, from = seq, tar
   if (!thread || (kind && kind !== 'delete')) return undefined
   const place = { conversation_id, target: thread, reply: target }
   if (kind || !seq || rest.deleted) return { ...place, kind: 'unreply' }
-  return { ...place, kind: 'reply', sender_id: rest.sender_id, sent_at: rest.sent_at }
+  return { ...place, kind: 'reply', sender_id: rest.sender_id, sent_at: rest.sent_at, expires_at: rest.expires_at }
 }
 
 /**

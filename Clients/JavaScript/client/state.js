@@ -60,7 +60,7 @@ export class State {
    * @type {Map<string, Timeline>}
    */
   timelines = new Map()
-  recent = new Recent(() => this.me)
+  recent = new Recent(() => this.me, () => this.now)
 
   /**
    * @param {() => number} date the device's clock, in milliseconds
@@ -193,7 +193,9 @@ export class State {
   #expire(id) {
     this.timelines.get(id)?.expire(this.now)
     this.recent.expire(this.now)
-    return this.#update(id, known => conversations.expired(known, this.now))
+    // No frame will tell a root that its reply has expired, so this is a gap.
+    const gap = conversations.isCutOff(this, id) && { whole_to: 0 }
+    return this.#update(id, known => conversations.expired(gap ? { ...known, ...gap } : known, this.now))
   }
 
   /**

@@ -84,7 +84,7 @@ export class Views {
       .filter(record => this.isThere(record) || (hasThreads && leadsToReplies(record)))
       .map(record => erased(record, now))
       .map(record => (record.kind ? eventOf(record, this.people) : this.message(record, changes.get(record.seq))))
-    return timeline.hasNewer ? stored : [...stored, ...this.#pendingMessages(conversation, timeline.takes)]
+    return timeline.hasNewer ? stored : [...stored, ...this.#pendingMessages(conversation, timeline)]
   }
 
   /**
@@ -147,8 +147,11 @@ export class Views {
     return { conversationId, seq, type, content, text: textOf(content), editedAt, ...(done && { done }) }
   }
 
-  /** @param {string} conversation @param {(send: object) => boolean} takes @returns {Message[]} */
-  #pendingMessages(conversation, takes = () => true) {
+  /**
+   * A reply that has failed stands in the main line too, because its thread may not open any more.
+   * @param {string} conversation @param {import('./timeline.js').Timeline} [timeline] @returns {Message[]}
+   */
+  #pendingMessages(conversation, timeline) {
     const { slowed_until: slowedUntil = 0, slow_seconds: pause = 0 } = this.state.conversations.get(conversation) ?? {}
     let ahead = 0
     const changes = this.#pendingChanges(conversation)
@@ -176,7 +179,7 @@ export class Views {
           })
         })
         shown.set(operation.id, message)
-        return takes(operation) ? [message] : []
+        return !timeline || timeline.takes(operation) || (error && !timeline.root) ? [message] : []
       })
   }
 

@@ -94,6 +94,15 @@ suite('threads and polls on a node', { skip }, () => {
     assert.deepEqual(texts(await bob.roost.open(id, { history: 3 })), ['reply 158', 'reply 159', 'last'])
   })
 
+  test('a reply that expires during a block leaves the count of its root', async () => {
+    const [ann, bob] = await Promise.all([device('ann'), device('bob')])
+    const chat = await ann.roost.openDirect(bob.id)
+    const root = await chat.send('root')
+    await chat.send({ text: 'reply', thread: root.seq, ttl: 5 })
+    await ann.roost.block(bob.id)
+    await until(chat, ({ messages }) => messages[0].replies === null)
+  })
+
   test('a bot streams its answer into the thread of the question', async () => {
     const { bob, hers, his, root } = await group()
     bob.roost.on('message', ({ thread }) => void (thread && his.stream(['Fo', 'ur'], { thread })))
