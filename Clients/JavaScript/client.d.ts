@@ -46,7 +46,7 @@ export interface RoostOptions {
   events?: boolean
   /**
    * Keeps the replies of threads out of `chat.messages` and `chat.timeline`, unless they are `alsoInMain`. Without it
-   * they stand among the other messages, as quotes of their root.
+   * they stand among the other messages, as quotes of their root. A reply that has `failed` is always there.
    */
   threads?: boolean
   /** Where messages are kept on this device. Default: in browsers IndexedDB, apart for each path; else memory. */
@@ -178,6 +178,7 @@ export class Roost implements Live<RoostState> {
   forward(message: Message, conversationId: string): Promise<Message>
   /**
    * Asks a node what a link leads to, for the `preview` of a draft. Null if the page gives none or previews are off.
+   * If they are off, it does not ask again for an hour.
    * Rejects with `rate_limited`, `unreachable` or `invalid_field`, and with the signal's reason when that is aborted.
    */
   previewLink(url: string, options?: { signal?: AbortSignal }): Promise<LinkPreview | null>
