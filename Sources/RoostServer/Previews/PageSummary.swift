@@ -44,6 +44,7 @@ struct PageSummary: Equatable {
             if keys.contains(key), found[key] == nil, value?.isEmpty == false { found[key] = value }
         }
         for tag in HTMLTags(page, attributes: ["property", "name", "content", "charset", "http-equiv", "href"]) {
+            if Task.isCancelled { return nil }
             switch tag.name {
             // An inline picture has titles of its own.
             case "svg": isPastPicture = true

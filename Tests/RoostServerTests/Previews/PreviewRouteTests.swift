@@ -63,7 +63,7 @@ import Testing
         site.redirect("/%C3%A9", to: "b/c")
         site.serve("/b/c", Self.page + #"<meta property="og:image" content="gone.png">"#.utf8)
         site.serve("/b/gone.png", status: 404)
-        try await run(allowing: hosts(site)) { ask in
+        try await run(allowing: hosts(site)) { (ask) async throws in
             let expected: String =
                 #"{"url":"\#(site.url)/é#a","title":"Tea","description":null,"site":"127.0.0.1","file_id":null}"#
             #expect(try await ask(site.url + "/é#a").text == expected)
@@ -84,7 +84,7 @@ import Testing
         site.serve("/6", headers: ["content-type: text/plain"], Self.page)
         site.serve("/7", headers: ["content-type: text/html", "content-encoding: gzip"], Self.page)
         site.answers.withLockedValue { $0["/8"] = Array("SSH-2.0-stand-in\r\n".utf8) }
-        try await run(allowing: hosts(site)) { ask in
+        try await run(allowing: hosts(site)) { (ask) async throws in
             var answers: Set<String> = []
             for url in forbidden + (0...8).map({ "\(site.url)/\($0)" }) { answers.insert(try await ask(url).text) }
             #expect(answers.count == 1 && answers.first?.contains("no_preview") == true)
@@ -123,14 +123,14 @@ import Testing
     @Test func aPageThatStallsIsGivenUp() async throws {
         let site: TestSite = try await TestSite()
         site.serve("/slow", Self.page, length: 1_000)
-        try await run(allowing: hosts(site), timeout: 200) { ask in
+        try await run(allowing: hosts(site), timeout: 200) { (ask) async throws in
             for path in ["/slow", "/silent"] { #expect(try await ask(site.url + path).code == "no_preview") }
         }
     }
 
     @Test func aUserHasARate() async throws {
         let outbound: FakeOutbound = FakeOutbound { _ in throw OutboundError.timedOut }
-        try await run(outbound: outbound) { ask in
+        try await run(outbound: outbound) { (ask) async throws in
             for _ in 0..<PreviewRoutes.callsPerMinute { #expect(try await ask("https://shop.example").status == 422) }
             #expect(try await ask("https://shop.example").status == 429)
         }
