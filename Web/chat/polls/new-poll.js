@@ -70,9 +70,7 @@ export function show(chatKey, send) {
    */
   function next(event) {
     const index = inputs().findIndex(input => input === event.target)
-    // In Safari, the Enter that ends a composition has only this key code to tell it by.
-    const isComposing = event.isComposing || event.keyCode === 229
-    if (event.key !== 'Enter' || isComposing || index < 0 || !inputs()[index + 1]) return
+    if (event.key !== 'Enter' || index < 0 || !inputs()[index + 1]) return
     event.preventDefault()
     inputs()[index + 1].focus()
   }

@@ -81,7 +81,7 @@ async function close(chat, message) {
 /** The options of one poll. Its elements stay while the counts change, and with them the focus. */
 class PollView {
   #name = `poll-${++lastNumber}`
-  #hint = element('small', { id: `${this.#name}-hint`, dir: 'auto' })
+  #hint = element('bdi', { id: `${this.#name}-hint` })
   #voters = element('button', { type: 'button', className: 'link', dir: 'auto', onclick: () => this.#showVoters() })
   #group = element('fieldset', { className: 'poll' })
   #rows
@@ -98,7 +98,8 @@ class PollView {
     this.#message = message
     this.#rows = message.poll.options.map((text, index) => this.#row(text, index))
     this.#group.setAttribute('aria-describedby', this.#hint.id)
-    this.#group.append(this.#hint, ...this.#rows.map(({ label }) => label), this.#voters)
+    const heading = element('small', {}, icon('poll'), this.#hint)
+    this.#group.append(heading, ...this.#rows.map(({ label }) => label), this.#voters)
     place.replaceChildren(this.#group)
   }
 
@@ -114,7 +115,7 @@ class PollView {
     this.#group.ariaLabel = summary(message)
     this.#group.classList.toggle('ended', closed)
     const choose = multiple ? t('Choose one or more') : t('Choose one')
-    this.#hint.replaceChildren(icon('poll'), obstacle || (this.#waiting ? t('Waiting to be sent') : choose))
+    write(this.#hint, obstacle || (this.#waiting ? t('Waiting to be sent') : choose))
     this.#rows.forEach(({ label, input, number, spoken }, index) => {
       const count = counts[index]
       input.checked = myVotes.includes(index)
