@@ -191,6 +191,9 @@ enum Schema {
             conversation INTEGER NOT NULL, user BLOB NOT NULL, root INTEGER NOT NULL, is_following INTEGER NOT NULL,
             read INTEGER NOT NULL, crc INTEGER NOT NULL, PRIMARY KEY (conversation, user, root)) WITHOUT ROWID;
         CREATE INDEX thread_follows_by_root ON thread_follows (conversation, root, user);
+        CREATE TABLE push_lines (
+            conversation INTEGER NOT NULL, user BLOB NOT NULL, device TEXT NOT NULL, marks BLOB, crc INTEGER NOT NULL,
+            PRIMARY KEY (conversation, user, device)) WITHOUT ROWID;
         """
 
     /// Of `accounts`. An `AccountRecord` has the length of its username after its id, and ends with `isDeleted`.

@@ -14,7 +14,8 @@ extension ClientChange: SampledOperation {
     static func sample(using source: inout SampleSource) -> Self {
         let kinds: [Kind] = [
             .edit(type: source.word(), content: source.json()), .delete, .react([]), .react(["👍"]),
-            .pin(source.sample()),
+            .pin(source.sample()), .extended(ExtensionChange(poll: .vote(for: [0, 11]))),
+            .extended(ExtensionChange(poll: .close)),
         ]
         return Self(id: source.sample(), conversation: source.sample(), target: source.seq(), kind: source.pick(kinds))
     }

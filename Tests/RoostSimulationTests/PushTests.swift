@@ -54,6 +54,17 @@ private final class PushWorld: @unchecked Sendable {
         #expect(world.propose(.send(send))?.isSent == true)
     }
 
+    func reply(to root: UInt64, mentioning users: [UserID] = [], alsoInMain: Bool = false) throws {
+        var details = MessageDetails(mentions: users)
+        details.thread = ThreadReply(root: root, isAlsoInMain: alsoInMain)
+        try write(details, directly: false)
+    }
+
+    func mark(_ root: UInt64, _ seq: UInt64) {
+        let mark = ThreadMark(user: bob, conversation: group, root: root, seq: seq)
+        #expect(world.propose(Command(MarkThreadsCommand([mark]))) == .done)
+    }
+
     func change(_ kind: MessageChange.Kind, of seq: UInt64, by name: String = "ada") throws {
         let send = SendCommand(kind, of: seq, in: group, by: try world.user(name), id: nextID())
         #expect(world.propose(.send(send))?.isSent == true)
@@ -120,6 +131,7 @@ private final class PushWorld: @unchecked Sendable {
         case .withdrawn(let seq): taken.append("\(push.target.device) withdrawn \(seq)")
         case .badge: taken.append("\(push.target.device) badge")
         }
+        if let line = push.line { taken[taken.count - 1] += " in \(line)" }
         return outcome
     }
 }
@@ -130,6 +142,38 @@ extension CommandResult {
 }
 
 @Suite(.simulated) struct PushTests {
+    @Test func eachFollowedThreadHasANotificationOfItsOwn() throws {
+        let push = try PushWorld(seed: 1)
+        for _ in 1...2 { try push.write() }
+        try push.reply(to: 1)
+        #expect(push.next() == ["phone 2"], "a reply that bob does not follow hides no message")
+        try push.reply(to: 1, mentioning: [push.bob])
+        try push.write()
+        try push.reply(to: 1)
+        try push.reply(to: 2)
+        #expect(push.next() == ["phone 5", "phone 6 in 1"])
+        #expect(try push.badge() == 3)
+        push.mark(1, 4)
+        #expect(push.next() == [])
+        push.mark(1, 6)
+        #expect(push.next() == ["phone read 6 in 1"])
+        try push.reply(to: 2, alsoInMain: true)
+        #expect(push.next() == ["phone 8"])
+        try push.reply(to: 1)
+        #expect(push.next() == ["phone 9 in 1"])
+        try push.change(.delete, of: 9)
+        #expect(push.next().first == "phone withdrawn 9 in 1")
+    }
+
+    @Test func readingTheMainLineLeavesAThreadToBePushed() throws {
+        let push = try PushWorld(seed: 1)
+        try push.write()
+        try push.reply(to: 1, mentioning: [push.bob])
+        try push.world.write(in: push.group, by: "bob")
+        #expect(push.next() == ["phone 2 in 1"])
+        #expect(push.next() == [])
+    }
+
     @Test func pushesTheNewestClearsItAndWaitsForAnActiveUser() throws {
         let push = try PushWorld(seed: 1)
         push.subscribe("tablet")

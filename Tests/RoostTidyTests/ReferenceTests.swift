@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func everyFrameIsDescribed() throws {
-        let lists = try lines(with: "static var ops", in: "RoostProtocol/Client")
+        let lists = try lines(with: "static var ops", in: "RoostProtocol")
         let parsed = lists.matches(of: /"(\w+)"/).map { String($0.1) }
         let writers =
             try lines(with: "var op:", in: "RoostProtocol") + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
@@ -37,7 +37,8 @@ import Testing
     @Test func everyFieldOfAFrameIsNamed() throws {
         let described = Set(try SourceTree.text("Web/reference/asyncapi.json").split(separator: "\""))
         let written = Set(
-            try lines(with: "field(", in: "RoostProtocol/Client").matches(of: /field\("(\w+)"/).map { $0.1 })
+            try lines(with: "field(", in: "RoostProtocol/Client", "RoostProtocol/Polls", "RoostProtocol/Threads")
+                .matches(of: /field\("(\w+)"/).map { $0.1 })
         #expect(written.count > 40)
         #expect(written.subtracting(described).isEmpty)
     }

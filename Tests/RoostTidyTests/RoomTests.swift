@@ -12,14 +12,33 @@ import Testing
         ),
     ])
     func featureIsNamedInFewOtherFiles(_ folder: String, _ pattern: String) throws {
+        let outside = try files(outside: folder, naming: pattern, among: SourceTree.sources)
+        #expect(outside.count <= 8, "\(outside)")
+    }
+
+    @Test(arguments: [
+        (
+            "Threads",
+            #"Thread(Reply|Summary|Mark|Follow|Keeper|Filter|Store|sFeature|s?Read|[A-Z]\w*(Read|Line|Lines|Format|Command))"#
+                + #"|ReplyRows|[sk]\??\.threads?\b|[ ,]\.threads\b|"threads?"|thread_(unread|replies|follows)"#
+        ),
+        ("Polls", #"\bPoll(s|Change|sFeature|Line|Lines|Format)?\b|VotesRead|TABLE votes|\.polls?\b|UserVotes"#),
+    ])
+    func messageExtensionIsNamedInFewOtherFilesOfTheServer(_ folder: String, _ pattern: String) throws {
+        let others: Set = ["RoostClient", "RoostCLI", "RoostImport", "RoostSimulation", "RoostLab"]
+        let outside = try files(
+            outside: folder, naming: pattern, among: SourceTree.sources.filter { !others.contains($0.module) })
+        #expect(outside.count <= 10, "\(outside)")
+    }
+
+    private func files(outside folder: String, naming pattern: String, among files: [SourceFile]) throws -> [String] {
         // Swift's own regular expressions take ten times as long.
         let name = try NSRegularExpression(pattern: pattern)
-        let outside = try SourceTree.sources.map(\.path).filter { path in
+        #expect(files.contains { $0.path.contains("/\(folder)/") })
+        return try files.map(\.path).filter { path in
             let text = try SourceTree.text(path)
             return !path.contains("/\(folder)/")
                 && name.firstMatch(in: text, range: NSRange(location: 0, length: text.utf16.count)) != nil
         }
-        #expect(SourceTree.sources.contains { $0.path.contains("/\(folder)/") })
-        #expect(outside.count <= 8, "\(outside)")
     }
 }

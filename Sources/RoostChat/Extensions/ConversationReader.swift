@@ -41,6 +41,14 @@ package struct ConversationReader: Sendable {
     }
 }
 
+extension ConversationState {
+    /// Call it before the user's mark in the main line moves. The mark may pass a message that a side line counts too,
+    /// and only the server knows that count.
+    func announceSideCounts(to user: UserID, into output: inout ApplyOutput) {
+        if lastSideSeq > 0, lastSideSeq > readMark(of: user) { output.news.append((id, [user])) }
+    }
+}
+
 /// A number that an extension adds to a conversation in a member's list.
 package struct NamedCount: Sendable, Equatable, WireRecord {
     package var name: String

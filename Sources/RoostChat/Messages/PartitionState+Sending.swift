@@ -200,6 +200,7 @@ extension PartitionState {
         notePause(of: sender, at: position, into: &output)
         if limits.planted.contains(.ownUnread) || command.details?.sideLine != nil { return }
         let conversation = conversations[position].id
+        conversations[position].announceSideCounts(to: sender, into: &output)
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
             output.changes.append(
                 .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))

@@ -46,7 +46,8 @@ package struct PushDuty: Duty {
             effects += [resume(Self.conversations(in: state, activeSince: since)), readPage(after: nil)]
         case .applied(let output):
             let ended = output.committed.lazy.filter(\.message.endsStream).map(\.message.conversation)
-            let due = due(after: output.changes, state) + ended.map { ($0, PushRules.delay) }
+            let due =
+                due(after: output.changes, state) + dueLines(after: output, state) + ended.map { ($0, PushRules.delay) }
             if !due.isEmpty { effects.append(.hand(due)) }
         case .tick: break
         case .answered(.readPage(let place)): effects.append(readPage(after: place))
@@ -83,6 +84,19 @@ package struct PushDuty: Duty {
             + Set(shortened).sorted().filter { state.pushState(of: $0)?.mayBeShown == true }.map {
                 ($0, PushRules.delay)
             }
+    }
+
+    /// Whatever can outdate the notification of a side line, apart from a deletion, comes with news for its user. It may
+    /// also have happened while the push was under way.
+    private func dueLines(after output: ApplyOutput, _ state: PartitionState) -> Errand {
+        let pushed: [(conversation: ConversationID, users: [UserID])] = output.changes.compactMap {
+            $0.written(LineMarks.self).map { ($0.conversation, [$0.user]) }
+        }
+        return (output.news + pushed).compactMap { id, users in
+            state.position(of: id).flatMap {
+                users.contains(where: state.conversations[$0].isLineShown) ? (id, 0) : nil
+            }
+        }
     }
 
     /// A new leader looks at all that may be owed, 200 conversations a second, so that new messages get through

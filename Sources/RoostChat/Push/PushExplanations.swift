@@ -81,7 +81,8 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
             (later.limit, later.maxBytes) = (Self.eventsToEnd, ReadLimits.bytes)
             let events = message?.details?.stream == nil ? [] : try store.page(later).messages
             let end = events.first { $0.message.seq == seq && $0.endSeq != nil }?.endSeq
-            return rules.map { $0.exemption(from: message, at: end ?? seq, now: now) }
+            let line: PushRules.Line? = try store.lines(of: message.map { [$0] } ?? [], shown: [], query).first?.value
+            return rules.map { $0.exemption(from: message, at: end ?? seq, in: line, now: now) }
         }
     }
 
@@ -92,20 +93,26 @@ package struct PushExemptionsRead: Sendable, Equatable, DeclaredRead, WireRecord
 extension PushRules {
     /// In an operator's words, why `decide` does not push this message. Nil if it does, now or later.
     /// - Parameter place: its seq, or that of its end if it was streamed.
-    package func exemption(from message: Message?, at place: UInt64, now: Int64) -> String? {
+    package func exemption(from message: Message?, at place: UInt64, in line: Line? = nil, now: Int64) -> String? {
         guard let message, message.state?.isDeleted != true else { return "it is a change, deleted or expired" }
+        let user: UserID = mark.target.user
+        let (read, hidden): (UInt64, UInt64) = line.map { ($0.followers[user] ?? 0, joinedAfter) } ?? (read, hidden)
         let reasons = [
             (message.sender == mark.target.user, "it is the user's own message"),
             (message.details?.isSilent == true, "it was sent as silent"),
             (message.sentAt < subscription.since, "the device subscribed later"),
             (message.details?.stream == .open, "it is still being written"),
+            (line != nil && line?.followers[user] == nil, "the user does not follow its thread"),
             (place <= acknowledged, "the device has it"),
             (message.seq <= read, place > message.seq ? "the user's read mark has passed it" : "the user has read it"),
             (message.seq <= hidden, "the user has left the conversation, or cleared it"),
             (deleted.contains(message.seq), "the user has deleted it"),
             (isMuted(message), "the user has muted the conversation"),
             (blocked.contains(message.sender), "the user has blocked the sender"),
-            ([message.seq, place].contains(mark.shown), "it was pushed already"),
+            (
+                [message.seq, place].contains(mark.shown) || shownLines.contains { $0.shown == message.seq },
+                "it was pushed already"
+            ),
             (place <= mark.settled, "it was pushed, held back or replaced; the nodes no longer remember which"),
             (message.sentAt < now - Self.lifetime, "it is older than 24 hours"),
         ]

@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// A device in a conversation. It shows at most one notification.
+/// A device in a conversation. It shows at most one notification of the main line.
 package struct PushTarget: Sendable, Hashable, Comparable, WireRecord {
     package var conversation: ConversationID
     package var user: UserID
@@ -24,6 +24,8 @@ package struct PushMark: Sendable, Equatable {
     package var shown: UInt64
     /// The device knows that no message up to here is unread, or has been told to take its notification back.
     package var cleared: UInt64
+    /// What a decision records of a side line besides. It has a command and a row of its own.
+    package var line: LineMark?
     package init(_ target: PushTarget, settled: UInt64 = 0, shown: UInt64 = 0, cleared: UInt64 = 0) {
         (self.target, self.settled, self.shown, self.cleared) = (target, settled, shown, cleared)
     }

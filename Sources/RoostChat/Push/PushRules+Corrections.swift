@@ -67,7 +67,7 @@ extension PushRules {
 
     private func takingBack(_ seq: UInt64) -> Notice { read >= seq ? .read(read) : .withdrawn(seq) }
 
-    private func tell(_ notice: Notice, then mark: PushMark) -> Decision {
+    func tell(_ notice: Notice, then mark: PushMark) -> Decision {
         subscription.clears ? .push(notice, then: mark) : .skip(mark)
     }
 }

@@ -29,6 +29,8 @@ package struct PushRules: Sendable {
         package var hasAllDeletions: Bool = true
         /// What has become of the messages that devices show. A device that is owed a newer message may be missing.
         package var shown: [PushTarget: ShownMessage] = [:]
+        /// The side lines of its messages, and those that devices show.
+        package var lines: [UInt64: Line] = [:]
 
         func place(of message: Message) -> UInt64 { ends[message.seq] ?? message.seq }
         func time(of message: Message) -> Int64 {
@@ -83,6 +85,12 @@ package struct PushRules: Sendable {
     package var isReadPending: Bool = false
     /// Messages up to here are hidden from the user, for example because they joined later.
     package var hidden: UInt64 = 0
+    /// Like `hidden`, but without the read mark of the main line, which does not count for side lines.
+    package var joinedAfter: UInt64 = 0
+    /// The conversation's last message outside the main line, if that is known.
+    package var lastSideSeq: UInt64 = 0
+    /// The side lines of which the device shows a notification.
+    package var shownLines: [LineMark] = []
     /// The seqs of messages that the user has deleted for themselves.
     package var deleted: [UInt64] = []
     package var mutedUntil: Int64 = 0
@@ -97,7 +105,10 @@ package struct PushRules: Sendable {
     }
 
     /// No message up to this seq is pushed.
-    package var floor: UInt64 { max(mark.settled, acknowledged, unreadAfter) }
+    package var floor: UInt64 {
+        let sideFloor: UInt64 = max(mark.settled, acknowledged, joinedAfter)
+        return lastSideSeq > sideFloor ? sideFloor : max(sideFloor, unreadAfter)
+    }
 
     /// No message up to this seq is unread.
     var unreadAfter: UInt64 { max(read, hidden) }
@@ -105,23 +116,33 @@ package struct PushRules: Sendable {
     package func decide(_ tail: Tail, now: Int64) -> Decision {
         let target = mark.target
         let owed = Array(owed(in: tail, now: now))
-        guard let newest = owed.first, let oldest = owed.last else {
-            return correction(tail, now: now)
+        // Each line has its own push. The one whose newest message is the oldest goes first, so that the mark can pass it.
+        var lines: Set<UInt64?> = []
+        let newestOfLines: [Message] = owed.filter { lines.insert($0.notifiedLine).inserted }
+        guard let newest = newestOfLines.last, let oldest = owed.last else {
+            return lineWithdrawal(tail) ?? correction(tail, now: now)
                 ?? (floor < tail.head ? .skip(PushMark(target, settled: tail.head)) : .nothing)
         }
         let delay = activeDevices.contains { $0 != target.device } ? Self.delayWhileActive : Self.delay
         // The oldest message sets the time, or a busy conversation would put its push off for ever. So would messages
         // that have dropped out of the tail, or that a wrong clock has dated in the future.
         let age = now - tail.time(of: oldest)
-        if abs(age) < delay, floor >= tail.after { return withdrawal(tail, now: now) ?? .wait(delay - age) }
-        var next = PushMark(target, settled: tail.head)
-        if subscription.clears { (next.shown, next.cleared) = (tail.place(of: newest), hidden) }
-        return .push(.message(newest, mention: owed.contains(where: isMentioned)), then: next)
+        if abs(age) < delay, floor >= tail.after {
+            return lineWithdrawal(tail) ?? withdrawal(tail, now: now) ?? .wait(delay - age)
+        }
+        var next = PushMark(target, settled: newestOfLines.count > 1 ? tail.place(of: newest) : tail.head)
+        if subscription.clears, let line = newest.notifiedLine {
+            next.line = LineMark(id: line, shown: newest.seq)
+        } else if subscription.clears {
+            (next.shown, next.cleared) = (tail.place(of: newest), hidden)
+        }
+        let isMention: Bool = owed.contains { $0.notifiedLine == newest.notifiedLine && isMentioned(in: $0) }
+        return .push(.message(newest, mention: isMention), then: next)
     }
 
     /// The messages that the device has yet to be told of, newest first.
     func owed(in tail: Tail, now: Int64) -> some Sequence<Message> {
-        tail.messages.lazy.prefix { tail.place(of: $0) > floor }.filter { wants($0, now: now) }
+        tail.messages.lazy.prefix { tail.place(of: $0) > floor }.filter { wants($0, in: tail, now: now) }
     }
 
     func isMentioned(in message: Message) -> Bool {
@@ -135,8 +156,10 @@ package struct PushRules: Sendable {
         message.seq > unreadAfter && message.state?.isDeleted != true && !deleted.contains(message.seq)
     }
 
-    private func wants(_ message: Message, now: Int64) -> Bool {
-        message.sentAt >= max(subscription.since, now - Self.lifetime) && isUnread(message) && !isMuted(message)
+    private func wants(_ message: Message, in tail: Tail, now: Int64) -> Bool {
+        let isUnread: Bool =
+            message.notifiedLine.map { self.isUnread(message, in: tail.lines[$0]) } ?? self.isUnread(message)
+        return message.sentAt >= max(subscription.since, now - Self.lifetime) && isUnread && !isMuted(message)
             && message.sender != mark.target.user && !blocked.contains(message.sender)
             && message.change == nil && message.details?.isSilent != true && message.details?.stream != .open
     }
@@ -156,13 +179,15 @@ extension PushState {
             }
             let hidden = state.notifiedAfter(of: user)
             let settings = state.members.settings(of: user)
+            let joinedAfter: UInt64 = state.notifiedAfter(of: user, read: 0)
             return recipient.devices.map { device in
                 let target = PushTarget(conversation: conversation, user: user, device: device.id)
                 var rules = PushRules(ignoresMarks ? PushMark(target) : state.pushMark(target), device.subscription)
                 rules.acknowledged = seq(device.id)
                 rules.read = min(seq(.reader), state.lastSeq)
                 rules.isReadPending = rules.read > hidden
-                rules.hidden = hidden
+                (rules.hidden, rules.joinedAfter, rules.lastSideSeq) = (hidden, joinedAfter, state.lastSideSeq)
+                rules.shownLines = state.lineMarks(target).lines.filter(\.isShowing)
                 rules.deleted = settings.hidden
                 rules.mutedUntil = settings.mutedUntil
                 rules.countsInBadge = settings.countsInBadge(at: now)

@@ -41,7 +41,8 @@ package struct PushState {
         let last = state.members.visit(since: state.deviceRows.userCount > 0 ? 0 : .max, after: user) {
             let isMember = state.members.isCurrent($0)
             let isBehind =
-                isMember && state.members.changesEnd(for: $0) == .max && state.readMark(of: $0) < state.lastSeq
+                isMember && state.members.changesEnd(for: $0) == .max
+                && (state.lastSideSeq > 0 || state.readMark(of: $0) < state.lastSeq)
             let isCandidate = isBehind || state.isShown(to: $0)
             if isCandidate { users.append($0) }
             room -= isMember || isCandidate ? Self.formerMembersAPlace : 1
@@ -103,11 +104,14 @@ extension ConversationState {
 
     func readMark(of user: UserID) -> UInt64 { cursors.seq(user: user, device: .reader) ?? 0 }
 
-    func isShown(to user: UserID) -> Bool { deviceRows.first(of: user) { (mark: PushMark) in mark.isShowing } != nil }
+    func isShown(to user: UserID) -> Bool {
+        deviceRows.first(of: user) { (mark: PushMark) in mark.isShowing } != nil || isLineShown(to: user)
+    }
 
     /// No message up to this seq may have a notification: the user has read it, cannot see it, or has left or blocked.
-    func notifiedAfter(of user: UserID) -> UInt64 {
-        members.changesEnd(for: user) == .max ? unreadRange(of: user)?.after ?? lastSeq : lastSeq
+    /// - Parameter read: stands in for their read mark.
+    func notifiedAfter(of user: UserID, read: UInt64? = nil) -> UInt64 {
+        members.changesEnd(for: user) == .max ? unreadRange(of: user, read: read)?.after ?? lastSeq : lastSeq
     }
 
     /// A notification that must go is taken back at once. All else waits, so that a run of changes makes one push.
@@ -122,8 +126,8 @@ extension ConversationState {
     }
 
     /// What a member can see above their read mark. What they missed before they came back is not unread.
-    func unreadRange(of user: UserID) -> SeqRange? {
+    func unreadRange(of user: UserID, read: UInt64? = nil) -> SeqRange? {
         guard let membership = members.ranges(of: user).last, membership.through == nil else { return nil }
-        return readable(by: user, after: max(membership.after, readMark(of: user))).last
+        return readable(by: user, after: max(membership.after, read ?? readMark(of: user))).last
     }
 }

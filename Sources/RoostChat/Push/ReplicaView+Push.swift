@@ -11,12 +11,15 @@ extension ReplicaView {
         let floor = rules.reduce(head) { min($0, $1.floor) }
         let showing = rules.filter(\.dependsOnShownMessage)
         let empty = PushRules.Tail([], after: head, head: head)
-        guard floor < head || !showing.isEmpty else { return .answer(empty) }
-        let query = MessageQuery(
+        let shownLines: [LineMark] = rules.flatMap(\.shownLines)
+        guard floor < head || !showing.isEmpty || !shownLines.isEmpty else { return .answer(empty) }
+        var asked: MessageQuery = MessageQuery(
             partition: partition, conversation: conversation, wanted: .messages(for: nil), at: time, after: floor,
             before: head + 1, descending: true, limit: Self.tailMessages, maxBytes: Self.tailBytes)
-        return .lookUp(for: nil, .messages(in: [conversation])) { store in
+        asked.asksExtensions = false
+        return .lookUp(for: nil, .messages(in: [conversation])) { [query = asked] store in
             var tail = floor < head ? try store.pushTail(query) : empty
+            tail.lines = try store.lines(of: tail.messages, shown: shownLines, query)
             // A newer message takes the notification's place, so an ordinary push needs no further lookup.
             let unreplaced = showing.filter { rules in
                 !tail.deletions.isEmpty || !rules.owed(in: tail, now: query.time).contains { _ in true }

@@ -51,7 +51,7 @@ extension Messenger {
     }
 
     private func refreshOnce() async throws(RoostError) {
-        // Whoever comes back now and then stays signed in.
+        // The token is renewed once a day, so that a user who returns now and then stays signed in.
         if let issued = account.tokenAt, time > issued + 86_400 { _ = try? await nextToken() }
         try await refreshList()
         link.hasListed = true

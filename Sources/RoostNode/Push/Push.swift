@@ -45,6 +45,8 @@ package struct Push: Sendable {
     /// What is recorded once it has been sent.
     package var mark: PushMark
     package var target: PushTarget { mark.target }
+    /// The side line whose notification it replaces or removes. Nil stands for the main line.
+    package var line: UInt64? { notice.message?.notifiedLine ?? mark.line?.id }
 
     package init(
         _ notice: PushRules.Notice, in conversation: Conversation, to subscription: PushSubscription, mark: PushMark

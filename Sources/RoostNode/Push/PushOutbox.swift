@@ -103,7 +103,7 @@ final class PushOutbox: NodePart {
         if outcome != .skipped { journal.note(report, of: target, seq: sent.notice.message?.seq ?? 0, now: clock.time) }
         var mark = sent.mark
         // The device goes on showing what it showed before.
-        if outcome != .sent, sent.notice.message != nil { (mark.shown, mark.cleared) = (0, 0) }
+        if outcome != .sent, sent.notice.message != nil { (mark.shown, mark.cleared, mark.line) = (0, 0, nil) }
         func retries(only notice: PushRules.Notice?, after seconds: Int?) -> Bool {
             counts.failed += 1
             guard window.failed(target, only: notice, token: token, retryAfterSeconds: seconds, now: now) else {
@@ -138,6 +138,9 @@ final class PushOutbox: NodePart {
     /// To whoever leads by now, so a change of leader loses no mark.
     private func proposeMarks() {
         for (partition, marks) in exchange(&marks, with: [:]).sorted(by: { $0.key < $1.key }) where !life.isStopped {
+            let lines: [LineMarks] = marks.compactMap { mark in mark.line.map { LineMarks(mark.target, [$0]) } }
+            // It goes first, because a target leaves the window once the command behind it is answered.
+            if !lines.isEmpty { leaders.call(.propose(Command(AdvanceLineMarksCommand(lines)))) { _ in } }
             let command = Command(AdvancePushMarksCommand(marks))
             leaders.call(.propose(command), partition: partition, callback { $0.recorded(marks, $1.result) })
         }

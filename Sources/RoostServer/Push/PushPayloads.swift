@@ -52,6 +52,7 @@ struct PushPayloads: Sendable {
 
     /// - Parameter length: Unicode scalars of the text. Each name gets a sixth of it.
     func write(subject push: Push, cutTo length: Int?, into json: inout JSONText) {
+        json.field("thread", ifPresent: push.line)
         guard var message = push.message else {
             json.field("conversation_id", push.conversationID.description)
             json.field("read", push.notice.seq)
@@ -123,6 +124,9 @@ extension Push {
         case .badge: "badge"
         }
     }
+
+    /// It replaces a notification, or a push that still waits, with the same tag.
+    var tag: String { conversationID.description + (line.map { "/\($0)" } ?? "") }
 
     /// The conversation whose notification it replaces or removes. A correction of the badge names one that does not
     /// exist, because an app that knows no `reason` removes the notification on every `push.read`.

@@ -62,7 +62,7 @@ struct APNsProvider: PushProvider {
         var headers: HPACKHeaders = ["apns-push-type": "alert", "apns-priority": "10"]
         let expiration = Int(now / 1_000_000) + push.secondsToLive(now: now)
         headers.add(name: "apns-expiration", value: String(expiration), indexing: .nonIndexable)
-        headers.add(name: "apns-collapse-id", value: push.target.conversation.description, indexing: .nonIndexable)
+        headers.add(name: "apns-collapse-id", value: push.tag, indexing: .nonIndexable)
         return headers
     }
 }

@@ -48,7 +48,7 @@ final class WebPushClient: Sendable {
                 "urgency": push.message == nil ? "normal" : "high",
             ]
             if endpoint.takesTopics {
-                headers.add(name: "topic", value: keys.topic(push.conversationID.description))
+                headers.add(name: "topic", value: keys.topic(push.tag))
             }
             // Or a user who keeps naming new origins could use up the node's sockets with idle connections.
             if !endpoint.isBrowserService { headers.add(name: "connection", value: "close") }

@@ -13,7 +13,9 @@ struct PushWebhook: Sendable {
     let users: [[Push]]
 
     static func calls(for pushes: [Push]) -> [PushWebhook] {
-        let subjects = Dictionary(grouping: pushes) { "\($0.reason ?? "") \($0.target.conversation) \($0.notice.seq)" }
+        let subjects = Dictionary(grouping: pushes) {
+            "\($0.reason ?? "") \($0.tag) \($0.target.conversation) \($0.notice.seq)"
+        }
         return subjects.values.flatMap { alike in
             let users = Dictionary(grouping: alike, by: \.target.user).sorted { $0.key < $1.key }.map(\.value)
             return users.chunks(of: maxUsers).map { PushWebhook(subject: alike[0], users: $0) }
