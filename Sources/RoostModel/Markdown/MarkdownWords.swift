@@ -1,4 +1,4 @@
-/// Takes the signs out of a Markdown text, for pushes, excerpts and the terminal.
+/// Takes the signs out of a Markdown text, for notifications, excerpts and the terminal.
 ///
 /// It goes line by line and knows only the usual forms, so its time is linear in the length of any text. The web chat's
 /// `markdown-words.js` follows the same rules, and `Clients/vectors/markdown.json` tests both.
