@@ -20,7 +20,7 @@ package struct AttachmentRow: TableRow {
 enum AttachmentsExtension: MessageExtension {
     static var tables: [(table: CheckedTable, column: String)] { [(AttachmentRow.table, "seq")] }
 
-    static func needsScreening(_ details: MessageDetails) -> Bool { !details.attachments.isEmpty }
+    static func needsScreening(_ details: MessageDetails) -> Bool { !details.usedFiles.isEmpty }
 
     static func record(
         _ send: SendCommand, as row: MessageRow, in state: inout PartitionState, into output: inout ApplyOutput
@@ -32,6 +32,6 @@ enum AttachmentsExtension: MessageExtension {
     /// A deletion names the files, so that `FileDuty` can release them.
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {
         guard change.change?.kind == .delete else { return }
-        details.attachments = message.attachments.map { Attachment(file: $0.file) }
+        details.attachments = message.usedFiles.map { Attachment(file: $0) }
     }
 }
