@@ -94,12 +94,5 @@ final class WebPushClient: Sendable {
 }
 
 extension PushConfig {
-    func allowsPrivate(_ endpoint: String) -> Bool {
-        guard !allowsPrivate, !allowedHosts.isEmpty, let origin = HTTPURL(endpoint)?.origin else {
-            return allowsPrivate
-        }
-        return allowedHosts.contains {
-            $0.name == origin.host && ($0.port == origin.port || $0.port == nil && !adminPorts.contains(origin.port))
-        }
-    }
+    func allowsPrivate(_ endpoint: String) -> Bool { allowsPrivate || allowedHosts.admits(endpoint) }
 }
