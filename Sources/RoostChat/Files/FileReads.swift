@@ -124,7 +124,7 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                     MessageQuery(
                         partition: partition, conversation: use.conversation, wanted: .messages(for: nil), at: time,
                         after: seq - 1, before: seq + 1, limit: 1, maxBytes: .max, changesEnd: changesEnd))
-                let isNamed = page.messages.first?.message.attachments.contains { $0.file == file }
+                let isNamed = page.messages.first?.message.usedFiles.contains(file)
                 return (seq, isNamed == nil || page.isBehind ? .hidden : isNamed == true ? .readable : .gone)
             }
         } then: { found, replica in

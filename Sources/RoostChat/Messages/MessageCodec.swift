@@ -79,10 +79,10 @@ extension MessageDetails: WireValue {
         attachments = try buffer.read()
     }
 
-    /// A stable hash of all that the sender chose.
+    /// A stable hash of all that the sender chose. Pictures do not count, because a node drops one that is gone.
     package var hash: UInt64 {
         var (buffer, sent) = (ByteBuffer(), self)
-        if !extensions.isEmpty { sent.extensions = extensions.asSent }
+        if !extensions.isEmpty { sent.extensions = extensions.asSent.withoutPictures }
         sent.encode(into: &buffer)
         return StableHash.of(buffer.readableBytesView)
     }
