@@ -1,5 +1,4 @@
 import NIOCore
-import RoostChat
 import RoostCore
 import RoostModel
 import RoostNode
@@ -8,6 +7,8 @@ import RoostSimulation
 import RoostStorage
 import RoostTesting
 import Testing
+
+@testable import RoostChat
 
 /// What becomes of a message's link preview and of its picture.
 @Suite(.simulated) struct PreviewTests {

@@ -23,6 +23,7 @@ import Testing
                 + #"|ReplyRows|[sk]\??\.threads?\b|[ ,]\.threads\b|"threads?"|thread_(unread|replies|follows)"#
         ),
         ("Polls", #"\bPoll(s|Change|sFeature|Line|Lines|Format)?\b|VotesRead|TABLE votes|\.polls?\b|UserVotes"#),
+        ("Previews", #"LinkPreview|WebLink|Previews?(Feature|Config|Routes|Line)|\.previews\b|details\??\.preview\b"#),
     ])
     func messageExtensionIsNamedInFewOtherFilesOfTheServer(_ folder: String, _ pattern: String) throws {
         let others: Set = ["RoostClient", "RoostCLI", "RoostImport", "RoostSimulation", "RoostLab"]
