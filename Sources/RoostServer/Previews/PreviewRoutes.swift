@@ -52,7 +52,9 @@ struct PreviewRoutes: FeaturePart {
     /// The page may take three quarters of the time, and the picture whatever is left.
     private func preview(of link: WebLink, for user: UserID) async -> LinkPreview? {
         let start: UInt64 = node.now()
-        let time: Int = min(Self.maxMilliseconds, node.configuration.timing.httpTimeoutMilliseconds * 8 / 10)
+        // The call may have waited for its turn.
+        let remaining: Int = Int((max(start, CallDeadline.current ?? .max) - start) / 1_000_000)
+        let time: Int = min(Self.maxMilliseconds, node.configuration.timing.httpTimeoutMilliseconds * 8 / 10, remaining)
         guard let page = await within(milliseconds: time * 3 / 4, { await fetcher.page(at: link) }) else { return nil }
         var preview: LinkPreview = LinkPreview(
             url: link.text, site: link.host, title: Self.shown(page.summary.title),
