@@ -1114,6 +1114,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/styles/threads.css"
+        };
+        return (struct web_file){"Web/chat/styles/threads.css", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/text/events.js"
         };
         return (struct web_file){"Web/chat/text/events.js", bytes, sizeof bytes};
@@ -1171,6 +1177,48 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/text/time.js"
         };
         return (struct web_file){"Web/chat/text/time.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/count.js"
+        };
+        return (struct web_file){"Web/chat/threads/count.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/list.js"
+        };
+        return (struct web_file){"Web/chat/threads/list.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/locate.js"
+        };
+        return (struct web_file){"Web/chat/threads/locate.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/marks.js"
+        };
+        return (struct web_file){"Web/chat/threads/marks.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/panel.js"
+        };
+        return (struct web_file){"Web/chat/threads/panel.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/thread-chat.js"
+        };
+        return (struct web_file){"Web/chat/threads/thread-chat.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/threads/unread-replies.js"
+        };
+        return (struct web_file){"Web/chat/threads/unread-replies.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

@@ -4,7 +4,7 @@ const inAddress = () => location.hash.slice(1) || null
 
 /**
  * Puts the open conversation into the address, so links and reloads work. The browser's history is as deep as the page
- * looks: the list, a chat on top of it, and dialogs on top of that. Back takes away what is on top.
+ * looks: the list, a chat on top of it, then a thread, then dialogs. Back takes away what is on top.
  * @param {import('./route.js').Route} route
  */
 export function keepInAddress(route) {
@@ -16,13 +16,16 @@ export function keepInAddress(route) {
   /** Makes the history match the page. */
   function record() {
     if (isReturning) return
-    const wanted = (route.open ? 1 : 0) + route.dialogs.length
+    const { layers } = route
+    const wanted = layers.length + route.dialogs.length
     isReturning = depth > wanted
     if (isReturning) return history.go(wanted - depth)
-    const list = location.pathname + location.search
-    const address = route.open ? addressOf(route.open) : list
-    history.replaceState({ depth }, '', depth ? address : list)
-    while (depth < wanted) history.pushState({ depth: ++depth }, '', address)
+    const address = () => {
+      const place = layers.slice(0, depth).at(-1)
+      return place ? addressOf(place) : location.pathname + location.search
+    }
+    history.replaceState({ depth }, '', address())
+    while (depth < wanted) history.pushState({ depth: ++depth }, '', address())
   }
 
   addEventListener('popstate', ({ state }) => {
@@ -31,7 +34,8 @@ export function keepInAddress(route) {
     const wasAskedFor = isReturning && state
     isReturning = false
     if (wasAskedFor) record()
-    else route.go(inAddress(), state ? Math.max(0, depth - (inAddress() ? 1 : 0)) : 0)
+    else if (state && depth < route.layers.length) route.returnTo(depth)
+    else route.go(inAddress(), state ? depth - route.layers.length : 0)
   })
   route.isInAddress = true
   route.addEventListener('change', record)

@@ -28,7 +28,7 @@ async function begin() {
   await import('./page.js')
 }
 
-useClient(new Roost({ nodes: [HERE], events: true }))
+useClient(new Roost({ nodes: [HERE], events: true, threads: true }))
 signIn.addEventListener('signed-in', () => begin().catch(reloadOnceServed))
 // Whatever was on screen goes with the account.
 roost.on('signedOut', () => location.reload())

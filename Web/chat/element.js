@@ -87,7 +87,9 @@ export class RoostChat extends HTMLElement {
 
   /** @override */
   focus() {
-    const field = this.#root.querySelector(this.route.open ? 'textarea' : 'input')
+    const { open, thread } = this.route
+    /** @type {HTMLElement | null} */
+    const field = this.#root.querySelector(thread ? 'roost-thread textarea' : open ? 'textarea' : 'input')
     field?.focus()
   }
 

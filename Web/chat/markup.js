@@ -19,11 +19,13 @@ export const loadMarkup = language => loading ??= Promise.all([request(), loadLa
 })
 
 /**
- * A copy of what a template holds.
- * @param {string} id
+ * A copy of what a template holds, or of one element in it.
+ * @param {string} id @param {string} [selector]
  */
-export const copy = id =>
-  document.importNode(/** @type {HTMLTemplateElement} */ (markup.getElementById(id)).content, true)
+export function copy(id, selector) {
+  const { content } = /** @type {HTMLTemplateElement} */ (markup.getElementById(id))
+  return document.importNode(selector && content.querySelector(selector) || content, true)
+}
 
 /**
  * Unlike `fetch`, this parses the file, so a page that demands Trusted Types has nothing to allow.

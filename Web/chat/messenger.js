@@ -32,5 +32,15 @@ export function showMessenger(frame, route, signal) {
     if (name) show(name)
   })
   frame.querySelector('#search').addEventListener('input', () => show('../sidebar/search-results'))
+  route.addEventListener('change', () => showThread(frame, route), { signal })
+  showThread(frame, route)
   preload()
+}
+
+/** Where a thread takes the place of its chat, the chat is hidden at once, or it would be marked as read meanwhile. */
+async function showThread(frame, route) {
+  frame.toggleAttribute('thread', route.thread > 0)
+  if (!route.thread) return
+  const panel = await show('../threads/panel', frame, frame.getRootNode().activeElement)
+  if (!panel && route.thread) route.closeThread()
 }

@@ -1,3 +1,4 @@
+import { isInMain } from './chat/gone.js'
 import { t } from './language.js'
 import { note } from './notes.js'
 import { ready, registration } from './offline.js'
@@ -40,22 +41,25 @@ export async function unsubscribe() {
  * Through the worker's registration, since phones allow no other way. Calls may overtake each other, so the
  * notification of a later message stays, as it does in `worker.js`.
  */
-export async function show(title, body, { conversationId: tag, seq, sentAt }) {
+export async function show(title, body, message) {
   if (!isOn()) return
+  const { conversationId, seq, sentAt } = message
+  const thread = isInMain(message) ? null : message.thread
+  const tag = thread ? `${conversationId}/${thread}` : conversationId
   await inTurn(async worker => {
     if ((await worker?.getNotifications?.({ tag }))?.some(({ data }) => data.seq > seq)) return
-    await worker?.showNotification(title, { body, tag, icon: 'icon.svg', data: { seq, sentAt } })
+    await worker?.showNotification(title, { body, tag, icon: 'icon.svg', data: { seq, sentAt, thread } })
   })
 }
 
 /**
  * Closes the notifications that pass the test, which gets the conversation's id and the notification's data. Also all
- * but the latest of each conversation, since Safari replaces none by its tag.
+ * but the latest of each conversation or thread, since Safari replaces none by its tag.
  */
 export const close = test => inTurn(async worker => {
   const shown = (await worker?.getNotifications?.() ?? []).sort((a, b) => a.data.seq - b.data.seq)
   for (const one of shown) {
-    if (one !== shown.findLast(({ tag }) => tag === one.tag) || test(one.tag, one.data)) one.close()
+    if (one !== shown.findLast(({ tag }) => tag === one.tag) || test(one.tag.split('/')[0], one.data)) one.close()
   }
 })
 

@@ -1,6 +1,8 @@
+import { isInMain } from './chat/gone.js'
 import { t } from './language.js'
 import { roost } from './roost.js'
 import { origin, summary } from './text/summary.js'
+import { isUnread } from './threads/unread-replies.js'
 
 /** How old the list of blocked people may be, except for a mention. */
 const BLOCKS_MAX_AGE_MS = 60_000
@@ -15,11 +17,11 @@ let blocks = { askedAt: -Infinity, people: Promise.resolve([]) }
 export async function notificationOf(message, conversation) {
   if (message.silent || (conversation.muted && !message.mentionsMe)) return
   // It may have been read on another device meanwhile.
-  if ((message.seq ?? 0) <= conversation.readSeq) return
+  if (isInMain(message) ? (message.seq ?? 0) <= conversation.readSeq : !await isUnread(message)) return
   if (conversation.type !== 'direct' && await isFromBlocked(message)) return
   // The system keeps a notification after the page is closed, when nothing could take its words away in time.
   const body = message.expiresAt ? t('Disappearing message') : summary(message)
-  return { title: origin(message, conversation), body }
+  return { title: origin(message, conversation), body: isInMain(message) ? body : `${t('In a thread')}: ${body}` }
 }
 
 /**

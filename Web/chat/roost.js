@@ -25,7 +25,7 @@ export const hasAccess = () => access !== null
 export async function share(nodes, signal) {
   await closing
   signal.throwIfAborted()
-  const options = { nodes: nodes ?? [HERE], getToken: () => access?.getToken?.(), events: true }
+  const options = { nodes: nodes ?? [HERE], getToken: () => access?.getToken?.(), events: true, threads: true }
   if (!users++) roost = access?.client ?? new Roost(options)
   signal.addEventListener('abort', () => {
     if (--users) return

@@ -7,22 +7,41 @@ const routes = new Map()
 /** Of the chat that a node is part of, or of the one that the user has touched last. */
 export const routeOf = (node = layer()) => routes.get(node.closest('#frame'))
 
-/** Whether any element of the page shows this conversation, or is about to. */
-export const isOpen = conversationId => [...routes.values()].some(({ open }) => open === conversationId)
+/** Whether any element of the page shows this conversation, or this thread of it, or is about to. */
+export const isOpen = (conversationId, root = 0) =>
+  [...routes.values()].some(({ open, thread }) => open === conversationId && (!root || thread === root))
 
 export const addressOf = conversationId => `#${conversationId}`
 
-/** Where one element is: which conversation is open, and which dialogs lie on top. Tells by `change`. */
+/** What `go` takes to open the thread of a message. A reply's thread opens at that reply. */
+export const threadOf = ({ conversationId, thread, seq }) => [conversationId, thread, seq].filter(Boolean).join('/')
+
+/** Where one element is: which conversation and thread are open, and which dialogs lie on top. Tells by `change`. */
 export class Route extends EventTarget {
   open = null
+  /** The `seq` of the open thread's root, or 0. */
+  thread = 0
+  /** The `seq` of a reply that the open thread has yet to jump to, or 0. */
+  reply = 0
+  /** The sidebar shows the threads that the user follows instead of the chats. */
+  listsThreads = false
   dialogs = []
   /** The page keeps `open` in its address, so links to chats work in other tabs. */
   isInAddress = false
   #fixed = null
   #frame
+  /** The thread was opened from a list that filled the screen, so closing it leads back there and not to its chat. */
+  #skipsChat = false
 
   /** The page has chosen the conversation, and there is no list. */
   get isFixed() { return this.#fixed !== null }
+
+  /** What Back takes away one by one below the dialogs, as places for `go`. The top one is last. */
+  get layers() {
+    const { open, thread } = this
+    const chat = open && !this.#skipsChat ? [open] : []
+    return [...this.listsThreads ? [null] : [], ...chat, ...thread ? [`${open}/${thread}`] : []]
+  }
 
   attach(frame, signal) {
     this.#frame = frame
@@ -31,6 +50,7 @@ export class Route extends EventTarget {
     frame.addEventListener('click', event => this.#followLink(event))
     signal.addEventListener('abort', () => {
       routes.delete(frame)
+      this.listsThreads = false
       // Somebody else may sign in next. The built-in chat reloads for that, which a step in its history would cancel.
       if (!this.isInAddress) this.go(this.#fixed)
     })
@@ -43,11 +63,31 @@ export class Route extends EventTarget {
     this.go(this.#fixed)
   }
 
-  go(conversationId, dialogsKept = 0) {
+  /** `place` is null for the list, or `conversation`, `conversation/root` or `conversation/root/reply`. */
+  go(place, dialogsKept = 0) {
+    const [conversationId, ...seqs] = place?.split('/') ?? [null]
+    const [thread = 0, reply = 0] = seqs.map(seq => /^\d{1,15}$/.test(seq) ? Number(seq) : 0)
     for (const dialog of this.dialogs.splice(dialogsKept)) dialog.close()
     if (this.#frame?.querySelector('[popover]')) hidePopover()
-    this.open = conversationId
+    if (!thread || conversationId !== this.open) {
+      this.#skipsChat = thread > 0 && !this.isFixed && this.#frame?.querySelector('#talk')?.offsetParent === null
+    }
+    Object.assign(this, { open: conversationId, thread, reply })
     this.dispatchEvent(new Event('change'))
+  }
+
+  closeThread() { this.go(this.#skipsChat ? null : this.open) }
+
+  listThreads(isListed) {
+    this.listsThreads = isListed
+    this.dispatchEvent(new Event('change'))
+  }
+
+  /** Keeps only so many of the layers. */
+  returnTo(depth) {
+    const place = this.layers[depth - 1] ?? null
+    if (!depth) this.listsThreads = false
+    this.go(place)
   }
 
   /** Calls the listener now, and when another conversation is to be shown. Returns what ends that. */

@@ -14,10 +14,13 @@ export function listenForKeys(frame) {
 }
 
 const isField = element => element.matches('input, textarea')
+const isCovered = frame => frame.querySelector('[popover], dialog[open]') !== null
 
-/** Ctrl K or / searches, Alt with an arrow goes to the next chat, Escape back to what one writes. */
+/** Ctrl K or / searches, and Alt with an arrow goes to the next chat. Escape closes a thread, or goes to the field. */
 export function useShortcut(event, frame) {
-  const run = routeOf(frame)?.isFixed === false && meaningOf(event, frame)
+  const route = routeOf(frame)
+  const closesThread = route?.thread && event.key === 'Escape' && !event.defaultPrevented && !isCovered(frame)
+  const run = closesThread ? () => route.closeThread() : route?.isFixed === false && meaningOf(event, frame)
   if (!run) return
   event.preventDefault()
   run(frame)
@@ -27,7 +30,7 @@ function meaningOf({ key, altKey, ctrlKey, metaKey, target }, frame) {
   if (key === 'k' && (ctrlKey || metaKey)) return search
   if (altKey && key === 'ArrowDown') return () => goTo(frame, 1)
   if (altKey && key === 'ArrowUp') return () => goTo(frame, -1)
-  if (isField(target) || frame.querySelector('[popover], dialog[open]')) return null
+  if (isField(target) || isCovered(frame)) return null
   if (key === '/') return search
   if (key === 'Escape') return write
   return null

@@ -66,7 +66,8 @@ async function keep(cache, key, response) {
   await cache.put(key, response).catch(() => {})
 }
 
-// Notifications: one for each conversation, tagged with its id. docs/guide/push.md describes what arrives here.
+// Notifications: one for each conversation and each thread, tagged with its place in the page's address.
+// docs/guide/push.md describes what arrives here.
 
 addEventListener('push', event => {
   const push = event.data.json()
@@ -76,7 +77,8 @@ addEventListener('push', event => {
 
 addEventListener('notificationclick', event => {
   event.notification.close()
-  event.waitUntil(openConversation(event.notification.tag))
+  const { tag, data } = event.notification
+  event.waitUntil(openPlace(data.thread ? `${tag}/${data.seq}` : tag))
 })
 
 /** As in `notifications.js`. A tab that was suspended during its turn must not hold up a push. */
@@ -86,11 +88,14 @@ function inTurn(work) {
     .catch(error => signal.aborted ? work() : Promise.reject(error))
 }
 
+const tagOf = (conversationId, thread) => thread ? `${conversationId}/${thread}` : conversationId
+
 /** The latest is last. */
 const shownOf = async tag => (await registration.getNotifications({ tag })).sort((a, b) => a.data.seq - b.data.seq)
 
-async function notify({ conversation, sender, message }) {
-  const shownSeq = (await shownOf(conversation.id)).at(-1)?.data.seq ?? 0
+async function notify({ conversation, sender, message, thread }) {
+  const tag = tagOf(conversation.id, thread)
+  const shownSeq = (await shownOf(tag)).at(-1)?.data.seq ?? 0
   if (message.seq < shownSeq) return
   const t = await translation()
   const name = sender.name ?? t('Somebody')
@@ -98,17 +103,19 @@ async function notify({ conversation, sender, message }) {
   const title = conversation.name ? t('{name} in {chat}').replace(/\{\w+\}/g, key => values[key]) : name
   const isText = message.type === 'text' && typeof message.content === 'string'
   const text = isText && [...message.content].slice(0, 200).join('')
+  // Nothing runs when such a message expires, so its words must not be here.
+  const body = message.expires_at ? t('Disappearing message')
+    : text || message.attachments?.[0]?.name || t('New message')
   await registration.showNotification(title, {
-    // Nothing runs when such a message expires, so its words must not be here.
-    body: message.expires_at ? t('Disappearing message') : text || message.attachments?.[0]?.name || t('New message'),
-    tag: conversation.id,
+    body: thread ? `${t('In a thread')}: ${body}` : body,
+    tag,
     // A push that is repeated makes no second sound.
     renotify: message.seq > shownSeq,
     icon: 'icon.svg',
-    data: { seq: message.seq },
+    data: { seq: message.seq, thread },
   })
   // Safari replaces no notification by its tag.
-  for (const earlier of (await shownOf(conversation.id)).slice(0, -1)) earlier.close()
+  for (const earlier of (await shownOf(tag)).slice(0, -1)) earlier.close()
 }
 
 /** By the file that the page has loaded: see `language.js`. */
@@ -118,13 +125,13 @@ async function translation() {
   return english => words?.[english] ?? english
 }
 
-async function clear({ conversation_id, read }) {
-  for (const shown of await shownOf(conversation_id)) if (shown.data.seq <= read) shown.close()
+async function clear({ conversation_id, thread, read }) {
+  for (const shown of await shownOf(tagOf(conversation_id, thread))) if (shown.data.seq <= read) shown.close()
 }
 
-async function openConversation(id) {
+async function openPlace(place) {
   const [page] = await clients.matchAll({ type: 'window' })
-  if (!page) return clients.openWindow(`./#${id}`)
-  page.postMessage({ open: id })
+  if (!page) return clients.openWindow(`./#${place}`)
+  page.postMessage({ open: place })
   return page.focus()
 }

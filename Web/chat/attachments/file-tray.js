@@ -25,7 +25,8 @@ export class FileTray extends HTMLElement {
 
   connectedCallback() {
     this.append(this.#items, this.#choice)
-    const view = this.closest('roost-view')
+    /** @type {HTMLElement} */
+    const view = this.closest('roost-view, roost-thread')
     view.dataset.dropping = t('Drop files to attach them')
     const take = (event, { files }) => {
       if (!files.length) return

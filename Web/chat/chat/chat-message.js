@@ -1,5 +1,6 @@
 import '../attachments/message-file.js'
 import { hueOf } from '../avatar.js'
+import { withModule } from '../dialogs/show.js'
 import { arrange, element, icon, parts, write } from '../dom.js'
 import { explain } from '../errors.js'
 import { t } from '../language.js'
@@ -18,7 +19,8 @@ const STATES = {
 }
 
 const goesOn = (before, message) =>
-  !before.kind && before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS
+  !before.kind && before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS &&
+  before.thread === message.thread && !before.replies
 
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */
 export class ChatMessage extends HTMLElement {
@@ -34,8 +36,9 @@ export class ChatMessage extends HTMLElement {
     const names = place.names(message).join('\n')
     this.#parts ??= this.#build()
     this.#offerStop(message.streaming && canSend)
+    this.#parts.thread.hidden = place.isInThread || !canSend || !message.seq || message.deleted
     if (drawn.message === message && drawn.before === before && drawn.unread === unread && drawn.names === names) return
-    this.#drawn = { message, before, unread, names }
+    this.#drawn = { message, before, unread, names, isInThread: place.isInThread }
 
     const newDay = !before || !sameDay(before.sentAt, message.sentAt)
     const joined = !newDay && !unread && goesOn(before, message)
@@ -77,11 +80,11 @@ export class ChatMessage extends HTMLElement {
     if (message.streaming) this.#limit = Infinity
     this.ariaBusy = message.streaming || null
     this.classList.toggle('interrupted', message.interrupted)
+    this.#drawQuote(message)
     // A reaction must not close what somebody has unfolded, nor end their selection.
     const isOther = ['text', 'type', 'deleted', 'streaming'].some(key => message[key] !== drawn.message?.[key])
     if (isOther || names !== drawn.names) this.#drawText(message, names ? names.split('\n') : [])
     this.#parts.forwarded.hidden = !message.forwarded || message.deleted
-    this.#drawQuote(message)
     this.#drawFiles(message)
     write(this.#parts.remark, remark(message))
     write(this.#parts.time, clock(message.sentAt))
@@ -90,13 +93,16 @@ export class ChatMessage extends HTMLElement {
     this.#parts.timer.toggleAttribute('hidden', !message.expiresAt)
     this.#drawState(message)
     this.#drawReactions(message)
+    if (message.replies || message.alsoInMain || drawn.message?.replies) {
+      withModule('../threads/marks', ({ drawMarks }) => drawMarks(this, this.message, this.#drawn.isInThread))
+    }
   }
 
   #drawText(message, names) {
     const { text } = this.#parts
     const readable = message.type === 'text' && !message.deleted
     this.classList.toggle('note', !readable)
-    const isAlone = !message.replyTo && !message.attachments[0] && !message.streaming
+    const isAlone = this.#parts.quote.hidden && !message.attachments[0] && !message.streaming
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
     text.replaceChildren(richText(message.text, names, this.#limit))
@@ -105,8 +111,9 @@ export class ChatMessage extends HTMLElement {
     text.append('…', element('button', { type: 'button', className: 'link', onclick: all }, t('Read more')))
   }
 
-  #drawQuote({ replyTo }) {
-    this.#parts.quote.hidden = !replyTo
+  #drawQuote({ replyTo, thread, deleted }) {
+    // A reply that quotes nothing else answers its root, which needs no mention inside the thread.
+    this.#parts.quote.hidden = !replyTo || deleted || (this.#drawn.isInThread && replyTo.seq === thread)
     const sender = replyTo?.message?.sender
     this.#parts.quote.classList.toggle('named', Boolean(sender))
     if (sender) this.#parts.quote.style.setProperty('--hue', hueOf(sender.id))

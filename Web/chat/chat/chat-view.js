@@ -11,6 +11,7 @@ import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { howMany, leads, titleOf, typists } from '../text/summary.js'
 import { lastSeen } from '../text/time.js'
+import { drawThreadCount } from '../threads/count.js'
 import { conversationMenu } from './conversation-menu.js'
 import { loadDrafts } from './drafts.js'
 import { firstUnread, hasEarlierUnread } from './read-mark.js'
@@ -39,6 +40,7 @@ export class ChatView extends Follower {
   connectedCallback() {
     this.#route = routeOf(this)
     this.#parts.about.addEventListener('click', () => this.#details())
+    this.#parts.threads.addEventListener('click', () => show('../threads/list', this, this.#chat.id))
     this.#parts.more.addEventListener('click', event => {
       const { conversation } = this.#chat
       conversationMenu(conversation, placeOf(event), [
@@ -125,7 +127,7 @@ export class ChatView extends Follower {
     this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
     this.#list.show(isUnstarted ? null : chat, this.#isJumping)
-    this.#composer.show(chat, mayFocus)
+    this.#composer.show(chat, mayFocus && !this.#route.thread)
     if (chat) markUnread(chat.id, false)
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())
@@ -148,6 +150,7 @@ export class ChatView extends Follower {
     this.#parts.avatar.show(conversation)
     write(this.#parts.title, titleOf(conversation))
     write(this.#parts.status, statusOf(conversation))
+    drawThreadCount(this.#parts.threads, conversation.threadUnread)
     this.#composer.draw()
   }
 

@@ -7,13 +7,17 @@ import { lookUp } from './gone.js'
  * @param {import('/client.js').Chat} chat @param {import('/client.js').Message} message @param {HTMLElement} shown
  */
 export function closeWith(chat, message, shown) {
-  const check = () => {
-    if (lookUp(chat.getSnapshot(), message, roost.now()) !== null) return
+  const close = () => {
     stop()
     if (shown instanceof HTMLDialogElement) shown.close()
     else if (shown.isConnected) hidePopover()
   }
-  const stop = chat.on('change', check)
+  const check = () => lookUp(chat.getSnapshot(), message, roost.now()) === null && close()
+  // The chat does not hold the replies of its threads, but its photos and files include theirs.
+  const stops = [chat.on('change', check), roost.on('gone', ({ conversationId, from, to }) => {
+    if (conversationId === message.conversationId && message.seq && from <= message.seq && message.seq <= to) close()
+  })]
+  const stop = () => stops.forEach(each => each())
   shown.addEventListener('close', stop)
   check()
   return stop

@@ -3,19 +3,20 @@ import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { openMenu } from '../menu.js'
 import { roost } from '../roost.js'
-import { routeOf } from '../route.js'
+import { routeOf, threadOf } from '../route.js'
 import { markUnread, markedUnread } from './unread-marks.js'
 
 const HOUR = 3_600_000
 
 /** What one sets for oneself in a conversation, from the list as from the open chat. */
 export function conversationMenu(conversation, place, more = []) {
-  const { id, muted, pinned, archived, unread } = conversation
+  const { id, muted, pinned, archived, unread, threadUnread, lastMessage } = conversation
   const list = roost.conversations()
   const hasList = !routeOf().isFixed
-  const isUnread = unread > 0 || markedUnread().includes(id)
+  const isUnread = unread + threadUnread > 0 || markedUnread().includes(id)
   openMenu(conversation.title, [
     ...more,
+    lastMessage?.thread && ['thread', t('Show the last reply'), () => routeOf().go(threadOf(lastMessage))],
     isUnread && ['sent', t('Mark as read'), () => markRead(list, id)],
     !isUnread && hasList && ['unread', t('Mark as unread'), () => leaveUnread(id)],
     hasList && ['pin', pinned ? t('Unpin') : t('Pin to the top'), () => attempt(list.pin(id, !pinned))],
@@ -29,7 +30,7 @@ export function conversationMenu(conversation, place, more = []) {
 }
 
 function markRead(list, id) {
-  list.markRead(id)
+  list.markRead(id, { threads: true })
   markUnread(id, false)
 }
 

@@ -15,7 +15,7 @@ const MAX_STORED_BYTES = 100e6
  * at once, and the rest in a database, which can hold files. Of an answered message no words are kept.
  */
 const store = indexedDBStore(own('roost-drafts'))
-const NO_EXTRAS = { replyTo: null, files: [], asFiles: false }
+const NO_EXTRAS = { replyTo: null, files: [], asFiles: false, alsoInMain: false }
 const extras = new Map()
 const otherTabs = new BroadcastChannel(KEY)
 
@@ -47,7 +47,7 @@ export async function loadDrafts() {
 export const draftOf = conversationId =>
   ({ text: onDevice.getItem(KEY + conversationId) ?? '', ...NO_EXTRAS, ...extras.get(conversationId) })
 
-/** Changes some of `text`, `replyTo`, `files` and `asFiles`. */
+/** Changes some of `text`, `replyTo`, `files`, `asFiles` and `alsoInMain`. */
 export function keepDraft(conversationId, { text = undefined, ...changed }) {
   if (Object.keys(changed).length) {
     keepExtras(conversationId, { ...NO_EXTRAS, ...extras.get(conversationId), ...changed })
@@ -58,7 +58,7 @@ export function keepDraft(conversationId, { text = undefined, ...changed }) {
 }
 
 function keepExtras(id, kept) {
-  const isEmpty = !kept.replyTo && !kept.files.length
+  const isEmpty = !kept.replyTo && !kept.files.length && !kept.alsoInMain
   if (!extras.delete(id) && isEmpty) return
   if (!isEmpty) extras.set(id, kept)
   otherTabs.postMessage([id, !isEmpty && kept])
@@ -70,12 +70,13 @@ function keepExtras(id, kept) {
 export const dropDraft = conversationId => keepDraft(conversationId, { text: '', ...NO_EXTRAS })
 
 /** Puts a draft in front of what has been written in that chat since. */
-export function addToDraft(conversationId, { text, replyTo, files, asFiles }) {
+export function addToDraft(conversationId, { text, replyTo, files, asFiles, alsoInMain = false }) {
   if (!text && !replyTo && !files.length) return
   const since = draftOf(conversationId)
   keepDraft(conversationId, {
     text: [text, since.text].filter(Boolean).join('\n'), replyTo: replyTo ?? since.replyTo,
     files: [...files, ...since.files], asFiles: since.files.length ? since.asFiles : asFiles,
+    alsoInMain: alsoInMain || since.alsoInMain,
   })
 }
 

@@ -5,6 +5,12 @@
  */
 
 /**
+ * Whether a message stands in the chat itself, and not only in a thread.
+ * @param {Partial<Message>} message
+ */
+export const isInMain = ({ thread, alsoInMain }) => !thread || alsoInMain
+
+/**
  * Whether a message has expired or was cleared.
  * @param {Pick<Message, 'seq' | 'expiresAt'>} message @param {{ clearedTo: number } | undefined} conversation
  * @param {number} now
@@ -14,12 +20,13 @@ export const hasLapsed = ({ seq, expiresAt }, conversation, now) =>
 
 /**
  * A message as it is now: null if it is gone, undefined if it lies outside of what is loaded.
- * @param {import('/client.js').ChatState} chat @param {Reference} message @param {number} now
+ * @param {import('/client.js').ChatState & { rootSeq?: number }} chat @param {Reference} message @param {number} now
  */
-export function lookUp({ conversation, messages, hasOlder, hasNewer }, message, now) {
+export function lookUp({ conversation, messages, hasOlder, hasNewer, rootSeq }, message, now) {
   if (hasLapsed(message, conversation, now)) return null
   const found = messages.find(({ id }) => id === message.id)
   if (found) return found.deleted ? null : found
+  if (!rootSeq && !isInMain(message)) return undefined
   const seq = message.seq ?? Infinity
   const isOlder = hasOlder && seq < (messages[0]?.seq ?? Infinity)
   const isNewer = hasNewer && seq > (messages.at(-1)?.seq ?? 0)

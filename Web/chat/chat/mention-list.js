@@ -25,7 +25,7 @@ export class MentionList {
     const sign = lastSign(before)
     const found = sign < 0 ? [] : this.#find(before.slice(sign + 1))
     this.#list.replaceChildren(...found.map((person, index) =>
-      element('li', { id: `mention-${index}`, role: 'option', person, ariaSelected: index === 0 },
+      element('li', { id: `${this.#list.id}-${index}`, role: 'option', person, ariaSelected: index === 0 },
         element('bdi', {}, person.name), person.name === person.username ? '' : element('small', {}, person.username))))
     this.#list.hidden = !found.length
     this.#tell()

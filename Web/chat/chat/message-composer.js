@@ -24,7 +24,7 @@ export class MessageComposer extends Follower {
   #chat
 
   connectedCallback() {
-    const { input, cancel, emoji, attach, record, tray } = this.#parts
+    const { input, cancel, emoji, attach, record, tray, also } = this.#parts
     this.querySelector('form').addEventListener('submit', event => {
       event.preventDefault()
       this.#send()
@@ -40,6 +40,7 @@ export class MessageComposer extends Follower {
       this.#grow()
       this.focus()
     })
+    also.addEventListener('change', () => keepDraft(this.#chat.id, { alsoInMain: also.checked }))
     this.untilRemoved(...followDrafts(id => id === this.#chat?.id && this.restore()))
   }
 
@@ -60,6 +61,7 @@ export class MessageComposer extends Follower {
     const { text, replyTo, files, asFiles } = draftOf(this.#chat?.id)
     this.#about.replyTo = replyTo
     this.#parts.tray.show(files, asFiles)
+    this.#parts.also.checked = draftOf(this.#chat?.id).alsoInMain
     this.#fill(text)
     this.draw()
   }
@@ -71,6 +73,7 @@ export class MessageComposer extends Follower {
     this.#followUnsent()
     const { canSend, blocked, peer, ttl, slowSeconds } = this.#chat.conversation
     this.querySelector('form').hidden = !canSend
+    this.#parts.also.parentElement.hidden = !this.#chat.rootSeq || Boolean(this.#about.editing)
     this.#parts.closed.hidden = canSend
     this.#parts.unblock.hidden = !blocked
     this.#parts.unblock.onclick = () => attempt(roost.unblock(peer.id))

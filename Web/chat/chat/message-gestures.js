@@ -3,16 +3,25 @@ import { show } from '../dialogs/show.js'
 import { attempt } from '../errors.js'
 import { direction } from '../language.js'
 import { placeOf } from '../menu.js'
+import { routeOf, threadOf } from '../route.js'
 import { messageMenu } from './message-menu.js'
 
 const cannotHover = matchMedia('(hover: none)')
 
 /** What clicks, touches and keys on the messages of a list mean. */
 export function listenTo(items, list) {
+  const openThread = message => routeOf(list).go(threadOf(message))
+  const showQuoted = message => {
+    const { seq, message: quoted } = message.replyTo
+    const target = seq === message.thread ? message : quoted
+    if (target?.thread && target.thread !== list.chat.rootSeq) openThread(target)
+    else attempt(list.jumpTo(seq, quoted?.id))
+  }
   const menu = (message, event) => {
     const { classList } = event.target.closest('roost-message')
     messageMenu(list.chat, message, placeOf(event), {
       reply: () => list.tell('reply', message),
+      openThread: () => openThread(message),
       edit: () => list.tell('edit', message),
     }).addEventListener('close', () => classList.remove('with-menu'))
     classList.add('with-menu')
@@ -27,10 +36,10 @@ export function listenTo(items, list) {
     const button = event.target.closest('button')
     const file = button?.closest('roost-file')?.file
     if (!message || button?.closest('roost-voice')) return
-    const { seq, message: quoted } = message.replyTo ?? {}
     if (file) show('file', file, list.chat, message)
     else if (button?.value) attempt(list.chat.react(message, button.value))
-    else if (button?.classList.contains('quote')) attempt(list.jumpTo(seq, quoted?.id))
+    else if (button?.classList.contains('quote')) showQuoted(message)
+    else if (button?.dataset.do === 'thread') openThread(message)
     else if (button?.dataset.do === 'stop') list.chat.stop(message)
     else if (button?.dataset.do === 'reply') list.tell('reply', message)
     else if (button?.dataset.do === 'menu' || isTap(event.target, pointerType)) menu(message, event)
@@ -51,10 +60,13 @@ export function listenTo(items, list) {
     if (!item.message) return arrowKeys(event, [...items.children])
     if (event.key === 'Enter') menu(event.target.message, event)
     else if (event.key === 'r' && !event.ctrlKey && !event.metaKey) list.tell('reply', event.target.message)
+    else if (event.key === 't' && !event.ctrlKey && !event.metaKey) threadButtonOf(item)?.click()
     else return arrowKeys(event, [...items.children])
     event.preventDefault()
   })
 }
+
+const threadButtonOf = item => item.querySelector('[data-do=thread]:not([hidden])')
 
 const messageOf = event => event.target.closest('roost-message')?.message
 

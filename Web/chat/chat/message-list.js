@@ -1,10 +1,10 @@
 import './chat-event.js'
 import './chat-message.js'
 import { enterAt } from '../arrow-keys.js'
+import { show } from '../dialogs/show.js'
 import { Follower, arrange, element, icon, listen, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
-import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
@@ -13,7 +13,10 @@ import { ScrollAnchor } from './scroll-anchor.js'
 
 const PAUSE_AFTER_FAILURE_MS = 3000
 
-/** The messages of a chat, as far as they are near the view. Tells by `reply` and `edit` what is to be written. */
+/**
+ * The messages of a chat or a thread, as far as they are near the view. Tells by `reply` and `edit` what is to be
+ * written.
+ */
 export class MessageList extends Follower {
   chat
   #view = element('div', { className: 'view' })
@@ -93,7 +96,7 @@ export class MessageList extends Follower {
     if (chat !== this.chat) return
     this.#missed = null
     const message = find()
-    if (!message) return note(t('That message is not there any more.'))
+    if (!message) return show('../threads/locate', this, seq)
     this.#window.around(this.chat.timeline, message.id)
     this.#draw()
     const shown = this.#elementOf(message)
@@ -157,6 +160,7 @@ export class MessageList extends Follower {
       // What goes on above is not known yet: no day begins here until it is.
       before: timeline[start + index - 1] ?? (hasOlder ? message : null),
       unread: message.id === this.#unread?.id, group, canSend: conversation.canSend, names,
+      isInThread: Boolean(this.chat.rootSeq),
     })
     const make = ({ kind }) => document.createElement(kind ? 'roost-event' : 'roost-message')
     arrange(this.#items, timeline.slice(start, end), make, draw)

@@ -9,7 +9,7 @@ import { routeOf } from '../route.js'
 import { sameEmoji } from '../text/parse.js'
 import { kindOf, leads, mayRestrict, nameOf, summary } from '../text/summary.js'
 import { closeWith } from './close-with.js'
-import { current } from './gone.js'
+import { current, isInMain } from './gone.js'
 
 const FAVOURITES = ['👍', '❤️', '😂', '😮', '😢', '🙏']
 
@@ -25,7 +25,7 @@ export function messageMenu(chat, message, place, actions) {
 
 const labelOf = message => `\u2068${nameOf(message.sender)}\u2069: ${summary(message)}`
 
-function entries(chat, message, place, { reply, edit }) {
+function entries(chat, message, place, { reply, openThread, edit }) {
   const copy = message.text && ['copy', t('Copy text'), () => copyText(message.text)]
   const voice = message.attachments.find(file => kindOf(file) === 'voice')
   const download = voice && ['download', t('Download'), () => show('file', voice, chat, message)]
@@ -49,13 +49,15 @@ function entries(chat, message, place, { reply, edit }) {
   return [
     there && !silencedUntil && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
+    there && chat.conversation.canSend && !chat.rootSeq && ['thread', t('Reply in thread'), openThread],
     isWhole && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
     copy, download,
     isWhole && message.mine && message.type === 'text' && chat.conversation.canSend && ['edit', t('Edit'), edit],
     there && !silencedUntil &&
       ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
     there && message.reactions.length > 0 && ['smile', t('Reactions'), () => show('reactions', chat, message)],
-    there && message.mine && type !== 'self' && ['read', t('Read by'), () => show('receipts', chat, message)],
+    there && message.mine && type !== 'self' && isInMain(message) &&
+      ['read', t('Read by'), () => show('receipts', chat, message)],
     there && !message.mine && ['report', t('Report'), () => show('report', message)],
     !message.mine && mayRestrict(chat.conversation, sender) &&
       ['block', t('Silence or ban'), () => show('restrict', chat, sender)],

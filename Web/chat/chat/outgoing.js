@@ -12,7 +12,9 @@ import { UnstartedChat, release } from './unstarted-chat.js'
 /**
  * @typedef {import('/client.js').Chat} Chat
  * @typedef {import('/client.js').Message} Message
- * @typedef {{ text: string, replyTo: import('./gone.js').Reference | null, files: File[], asFiles: boolean }} Draft
+ * @typedef {{
+ *   text: string, replyTo: import('./gone.js').Reference | null, files: File[], asFiles: boolean, alsoInMain: boolean
+ * }} Draft
  */
 
 /** In a larger conversation only the first members, and those who have written lately, can be mentioned. */
@@ -65,7 +67,7 @@ export function send(chat, draft) {
 }
 
 /** @param {Chat | UnstartedChat} shown @param {Draft} draft */
-async function handOver(shown, { text, replyTo, files, asFiles }) {
+async function handOver(shown, { text, replyTo, files, asFiles, alsoInMain }) {
   const prepared = asFiles ? files : await Promise.all(files.map(forSending))
   const outgoing = files.map((file, index) => prepared[index] ?? file)
   if (outgoing.some(refusesSize)) return false
@@ -78,7 +80,7 @@ async function handOver(shown, { text, replyTo, files, asFiles }) {
   await learnPeople(chat, text)
   chat.send({
     text, files: outgoing, mentions: mentionsIn(text, peopleIn(chat)),
-    replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
+    replyTo: /** @type {Message | null} */ (replyTo) ?? undefined, alsoInMain,
   })
   if (chat !== shown && !isOpen(shown.id)) release(chat)
   return true

@@ -35,6 +35,7 @@ export class ReadMark {
   get isWatched() {
     const root = this.#view.getRootNode()
     if (document.hidden || !document.hasFocus() || !root.host || root.querySelector('dialog[open]')) return false
+    if (getComputedStyle(this.#view).visibility !== 'visible') return false
     const { left, right, top, bottom } = this.#view.getBoundingClientRect()
     const middle = (from, to, size) => (Math.max(from, 0) + Math.min(to, size)) / 2
     return root.contains(root.elementFromPoint(middle(left, right, innerWidth), middle(top, bottom, innerHeight)))

@@ -7,6 +7,7 @@ const NAMES = [
   'camera', 'details', 'directory', 'emoji-picker', 'file', 'forward', 'invitation', 'invite', 'invite-links',
   'new-chat', 'new-group', 'reactions', 'receipts', 'recorder', 'report', 'restrict', 'selection', 'settings',
   '../attachments/animation', '../attachments/voice-note', '../sidebar/search-results',
+  '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../threads/unread-replies',
 ]
 const VISITED = own('roost.visited')
 

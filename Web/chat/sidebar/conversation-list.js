@@ -1,24 +1,28 @@
 import './conversation-row.js'
 import { arrowKeys, enterAt } from '../arrow-keys.js'
-import { Follower, arrange, element, write } from '../dom.js'
+import { show } from '../dialogs/show.js'
+import { Follower, arrange, element, icon, write } from '../dom.js'
 import { conversationMenu } from '../chat/conversation-menu.js'
 import { followUnreadMarks, markedUnread } from '../chat/unread-marks.js'
 import { t } from '../language.js'
 import { placeOf } from '../menu.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
+import { drawThreadCount } from '../threads/count.js'
 
 const NEAR_END = 600
 
-/** All conversations, the latest first. The archived ones are behind a line at the top. */
+/** All conversations, the latest first. Threads and the archived ones are each behind a line at the top. */
 export class ConversationList extends Follower {
+  #threads = element('button', { type: 'button', className: 'threads', onclick: () => show('../threads/list', this) },
+    icon('thread'), t('Threads'), element('b', { className: 'thread-count', role: 'img' }))
   #archive = element('button', { type: 'button', className: 'link', hidden: true })
   #rows = element('div', { role: 'list' })
   #empty = this.querySelector('div')
   #archived = false
 
   connectedCallback() {
-    this.prepend(this.#archive, this.#rows)
+    this.prepend(this.#threads, this.#archive, this.#rows)
     const draw = () => this.draw()
     this.untilRemoved(roost.conversations().subscribe(draw), routeOf(this).follow(draw), ...followUnreadMarks(draw))
     this.addEventListener('scroll', () => this.#loadMore(), { passive: true })
@@ -35,7 +39,7 @@ export class ConversationList extends Follower {
     const route = routeOf(this)
     // Without a list to see, nothing ends the loading of more.
     if (!route || route.isFixed) return
-    const { items, loaded } = roost.conversations()
+    const { items, loaded, threadUnread } = roost.conversations()
     const archived = items.filter(conversation => conversation.archived)
     if (!archived.length) this.#archived = false
     const shown = this.#archived ? archived : items.filter(conversation => !conversation.archived)
@@ -43,6 +47,8 @@ export class ConversationList extends Follower {
     arrange(this.#rows, shown, () => document.createElement('roost-conversation'),
       (row, conversation) => row.show(conversation, conversation.id === route.open, marked.has(conversation.id)))
     enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
+    this.#threads.hidden = !items.length
+    drawThreadCount(this.#threads.lastChild, threadUnread)
     this.#archive.hidden = !archived.length
     write(this.#archive, this.#archived ? t('Back to all chats') : t('Archived ({count})', { count: archived.length }))
     this.#empty.hidden = !loaded || items.length > 0

@@ -1,10 +1,11 @@
-import { element, parts, write } from '../dom.js'
+import { element, icon, parts, write } from '../dom.js'
 import { t } from '../language.js'
 import { copy } from '../markup.js'
 import { lastWords, titleOf, typists } from '../text/summary.js'
 import { brief } from '../text/time.js'
 import { roost } from '../roost.js'
 import { addressOf } from '../route.js'
+import { drawThreadCount } from '../threads/count.js'
 
 /** One conversation in the list: who, what was said last, and what is unread. */
 export class ConversationRow extends HTMLElement {
@@ -29,6 +30,7 @@ export class ConversationRow extends HTMLElement {
     timer.toggleAttribute('hidden', !conversation.ttl)
     muted.toggleAttribute('hidden', !conversation.muted)
     pinned.toggleAttribute('hidden', !conversation.pinned)
+    drawThreadCount(this.#parts.threads, conversation.threadUnread)
     unread.hidden = !conversation.unread
     write(unread, `${conversation.mentions ? '@ ' : ''}${conversation.unread > 999 ? '999+' : conversation.unread}`)
     const count = conversation.unread
@@ -52,11 +54,11 @@ export class ConversationRow extends HTMLElement {
  * The line below a row's title. Every second one of `words` is a match. The words decide the direction of the line, not
  * the name: otherwise their beginning is what gets cut off.
  */
-export function writeLine(line, { by = '', words }) {
-  const drawing = JSON.stringify([by, words])
+export function writeLine(line, { by = '', words, isReply = false }) {
+  const drawing = JSON.stringify([by, words, isReply])
   if (drawing === line.drawing) return
   line.drawing = drawing
-  line.replaceChildren(element('bdi', {}, by), by && ': ',
+  line.replaceChildren(isReply ? icon('thread', t('In a thread')) : '', element('bdi', {}, by), by && ': ',
     ...words.map((text, index) => index % 2 ? element('mark', {}, text) : text))
 }
 

@@ -5,7 +5,7 @@ import { explain } from '../errors.js'
 import { findPeople } from '../find-people.js'
 import { t } from '../language.js'
 import { roost } from '../roost.js'
-import { routeOf } from '../route.js'
+import { routeOf, threadOf } from '../route.js'
 import { searchable } from '../text/names.js'
 import { nearMatch, withoutSigns } from '../text/excerpt.js'
 import { handleOf, lastWords, speaker, summary } from '../text/summary.js'
@@ -167,7 +167,9 @@ export function messageRow(message) {
     by: speaker(chat?.type, message),
     words: nearMatch(message.excerpt ? withoutSigns(message.excerpt) : [summary(message)]),
     time: brief(message.sentAt, roost.now()),
-    open: (_, frame) => frame.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
+    isReply: Boolean(message.thread),
+    open: (route, frame) => message.thread ? route.go(threadOf(message))
+      : frame.querySelector('roost-view').jumpTo(message.conversationId, message.seq),
   }
 }
 
@@ -175,13 +177,13 @@ export const emptyRow = () => element('li', {}, element('button', { type: 'butto
   element('roost-avatar'), element('strong', { className: 'clip', dir: 'auto' }), element('time'),
   element('span', { className: 'clip', dir: 'auto' })))
 
-export function fill(button, { who, by, words, time = '', open }) {
+export function fill(button, { who, by, words, isReply = false, time = '', open }) {
   const [avatar, title, when, detail] = button.children
   button.onclick = () => open(routeOf(button), button.closest('#frame'))
   avatar.show(who)
   write(title, who.title ?? who.name)
   write(when, time)
-  writeLine(detail, { by, words })
+  writeLine(detail, { by, words, isReply })
 }
 
 customElements.define('roost-results', SearchResults)

@@ -12,6 +12,7 @@ import type { ConversationList } from '../sidebar/conversation-list.js'
 import type { ConversationRow } from '../sidebar/conversation-row.js'
 import type { SearchResults } from '../sidebar/search-results.js'
 import type { SignIn } from '../sign-in.js'
+import type { ThreadPanel } from '../threads/panel.js'
 
 declare global {
   interface HTMLElementTagNameMap {
@@ -23,6 +24,7 @@ declare global {
     'roost-messages': MessageList
     'roost-people': PeoplePicker
     'roost-results': SearchResults
+    'roost-thread': ThreadPanel
     'sign-in': SignIn
     'roost-avatar': UserAvatar
   }

@@ -59,8 +59,9 @@ export const typists = ({ type, typing }) =>
   type === 'direct' ? t('typing…') : t('{names} are typing…', { names: names(typing), count: typing.length })
 
 /** What was said last in a conversation, and by whom. */
-export const lastWords = ({ type, lastMessage }) =>
-  lastMessage ? { by: speaker(type, lastMessage), words: [summary(lastMessage)] } : { words: [t('No messages yet')] }
+export const lastWords = ({ type, lastMessage }) => lastMessage
+  ? { by: speaker(type, lastMessage), words: [summary(lastMessage)], isReply: Boolean(lastMessage.thread) }
+  : { words: [t('No messages yet')] }
 
 export const howMany = count => t('{count} members', { count })
 

@@ -1,0 +1,171 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { until } from '../../../Clients/JavaScript/test/support/clients.js'
+import { barriers, skip as noAxe } from './support/axe.js'
+import { Key, PHONE } from './support/browser.js'
+import { Scene, skip } from './support/scene.js'
+
+const FIELD = 'roost-thread textarea'
+
+describe('threads', { skip, timeout: 600_000 }, () => {
+  let scene, page, ann, bob
+
+  before(async () => {
+    ({ page, ann, bob } = scene = await Scene.start(22_810))
+    await page.resize({ width: 1280, height: 800 })
+  })
+  after(() => scene?.stop())
+
+  const seeAddress = place => page.until(hash => location.hash === hash, place ? `#${place}` : '')
+  const seeFocusOn = (selector, text = '') => page.until((selector, text) => {
+    const focused = $('#frame').getRootNode().activeElement
+    return focused?.matches(selector) && focused.textContent.includes(text)
+  }, selector, text)
+  const seeNone = selector => page.until(selector => !$$(selector).some(each => each.checkVisibility()), selector)
+  /** Waits until the node counts so many unread replies for Ann. */
+  const countIs = (chat, count) => until(ann.conversations(), list => list.get(chat.id)?.threadUnread === count)
+  /** A message of Ann's, so she follows its thread. */
+  const rootOfAnn = async (chat, text) => (await ann.open(chat.id)).send(text)
+
+  test('a reply stays in its thread, unless it is also sent to the chat, and has a draft of its own', async () => {
+    const chat = await scene.openGroup('Writing')
+    const root = await chat.send('Where to?')
+    await page.type('textarea', 'for the chat')
+    await page.press('Where to?', 'Reply in thread')
+    await seeAddress(`${chat.id}/${root.seq}`)
+    await seeFocusOn(FIELD)
+    await page.type(FIELD, `The lake${Key.Enter}Or the hills`)
+    await page.see('roost-view .replies', '1 reply')
+    await page.click('roost-thread .also')
+    await page.until(async key => {
+      const { indexedDBStore } = await import('/client.js')
+      const { own } = await import('/storage.js')
+      return (await indexedDBStore(own('roost-drafts')).read('drafts', key, key)).length
+    }, `${chat.id}/${root.seq}`)
+
+    await page.reload()
+    await page.see('roost-thread .also :checked')
+    await page.type(FIELD, Key.Enter)
+    await until(chat, () => chat.messages.length === 3)
+    assert.deepEqual(chat.messages.slice(1).map(({ text, thread, alsoInMain }) => [text, thread, alsoInMain]),
+      [['The lake', root.seq, false], ['Or the hills', root.seq, true]])
+    await page.see('roost-view .replies', '2 replies')
+    await page.see('roost-view roost-message', 'Or the hills')
+    assert.equal(await page.run(() => $('roost-view roost-messages').textContent.includes('The lake')), false)
+    assert.equal(await scene.field(), 'for the chat')
+
+    await page.type(FIELD, Key.Escape)
+    await seeAddress(chat.id)
+    await page.click('roost-view .in-both')
+    await seeFocusOn('roost-thread roost-message', 'Or the hills')
+    await page.back()
+    await seeFocusOn('roost-view .in-both')
+  })
+
+  test('every count leads to the unread replies, and falls only for what was on screen', async () => {
+    const chat = await scene.group('Counting')
+    const root = await rootOfAnn(chat, 'Ideas?')
+    await Promise.all(Array.from({ length: 40 }, (_, index) => chat.send({ text: `idea ${index}`, thread: root.seq })))
+    await page.see('roost-conversations > .threads', '40')
+    await page.see('roost-conversation .thread-count', '40')
+    await page.see('roost-conversation [aria-label="In a thread"]')
+    await scene.open('Counting')
+    await page.click('roost-view header .thread-count', '40')
+    await page.click('dialog .result', 'Ideas?')
+    await page.see('roost-thread roost-message:has(.unread:not([hidden]))', 'idea 0')
+    await until(ann.conversations(), list => list.get(chat.id).threadUnread < 40)
+    assert.ok(ann.conversations().get(chat.id).threadUnread > 10)
+    await page.click('roost-thread .latest')
+    await countIs(chat, 0)
+    await page.click('roost-thread header .back')
+
+    await chat.send({ text: 'one more', thread: root.seq })
+    await page.see('roost-view header .thread-count', '1')
+    await countIs(chat, 1)
+    await scene.choose('Mark as read')
+    await countIs(chat, 0)
+
+    await chat.send({ text: 'the last', thread: root.seq })
+    await page.click('roost-conversations > .threads', '1')
+    await page.see('roost-threads .result .count', '1')
+    await page.click('roost-threads button', 'Mark all as read')
+    await seeNone('roost-threads .count')
+    await page.click('roost-threads .back')
+  })
+
+  test('on a phone a search hit opens its thread alone, although the root is deleted', async () => {
+    const chat = await scene.group('Finding')
+    const root = await chat.send('A mistake')
+    await chat.send({ text: 'a needle', thread: root.seq })
+    await chat.delete(root)
+    await chat.send('Not seen yet')
+    await page.resize(PHONE)
+    await page.click('roost-view .back')
+    await page.type('#search', 'needle')
+    await page.click('roost-results .result', 'needle')
+    await seeFocusOn('roost-thread roost-message', 'a needle')
+    await page.see('roost-thread roost-message', 'Message deleted')
+    // The chat is loaded behind the thread, and must stay unread there.
+    await page.until(() => $$('roost-view roost-message').some(({ message }) => message.text === 'Not seen yet'))
+    await scene.settle()
+    await page.back()
+    await seeAddress(null)
+    await page.type('#search', Key.Escape)
+    await page.see('roost-conversation:has([data-part=unread]:not([hidden]))', 'Finding')
+    await scene.open('Finding')
+    await page.see('roost-message.note .replies', '1 reply')
+    await page.resize({ width: 1280, height: 800 })
+  })
+
+  test('a draft moves to the chat when its thread can no longer be opened', async () => {
+    const chat = await scene.openGroup('Losing')
+    const root = await chat.send('Soon gone')
+    await page.press('Soon gone', 'Reply in thread')
+    await page.type(FIELD, 'my words')
+    await chat.delete(root)
+    await page.see('roost-thread roost-message', 'Message deleted')
+    await page.type(FIELD, Key.Escape)
+    await page.until(() => $('textarea').value === 'my words')
+  })
+
+  test("a channel's members read and follow a thread, with no barriers", { skip: noAxe }, async () => {
+    const channel = await bob.createGroup({ name: 'News', people: [ann.me.id], type: 'channel' })
+    const root = await channel.send('We are open')
+    await channel.send({ text: 'From nine', thread: root.seq, alsoInMain: true })
+    await scene.open('News')
+    await page.click('roost-view .replies')
+    await page.see('roost-thread .closed', 'Only admins write here.')
+    await page.click('roost-conversations > .threads')
+    await page.click('roost-thread .follow', 'Follow')
+    await page.see('roost-threads .result', 'We are open')
+    assert.deepEqual(await barriers(page), [])
+    await page.click('roost-threads .back')
+    await page.click('roost-thread header .back')
+  })
+
+  test('only followed threads notify, each for itself, until they are read', async () => {
+    const chat = await scene.group('Notified')
+    const [followed, other] = [await rootOfAnn(chat, 'Mine'), await chat.send('Not mine')]
+    await page.seeInList('Not mine')
+    const origin = await page.allowNotifications()
+    await page.run(() => { document.hasFocus = () => false })
+    await chat.send({ text: 'unheard', thread: other.seq })
+    await chat.send({ text: 'heard', thread: followed.seq })
+    await page.seeNotifications(`${chat.id}/${followed.seq}`, `${bob.me.name} in Notified: In a thread: heard`)
+    await page.seeNotifications(`${chat.id}/${other.seq}`)
+    await ann.threads().then(threads => threads.markRead())
+    await page.seeNotifications(`${chat.id}/${followed.seq}`)
+
+    // Without a page that would close them, pushed notifications stay until a push says that they are read.
+    await page.visit(`${origin}/icon.svg`)
+    const about = { type: 'push.message', conversation: { id: 'team', name: 'Team' }, sender: { name: 'Bob' } }
+    await page.push(origin, { ...about, thread: 1, message: { seq: 2, thread: 1, type: 'text', content: 'two' } })
+    await page.push(origin, { ...about, message: { seq: 3, type: 'text', content: 'three' } })
+    await page.seeNotifications('team', 'Bob in Team: three')
+    await page.push(origin, { type: 'push.read', conversation_id: 'team', read: 3 })
+    await page.seeNotifications('team')
+    await page.seeNotifications('team/1', 'Bob in Team: In a thread: two')
+    await page.push(origin, { type: 'push.read', conversation_id: 'team', thread: 1, read: 2 })
+    await page.seeNotifications('team/1')
+  })
+})

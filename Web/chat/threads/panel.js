@@ -1,0 +1,190 @@
+import { addToDraft, draftOf, dropDraft, loadDrafts } from '../chat/drafts.js'
+import { hasEarlierUnread } from '../chat/read-mark.js'
+import { release as releaseChat } from '../chat/unstarted-chat.js'
+import { Follower, element, icon, listen, write } from '../dom.js'
+import { attempt, explain } from '../errors.js'
+import { t } from '../language.js'
+import { copy } from '../markup.js'
+import { note } from '../notes.js'
+import { roost } from '../roost.js'
+import { addressOf, routeOf } from '../route.js'
+import { titleOf } from '../text/summary.js'
+import { release } from './locate.js'
+import { asChat } from './thread-chat.js'
+
+/**
+ * @typedef {import('/client.js').Thread} Thread
+ * @typedef {import('../chat/message-composer.js').MessageComposer} MessageComposer
+ */
+
+export const styles = 'threads'
+
+const typesOnGlass = matchMedia('(pointer: coarse)')
+
+/**
+ * Shows the thread that the frame's route names, unless it is shown already.
+ * @param {HTMLElement} frame @param {HTMLElement | null} opener what had the focus, and gets it back
+ */
+export function show(frame, opener) {
+  const route = routeOf(frame)
+  const shown = frame.querySelector('roost-thread')
+  if (shown || !route?.thread) return shown
+  return frame.querySelector('#talk')?.appendChild(new ThreadPanel(route, opener))
+}
+
+/** One thread, beside its chat or in its place. It removes itself when the route leaves it. */
+export class ThreadPanel extends Follower {
+  #chatLink = element('a', { className: 'clip', dir: 'auto' })
+  #follow = element('button', { type: 'button', className: 'link follow', hidden: true })
+  #remark = element('p', { className: 'remark', role: 'status' })
+  #retry = element('button', { type: 'button', className: 'link', hidden: true }, t('Try again'))
+  #list = document.createElement('roost-messages')
+  #composer = composerForReplies()
+  #route
+  #conversationId
+  #rootSeq
+  #opener
+  /** @type {MessageComposer | null | undefined} */
+  #chatComposer
+  /** @type {Thread | undefined} */
+  #thread
+
+  /** @param {import('../route.js').Route} route @param {HTMLElement | null} opener */
+  constructor(route, opener) {
+    super()
+    this.#route = route
+    this.#conversationId = String(route.open)
+    this.#rootSeq = route.thread
+    this.#opener = opener
+  }
+
+  connectedCallback() {
+    Object.assign(this, { role: 'region', ariaLabel: t('Thread'), tabIndex: -1, part: 'thread' })
+    this.#chatComposer = this.parentElement?.querySelector('roost-composer')
+    const onclick = () => this.#route.closeThread()
+    const close = element('button', { type: 'button', className: 'icon back', ariaLabel: t('Close'), onclick },
+      icon('back'), icon('close'))
+    const title = element('div', {}, element('h2', {}, t('Thread')), this.#chatLink)
+    this.#list.setAttribute('part', 'messages')
+    this.#chatLink.hidden = this.#composer.hidden = true
+    this.append(element('header', {}, title, this.#follow, close), element('roost-connection', { role: 'status' }),
+      this.#remark, this.#retry, this.#list, this.#composer)
+    this.#follow.addEventListener('click', () => attempt(this.#thread?.follow(!this.#thread.following)))
+    this.#retry.addEventListener('click', () => this.#open())
+    this.#composer.addEventListener('sent', () => this.#list.chat && this.#list.toLatest())
+    this.#list.addEventListener('reply', ({ detail }) => this.#composer.reply(detail))
+    this.#list.addEventListener('edit', ({ detail }) => this.#composer.edit(detail))
+    this.untilRemoved(
+      listen(this.#route, 'change', () => this.#routeChanged()),
+      roost.on('status', status => status === 'online' && !this.#retry.hidden && void this.#open()))
+    // A thread that the page around has opened must not take the focus from it.
+    if (this.#route.isInAddress || this.#opener) this.focus({ preventScroll: true })
+    this.#open()
+  }
+
+  get #focused() { return /** @type {ShadowRoot} */ (this.getRootNode()).activeElement }
+
+  #routeChanged() {
+    const { open, thread } = this.#route
+    if (open === this.#conversationId && thread === this.#rootSeq) return void this.#jump()
+    const hasFocus = this.#focused ? this.contains(this.#focused) : this.#route.isInAddress
+    this.remove()
+    if (!hasFocus || thread || (open && open !== this.#conversationId)) return
+    this.#opener?.focus({ preventScroll: true })
+    if (!this.#opener?.matches(':focus') && !typesOnGlass.matches) this.#chatComposer?.focus()
+  }
+
+  async #open() {
+    this.#retry.hidden = true
+    write(this.#remark, '')
+    try {
+      const chat = await roost.open(this.#conversationId, { history: 1 })
+      if (!this.isConnected) return releaseChat(chat)
+      const [thread] = await Promise.all([chat.thread(this.#rootSeq), loadDrafts()])
+      const shown = asChat(chat, thread)
+      if (!this.#route.reply && hasEarlierUnread(shown)) await thread.jumpTo(shown.conversation.readSeq).catch(() => {})
+      if (this.isConnected && thread.seq === this.#rootSeq) return this.#show(thread, shown)
+      release(thread)
+      // The address has named a reply instead of its root.
+      if (this.isConnected) this.#route.go(`${thread.id}/${thread.seq}/${this.#rootSeq}`)
+    } catch (error) {
+      if (this.isConnected) this.#fail(/** @type {import('/client.js').RoostError} */ (error))
+    }
+  }
+
+  /** @param {import('/client.js').RoostError} error */
+  #fail(error) {
+    if (error.retryable) {
+      write(this.#remark, explain(error))
+      this.#retry.hidden = false
+      return
+    }
+    if (error.code === 'unknown_message') this.#rescue(`${this.#conversationId}/${this.#rootSeq}`)
+    note(explain(error))
+    this.#route.closeThread()
+  }
+
+  /** @param {Thread} thread @param {import('/client.js').Chat} shown */
+  #show(thread, shown) {
+    const isJumping = this.#route.reply > 0
+    this.#thread = thread
+    this.#chatLink.hidden = this.#composer.hidden = this.#follow.hidden = false
+    this.#chatLink.href = addressOf(thread.id)
+    this.#composer.show(shown, !isJumping && this.#focused === this)
+    this.untilRemoved(thread.subscribe(state => this.#draw(state)), () => this.#leave(thread))
+    this.#list.show(shown, isJumping)
+    this.#jump()
+  }
+
+  #jump() {
+    const { reply } = this.#route
+    if (!reply || !this.#thread) return
+    this.#route.reply = 0
+    attempt(this.#list.jumpTo(reply))
+  }
+
+  /** @param {import('/client.js').ThreadState} state */
+  #draw({ conversation, root, following }) {
+    write(this.#chatLink, titleOf(conversation))
+    write(this.#follow, following ? t('Unfollow') : t('Follow'))
+    write(this.#remark, root ? '' : t('The first message of this thread is not available.'))
+    this.#composer.draw()
+  }
+
+  /** @param {Thread} thread */
+  #leave(thread) {
+    const { root, replies, messages } = thread
+    const isOnline = roost.status === 'online'
+    if (!replies && (root ? root.deleted : isOnline)) {
+      const refused = messages.filter(({ state }) => state === 'failed')
+      this.#rescue(thread.key, refused.map(({ text }) => text))
+      for (const message of refused) if (!message.attachments.length) thread.discard(message)
+    }
+    release(thread)
+  }
+
+  /**
+   * Nothing leads to a thread whose root is gone and that has no replies, so what the user has written for it becomes
+   * part of the chat's draft.
+   * @param {string} key @param {string[]} refusedTexts
+   */
+  #rescue(key, refusedTexts = []) {
+    const draft = draftOf(key)
+    const text = [...refusedTexts, draft.text].filter(Boolean).join('\n')
+    addToDraft(this.#conversationId, { ...draft, text, replyTo: null, alsoInMain: false })
+    dropDraft(key)
+    this.#chatComposer?.restore()
+  }
+}
+
+/** A second composer, with its own ids and labels. */
+function composerForReplies() {
+  const composer = /** @type {MessageComposer} */ (copy('messenger', 'roost-composer'))
+  composer.querySelector('#mentions')?.setAttribute('id', 'thread-mentions')
+  const field = /** @type {HTMLTextAreaElement} */ (composer.querySelector('textarea'))
+  field.setAttribute('aria-controls', 'thread-mentions')
+  field.placeholder = field.ariaLabel = t('Reply in thread')
+  return composer
+}
+
+customElements.define('roost-thread', ThreadPanel)
