@@ -48,6 +48,8 @@ export class ThreadPanel extends Follower {
   #chatComposer
   /** @type {Thread | undefined} */
   #thread
+  /** Tells a root that has gone from one that could not be loaded. */
+  #hasSeenRoot = false
 
   /** @param {import('../route.js').Route} route @param {HTMLElement | null} opener */
   constructor(route, opener) {
@@ -145,6 +147,7 @@ export class ThreadPanel extends Follower {
 
   /** @param {import('/client.js').ThreadState} state */
   #draw({ conversation, root, following }) {
+    if (root) this.#hasSeenRoot = true
     write(this.#chatLink, titleOf(conversation))
     write(this.#follow, following ? t('Unfollow') : t('Follow'))
     write(this.#remark, root ? '' : t('The first message of this thread is not available.'))
@@ -154,8 +157,7 @@ export class ThreadPanel extends Follower {
   /** @param {Thread} thread */
   #leave(thread) {
     const { root, replies, messages } = thread
-    const isOnline = roost.status === 'online'
-    if (!replies && (root ? root.deleted : isOnline)) {
+    if (!replies && (root ? root.deleted : this.#hasSeenRoot)) {
       const refused = messages.filter(({ state }) => state === 'failed')
       this.#rescue(thread.key, refused.map(({ text }) => text))
       for (const message of refused) if (!message.attachments.length) thread.discard(message)
