@@ -1,4 +1,6 @@
 import { arrowKeys } from '../arrow-keys.js'
+// The client loads this when it is first needed, by when the node that served the page may have failed.
+import '../client/thread-list.js'
 import { openDialog } from '../dialogs/dialog.js'
 import { Follower, arrange, element, icon, listen, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'

@@ -1,6 +1,8 @@
 import { addToDraft, draftOf, dropDraft, loadDrafts } from '../chat/drafts.js'
 import { hasEarlierUnread } from '../chat/read-mark.js'
 import { release as releaseChat } from '../chat/unstarted-chat.js'
+// The client loads this when it is first needed, by when the node that served the page may have failed.
+import '../client/thread.js'
 import { Follower, element, icon, listen, write } from '../dom.js'
 import { attempt, explain } from '../errors.js'
 import { t } from '../language.js'
