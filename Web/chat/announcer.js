@@ -4,7 +4,7 @@ import { Follower } from './dom.js'
 import { t } from './language.js'
 import { roost } from './roost.js'
 import { routeOf } from './route.js'
-import { origin, summary } from './text/summary.js'
+import { origin, summary, wordsReady } from './text/summary.js'
 
 /** Long enough for a screen reader to have taken it. */
 const ANNOUNCED_MS = 3000
@@ -30,7 +30,8 @@ export class Announcer extends Follower {
   }
 
   /** @param {import('/client.js').Message} message @param {import('/client.js').Conversation} conversation */
-  #announce(message, conversation) {
+  async #announce(message, conversation) {
+    await wordsReady(message)
     const where = message.thread ? `${t('In a thread')}: ` : ''
     this.textContent = `${origin(message, conversation)}: ${where}${summary(message)}`
     clearTimeout(this.#timer)

@@ -1,7 +1,7 @@
 import { isInMain } from './chat/gone.js'
 import { t } from './language.js'
 import { roost } from './roost.js'
-import { origin, summary } from './text/summary.js'
+import { origin, summary, wordsReady } from './text/summary.js'
 import { isUnread } from './threads/unread-replies.js'
 
 /** How old the list of blocked people may be, except for a mention. */
@@ -19,6 +19,7 @@ export async function notificationOf(message, conversation) {
   // It may have been read on another device meanwhile.
   if (isInMain(message) ? (message.seq ?? 0) <= conversation.readSeq : !await isUnread(message)) return
   if (conversation.type !== 'direct' && await isFromBlocked(message)) return
+  await wordsReady(message)
   // The system keeps a notification after the page is closed, when nothing could take its words away in time.
   const body = message.expiresAt ? t('Disappearing message') : summary(message)
   return { title: origin(message, conversation), body: isInMain(message) ? body : `${t('In a thread')}: ${body}` }

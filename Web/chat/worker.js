@@ -93,7 +93,7 @@ const tagOf = (conversationId, thread) => thread ? `${conversationId}/${thread}`
 /** The latest is last. */
 const shownOf = async tag => (await registration.getNotifications({ tag })).sort((a, b) => a.data.seq - b.data.seq)
 
-async function notify({ conversation, sender, message, thread }) {
+async function notify({ conversation, sender, message, thread, text: words }) {
   const tag = tagOf(conversation.id, thread)
   const shownSeq = (await shownOf(tag)).at(-1)?.data.seq ?? 0
   if (message.seq < shownSeq) return
@@ -102,7 +102,7 @@ async function notify({ conversation, sender, message, thread }) {
   const values = { '{name}': name, '{chat}': conversation.name }
   const title = conversation.name ? t('{name} in {chat}').replace(/\{\w+\}/g, key => values[key]) : name
   const isText = message.type === 'text' && typeof message.content === 'string'
-  const text = isText && [...message.content].slice(0, 200).join('')
+  const text = words ?? (isText && [...message.content].slice(0, 200).join(''))
   // Nothing runs when such a message expires, so its words must not be here.
   const body = message.expires_at ? t('Disappearing message')
     : text || message.attachments?.[0]?.name || t('New message')
