@@ -68,7 +68,7 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await Promise.all(Array.from({ length: 40 }, (_, index) => chat.send({ text: `idea ${index}`, thread: root.seq })))
     await page.see('roost-conversations > .threads', '40')
     await page.see('roost-conversation .thread-count', '40')
-    await page.see('roost-conversation [aria-label="In a thread"]')
+    await page.see('roost-conversation .last:has([aria-label="In a thread"])', 'idea 39')
     await scene.open('Counting')
     await page.click('roost-view header .thread-count', '40')
     await page.click('dialog .result', 'Ideas?')

@@ -8,7 +8,7 @@ import { t } from '../language.js'
 import { roost } from '../roost.js'
 import { addressOf, routeOf } from '../route.js'
 import { writeLine } from '../sidebar/conversation-row.js'
-import { speaker, summary, titleOf } from '../text/summary.js'
+import { speaker, summary, titleOf, wordsReady } from '../text/summary.js'
 import { drawReplies, replyParts } from './marks.js'
 
 /** @typedef {import('/client.js').FollowedThread} FollowedThread */
@@ -116,6 +116,7 @@ export class ThreadList extends Follower {
       .map(item => ({ ...item, id: `${item.conversationId}/${item.seq}` }))
     arrange(this.#rows, shown, emptyRow, (/** @type {HTMLElement} */ row, /** @type {typeof shown[0]} */ item) =>
       drawRow(/** @type {HTMLAnchorElement} */ (row.firstChild), item, item.id === `${open}/${thread}`))
+    shown.map(({ root }) => wordsReady(root)).find(Boolean)?.then(() => this.#draw())
     // It is not `disabled`, which would take the focus away.
     this.markAll.ariaDisabled = String(!this.#threads || !(roost.conversations().threadUnread || unreadIn(items)))
     this.#more.hidden = !hasMore && !this.#problem
