@@ -1,6 +1,6 @@
 import { ask } from '../ask.js'
 import { copyText } from '../clipboard.js'
-import { show } from '../dialogs/show.js'
+import { loaded, show } from '../dialogs/show.js'
 import { element, write } from '../dom.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
@@ -51,6 +51,7 @@ function entries(chat, message, place, { reply, openThread, edit }) {
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
     there && chat.conversation.canSend && !chat.rootSeq && ['thread', t('Reply in thread'), openThread],
     isWhole && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
+    ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
     isWhole && message.mine && isText(message) && chat.conversation.canSend && ['edit', t('Edit'), edit],
     there && !silencedUntil &&

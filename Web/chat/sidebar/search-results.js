@@ -168,10 +168,11 @@ const excerptOf = ({ type, excerpt }) => excerpt && type !== 'markdown' ? withou
 
 export function messageRow(message) {
   const chat = roost.conversations().get(message.conversationId)
+  const [start, ...rest] = nearMatch(excerptOf(message) ?? [summary(message)])
   return {
     who: chat ?? message.sender,
     by: speaker(chat?.type, message),
-    words: nearMatch(excerptOf(message) ?? [summary(message)]),
+    words: [message.poll && message.excerpt ? `📊 ${start}` : start, ...rest],
     time: brief(message.sentAt, roost.now()),
     isReply: Boolean(message.thread),
     open: (route, frame) => message.thread ? route.go(threadOf(message))
