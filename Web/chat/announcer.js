@@ -25,7 +25,7 @@ export class Announcer extends Follower {
       const announce = () => this.#announce(message, conversation)
       if (isInMain(message) || (conversation.id === route.open && message.thread === route.thread)) return announce()
       // The client would wait for a promise that is returned here.
-      isUnreadReply(message).then(isUnread => isUnread && announce(), () => {})
+      isUnreadReply(message).then(isUnread => isUnread ? announce() : undefined, () => {})
     }))
   }
 
