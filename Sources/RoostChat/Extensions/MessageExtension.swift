@@ -1,3 +1,4 @@
+package import NIOCore
 package import RoostCore
 package import RoostModel
 package import RoostProtocol
@@ -35,6 +36,8 @@ package protocol MessageExtension: SendableMetatype {
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection?
     /// Adds what the change's entry must say. An edit's `details` begin as a copy of the message's.
     static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message)
+    /// Removes what no longer fits once an edit or the application has replaced the message's content.
+    static func adapt(_ details: inout MessageDetails, toReplaced content: ByteBuffer)
 
     // MARK: Listing
 
@@ -62,6 +65,7 @@ extension MessageExtension {
         nil
     }
     package static func complete(_ details: inout MessageDetails, of change: inout SendCommand, to message: Message) {}
+    package static func adapt(_ details: inout MessageDetails, toReplaced content: ByteBuffer) {}
     package static var countName: String? { nil }
     package static func count(for reader: ConversationReader, in store: any ChatStore) throws -> UInt64? { nil }
 }

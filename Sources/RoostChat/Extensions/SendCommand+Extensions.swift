@@ -1,3 +1,4 @@
+package import NIOCore
 package import RoostModel
 package import RoostProtocol
 
@@ -45,6 +46,14 @@ extension SendCommand {
         }
         for kind in Features.extensions { kind.complete(&whole, of: &command, to: message) }
         command.details = whole.isEmpty ? nil : whole
+        if change?.kind == .edit { command.replaceContent(by: command.content) }
         return command
+    }
+
+    package mutating func replaceContent(by content: ByteBuffer) {
+        self.content = content
+        guard var adapted = details else { return }
+        for kind in Features.extensions { kind.adapt(&adapted, toReplaced: content) }
+        details = adapted.isEmpty ? nil : adapted
     }
 }

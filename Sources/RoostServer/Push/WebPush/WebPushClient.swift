@@ -48,7 +48,7 @@ final class WebPushClient: Sendable {
                 "urgency": push.message == nil ? "normal" : "high",
             ]
             if endpoint.takesTopics {
-                headers.add(name: "topic", value: keys.topic(push.conversationID.description))
+                headers.add(name: "topic", value: keys.topic(push.tag))
             }
             // Or a user who keeps naming new origins could use up the node's sockets with idle connections.
             if !endpoint.isBrowserService { headers.add(name: "connection", value: "close") }
@@ -94,12 +94,5 @@ final class WebPushClient: Sendable {
 }
 
 extension PushConfig {
-    func allowsPrivate(_ endpoint: String) -> Bool {
-        guard !allowsPrivate, !allowedHosts.isEmpty, let origin = HTTPURL(endpoint)?.origin else {
-            return allowsPrivate
-        }
-        return allowedHosts.contains {
-            $0.name == origin.host && ($0.port == origin.port || $0.port == nil && !adminPorts.contains(origin.port))
-        }
-    }
+    func allowsPrivate(_ endpoint: String) -> Bool { allowsPrivate || allowedHosts.admits(endpoint) }
 }
