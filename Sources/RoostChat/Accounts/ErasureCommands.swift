@@ -38,7 +38,7 @@ package struct UnsignCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        state.forgetSummary(of: conversation)
+        state.summaries.forget(conversation)
         if !state.limits.planted.contains(.signaturesKept) { output.changes.append(.unsigned(self)) }
         return .done
     }

@@ -51,7 +51,7 @@ struct AnswerRelay: Sendable {
 
     /// Whether the answer must be ended now. That is not worth loading a conversation, since the deadline ends it too.
     private static func isCutOff(_ answer: OpenAnswer, _ draft: Draft?, _ state: PartitionState) -> Bool {
-        draft?.isEnding != true && state.isCached(answer.id.conversation) && !state.mayContinue(answer)
+        draft?.isEnding != true && state.isCached(answer.id.conversation) && !answer.mayContinue(in: state)
     }
 
     // MARK: The sender

@@ -11,7 +11,7 @@ extension LeaderStreams {
         guard state.openAnswer(answer.id) == answer else {
             return output.refuse(answer, .unknownMessage, "seq: you have no such message that is still streaming")
         }
-        guard state.mayContinue(answer) else {
+        guard answer.mayContinue(in: state) else {
             return output.refuse(answer, .notAllowed, "you may not write in this conversation any more")
         }
         guard answers.append(piece, to: answer, maxContent: maxContent, now: now, into: &output) else { return }
@@ -22,12 +22,12 @@ extension LeaderStreams {
     func resend(
         _ id: AnswerID, from offset: UInt32, to user: UserID, _ state: PartitionState, into output: inout StreamOutput
     ) {
-        guard state.follows(user, id), let piece = answers.text(of: id, from: offset) else { return }
+        guard id.isFollowed(by: user, in: state), let piece = answers.text(of: id, from: offset) else { return }
         output.tell([user], .piece(piece), in: id.conversation)
     }
 
     func stop(_ id: AnswerID, by user: UserID, _ state: PartitionState, time: Int64, into output: inout StreamOutput) {
-        guard let answer = state.openAnswer(id), state.follows(user, id),
+        guard let answer = state.openAnswer(id), id.isFollowed(by: user, in: state),
             state.maySignal(user, in: id.conversation, at: time), state.mayPost(user, in: id.conversation)
         else { return }
         output.tell(StopFrame(conversation: id.conversation, seq: id.seq, user: user), toSenderOf: answer)
@@ -43,28 +43,31 @@ extension LeaderStreams {
         _ id: AnswerID, _ state: PartitionState, if isAffordable: (Int) -> Bool, into output: inout StreamOutput
     ) {
         guard !state.isLarge(id.conversation) else { return broadcast(.answer(seq: id.seq), in: id.conversation) }
-        let listeners = output.listeners(state.receivers(of: id.conversation).filter { state.follows($0, id) })
+        let listeners = output.listeners(
+            state.receivers(of: id.conversation).filter { id.isFollowed(by: $0, in: state) })
         guard isAffordable(listeners.count), let piece = answers.takeNews(of: id) else { return }
         output.tell(listeners, .piece(piece), in: id.conversation)
     }
 }
 
-extension PartitionState {
+extension OpenAnswer {
     /// False once its sender may not write there any more, or a block has come between them and its reader.
-    func mayContinue(_ answer: OpenAnswer) -> Bool {
-        let (sender, id): (UserID, ConversationID) = (answer.sender, answer.id.conversation)
+    func mayContinue(in state: PartitionState) -> Bool {
         // A silence that had ended when the answer began has also ended by the time of the last entry.
-        guard let position = position(of: id), maySignal(sender, in: id, at: lastStamp), mayPost(sender, in: id) else {
-            return false
-        }
-        guard conversations[position].isDirect else { return true }
-        let members: MemberTable = conversations[position].members
+        guard let position = state.position(of: id.conversation),
+            state.maySignal(sender, in: id.conversation, at: state.lastStamp),
+            state.mayPost(sender, in: id.conversation)
+        else { return false }
+        guard state.conversations[position].isDirect else { return true }
+        let members: MemberTable = state.conversations[position].members
         // An answer that began during a block goes on unseen, so that the block stays secret.
-        return !members.settings(of: sender).isGone && !members.isShown(answer.id.seq, toWhoBlocked: sender)
+        return !members.settings(of: sender).isGone && !members.isShown(id.seq, toWhoBlocked: sender)
     }
+}
 
+extension AnswerID {
     /// Whether the user will be told of the answer's end.
-    func follows(_ user: UserID, _ id: AnswerID) -> Bool {
-        changesEnd(for: user, in: id.conversation) == .max && canRead(user, id.conversation, id.seq)
+    func isFollowed(by user: UserID, in state: PartitionState) -> Bool {
+        state.changesEnd(for: user, in: conversation) == .max && state.canRead(user, conversation, seq)
     }
 }

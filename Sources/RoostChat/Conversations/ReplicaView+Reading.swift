@@ -35,7 +35,7 @@ extension ReplicaView {
             for (place, found) in results {
                 whole[place].reading = found.reading
                 guard !replica.state.journal.hasAnyChange(in: whole[place].id, after: index) else { continue }
-                replica.state.complete(summaryOf: whole[place].id, with: found.summary)
+                replica.state.summaries.complete(whole[place].id, with: found.summary)
             }
             return .answer(whole)
         }

@@ -65,8 +65,15 @@ struct ConversationSummary: Sendable, Equatable {
 }
 
 extension PartitionState {
+    package var summaries: ConversationSummaries { ConversationSummaries(conversations: conversations) }
+}
+
+/// The summaries of a partition's cached conversations.
+package struct ConversationSummaries {
+    fileprivate let conversations: RowCache<ConversationID, ConversationState>
+
     /// The leader calls this after it has applied entries.
-    package func summarize(_ events: [CommittedMessage]) {
+    package func add(_ events: [CommittedMessage]) {
         for event in events {
             guard let position = conversations.peek(event.message.conversation) else { continue }
             conversations.refresh(position) { conversation in
@@ -78,7 +85,7 @@ extension PartitionState {
     }
 
     /// Keeps what a lookup has found, unless it is out of date, or its message is not the newest.
-    func complete(summaryOf id: ConversationID, with found: ConversationSummary) {
+    func complete(_ id: ConversationID, with found: ConversationSummary) {
         guard let position = conversations.peek(id), conversations[position].lastSeq == found.lastSeq,
             found.last?.number == conversations[position].lastNumber
         else { return }
@@ -87,7 +94,7 @@ extension PartitionState {
         conversations.refresh(position) { $0.summary = summary }
     }
 
-    func forgetSummary(of id: ConversationID) {
+    func forget(_ id: ConversationID) {
         if let position = conversations.peek(id) { conversations.refresh(position) { $0.summary = nil } }
     }
 }

@@ -56,7 +56,7 @@ struct Broadcast: Sendable {
             let id = AnswerID(conversation, seq)
             guard state.openAnswer(id) != nil, let piece = answers.text(of: id, from: 0) else { return false }
             if size.sessions > 0 {
-                output.tell(members.filter { state.follows($0, id) }, .piece(piece), in: conversation)
+                output.tell(members.filter { id.isFollowed(by: $0, in: state) }, .piece(piece), in: conversation)
             }
         case .seekingListener:
             guard size.sessions > 0 else { break }

@@ -1,5 +1,3 @@
-internal import RoostModel
-
 /// How far a feed, such as a webhook, has read a partition's log.
 package struct FeedCursor: Sendable, Equatable {
     package var name: String
@@ -22,21 +20,4 @@ extension FeedCursor: SortedRow {
 
 extension PartitionState {
     package func feed(_ name: String) -> FeedCursor? { resident[FeedCursor.self].rows.first { $0.name == name } }
-
-    package func preview(_ send: SendCommand, known: some KnownMessages, at now: Int64 = 0) -> SendPreview {
-        // Who may edit a message is decided later, with a look at it.
-        let isEditByMember = send.change != nil && isMember(send.sender, of: send.conversation)
-        var refusal = isEditByMember ? nil : refusal(of: send, at: max(now, lastStamp))
-        // Slow mode is left to the proposal, whose answer tells the sender how long to wait.
-        if case .tooSoon = refusal { refusal = nil }
-        let result = answer(toRepeated: send, known: known) ?? refusal
-        guard let position = position(of: send.conversation) else {
-            let isDirect = send.peer != send.sender
-            return SendPreview(
-                result: result, type: isDirect ? .direct : .self, name: nil, peer: isDirect ? send.peer : nil)
-        }
-        let conversation = conversations[position]
-        let peer = conversation.isDirect ? conversation.members.users.first { $0 != send.sender } : nil
-        return SendPreview(result: result, type: conversation.type, name: conversation.name, peer: peer)
-    }
 }

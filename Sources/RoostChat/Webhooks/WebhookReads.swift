@@ -120,7 +120,7 @@ package struct SendPreviewRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ $0.send }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<SendPreview> {
-        var preview: SendPreview = replica.state.preview(send, known: replica.known, at: replica.time)
+        var preview: SendPreview = SendPreview(of: send, in: replica.state, known: replica.known, at: replica.time)
         preview.result = preview.result?.spoken(in: replica.spoken)
         return .answer(preview)
     }
@@ -136,6 +136,25 @@ package struct SendPreview: Sendable, Equatable, WireRecord {
 
     package static var fields: some WireFields<Self> {
         FieldList({ ($0.result, $0.type, $0.name, $0.peer) }, Self.init)
+    }
+}
+
+extension SendPreview {
+    init(of send: SendCommand, in state: PartitionState, known: some KnownMessages, at now: Int64) {
+        // Who may edit a message is decided later, with a look at it.
+        let isEditByMember = send.change != nil && state.isMember(send.sender, of: send.conversation)
+        var refusal = isEditByMember ? nil : state.refusal(of: send, at: max(now, state.lastStamp))
+        // Slow mode is left to the proposal, whose answer tells the sender how long to wait.
+        if case .tooSoon = refusal { refusal = nil }
+        let result = state.answer(toRepeated: send, known: known) ?? refusal
+        guard let position = state.position(of: send.conversation) else {
+            let isDirect = send.peer != send.sender
+            self.init(result: result, type: isDirect ? .direct : .self, name: nil, peer: isDirect ? send.peer : nil)
+            return
+        }
+        let conversation = state.conversations[position]
+        let peer = conversation.isDirect ? conversation.members.users.first { $0 != send.sender } : nil
+        self.init(result: result, type: conversation.type, name: conversation.name, peer: peer)
     }
 }
 

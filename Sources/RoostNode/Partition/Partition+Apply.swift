@@ -67,7 +67,7 @@ extension Partition {
             }
         }
         if isLeader {
-            inPlace(&state) { state in inPlace(&output) { state.summarize($0.committed) } }
+            inPlace(&state) { state in inPlace(&output) { state.summaries.add($0.committed) } }
             streamApplied()
         }
         if !isPlanted(.footprintNotAnnounced) { tellFootprints(of: output.grownFootprints) }

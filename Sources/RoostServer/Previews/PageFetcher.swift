@@ -42,7 +42,7 @@ struct PageFetcher: Sendable {
             "accept": types.joined(separator: ", "),
             // Many sites send their tags only to a client that calls itself a bot.
             "user-agent": "Mozilla/5.0 (compatible; Roost link preview bot)",
-            // Kept connections to such sites would displace those to push services.
+            // Kept connections to such sites would displace those that are used again and again.
             "connection": "close",
         ]
         var link: WebLink = first
