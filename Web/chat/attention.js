@@ -1,5 +1,4 @@
 import { isOutdated } from './chat/gone.js'
-import { load } from './dialogs/show.js'
 import * as notifications from './notifications.js'
 import { roost } from './roost.js'
 
@@ -11,7 +10,9 @@ export function callAttention(chat) {
   let knownThreadUnread
   roost.conversations().subscribe(({ unread, threadUnread }) => {
     closeOutdated()
-    if (threadUnread !== knownThreadUnread) closeReadThreads().catch(() => {})
+    if (threadUnread !== knownThreadUnread && notifications.isOn()) {
+      import('./notify.js').then(({ closeReadThreads }) => closeReadThreads()).catch(() => {})
+    }
     knownThreadUnread = threadUnread
     document.title = unread ? `(${unread}) Roost` : 'Roost'
     if (unread) navigator.setAppBadge?.(unread).catch(() => {})
@@ -54,15 +55,4 @@ function closeOutdated() {
     const conversation = roost.conversations().get(id)
     return conversation && (conversation.blocked || (!message.thread && isOutdated(message, conversation)))
   })
-}
-
-/** A conversation has only the sum for its threads, so a node is asked which of them are read. */
-async function closeReadThreads() {
-  if (globalThis.Notification?.permission !== 'granted') return
-  const latestSeq = new Map()
-  await notifications.close((id, { thread, seq }) => void (thread && latestSeq.set(`${id}/${thread}`, seq)))
-  if (!latestSeq.size) return
-  const isRead = await (await load('../threads/unread-replies')).whichAreRead()
-  // A notification that was shown while the node was answering may be newer than the answer.
-  await notifications.close((id, { thread, seq }) => seq <= latestSeq.get(`${id}/${thread}`) && isRead(id, thread))
 }

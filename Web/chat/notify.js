@@ -1,8 +1,9 @@
 import { isInMain } from './chat/gone.js'
 import { t } from './language.js'
+import { close } from './notifications.js'
 import { roost } from './roost.js'
 import { origin, summary, wordsReady } from './text/summary.js'
-import { isUnread } from './threads/unread-replies.js'
+import { isUnread, whichAreRead } from './threads/unread-replies.js'
 
 /** How old the list of blocked people may be, except for a mention. */
 const BLOCKS_MAX_AGE_MS = 60_000
@@ -36,4 +37,19 @@ async function isFromBlocked({ sender, mentions }) {
     blocks = { askedAt: performance.now(), people }
   }
   return (await blocks.people).some(({ id }) => id === sender.id)
+}
+
+/** Closes the notifications of threads that are read. A conversation has only their sum, so a node is asked. */
+export async function closeReadThreads() {
+  /** @typedef {{ thread: number, seq: number }} Shown */
+  const latestSeq = new Map()
+  await close((/** @type {string} */ id, /** @type {Shown} */ { thread, seq }) => {
+    if (thread) latestSeq.set(`${id}/${thread}`, seq)
+    return false
+  })
+  if (!latestSeq.size) return
+  const isRead = await whichAreRead()
+  // A notification that was shown while the node was answering may be newer than the answer.
+  await close((/** @type {string} */ id, /** @type {Shown} */ { thread, seq }) =>
+    seq <= latestSeq.get(`${id}/${thread}`) && isRead(id, thread))
 }

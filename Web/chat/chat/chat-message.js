@@ -103,7 +103,7 @@ export class ChatMessage extends HTMLElement {
     this.#parts.timer.toggleAttribute('hidden', !message.expiresAt)
     this.#drawState(message)
     this.#drawReactions(message)
-    if (message.replies || message.alsoInMain || drawn.message?.replies) {
+    if (message.replies || message.thread || drawn.message?.replies) {
       withModule('../threads/marks', ({ drawMarks }) => drawMarks(this, this.message, this.#drawn.isInThread))
     }
   }

@@ -13,6 +13,13 @@ test('a message is there, gone, or outside of what is loaded', () => {
   assert.equal(lookUp({ ...chat, hasNewer: true }, message(14), 100), undefined)
 })
 
+test('a reply that its chat lacks is not gone, but one that its thread lacks is', () => {
+  const chat = { conversation: { clearedTo: 0 }, messages: [message(10)], hasOlder: false, hasNewer: false }
+  assert.equal(lookUp(chat, message(11, { thread: 10 }), 100), undefined)
+  assert.equal(lookUp(chat, message(11, { thread: 10, alsoInMain: true }), 100), null)
+  assert.equal(lookUp({ ...chat, rootSeq: 10 }, message(11, { thread: 10 }), 100), null)
+})
+
 test('a notification goes when its message is read, deleted, cleared or has expired', () => {
   const shown = { unread: 2, mentions: 0, muted: false, clearedTo: 0, lastMessage: message(7) }
   assert.equal(isOutdated(message(7), shown), false)

@@ -21,10 +21,12 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     await page.see('roost-message:has(.unread:not([hidden]))', sent[0].text)
     await until(ann.conversations(), list => list.get(chat.id)?.readSeq >= sent[0].seq)
     await scene.settle()
-    const { seqs, readSeq, unread } = await page.run(inView)
+    const { seqs, readSeq } = await page.run(inView)
     assert.ok(seqs.includes(sent[0].seq) && seqs.length < 30, String(seqs))
     assert.ok(seqs.slice(-2).includes(readSeq), `read up to ${readSeq} with ${seqs} in view`)
-    assert.equal(unread, sent.filter(({ seq }) => seq > readSeq).length)
+    // If the mark moved while the backlog was still arriving, the client has to ask a node for the count.
+    const unread = sent.filter(({ seq }) => seq > readSeq).length
+    await page.until(unread => $('roost-messages').chat.conversation.unread === unread, unread)
   }
 
   for (const count of [41, 320]) {

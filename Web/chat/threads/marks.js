@@ -13,7 +13,7 @@ const FACES = 4
  * Marks a root, or a reply that is in the chat too. In a chat the marks open the thread, and inside it they are text.
  * @param {HTMLElement} item @param {Message} message @param {boolean} isInThread
  */
-export function drawMarks(item, { replies, alsoInMain }, isInThread) {
+export function drawMarks(item, { replies, thread, alsoInMain }, isInThread) {
   /** @param {string} className @param {(Node | string)[]} content */
   const mark = (className, ...content) => {
     if (isInThread) return element('p', { className }, ...content)
@@ -21,7 +21,7 @@ export function drawMarks(item, { replies, alsoInMain }, isInThread) {
     button.dataset.do = 'thread'
     return button
   }
-  if (alsoInMain && !item.querySelector('.in-both')) {
+  if ((isInThread ? alsoInMain : thread) && !item.querySelector('.in-both')) {
     const text = isInThread ? t('Also sent to the chat') : t('Replied in a thread')
     item.querySelector('.quote')?.before(mark('in-both', icon('thread'), text))
   }

@@ -21,6 +21,8 @@ import { asChat } from './thread-chat.js'
 
 export const styles = 'threads'
 
+/** After this long without an answer, the panel says that it is waiting. */
+const PATIENCE_MS = 1500
 const typesOnGlass = matchMedia('(pointer: coarse)')
 
 /**
@@ -101,6 +103,7 @@ export class ThreadPanel extends Follower {
   async #open() {
     this.#retry.hidden = true
     write(this.#remark, '')
+    const timer = setTimeout(() => write(this.#remark, t('Connecting…')), PATIENCE_MS)
     try {
       const chat = await roost.open(this.#conversationId, { history: 1 })
       if (!this.isConnected) return releaseChat(chat)
@@ -113,6 +116,8 @@ export class ThreadPanel extends Follower {
       if (this.isConnected) this.#route.go(`${thread.id}/${thread.seq}/${this.#rootSeq}`)
     } catch (error) {
       if (this.isConnected) this.#fail(/** @type {import('/client.js').RoostError} */ (error))
+    } finally {
+      clearTimeout(timer)
     }
   }
 
@@ -123,7 +128,7 @@ export class ThreadPanel extends Follower {
       this.#retry.hidden = false
       return
     }
-    if (error.code === 'unknown_message') this.#rescue(`${this.#conversationId}/${this.#rootSeq}`)
+    if (error.code === 'unknown_message') this.#moveDraftToChat()
     note(explain(error))
     this.#route.closeThread()
   }
@@ -158,24 +163,15 @@ export class ThreadPanel extends Follower {
 
   /** @param {Thread} thread */
   #leave(thread) {
-    const { root, replies, messages } = thread
-    if (!replies && (root ? root.deleted : this.#hasSeenRoot)) {
-      const refused = messages.filter(({ state }) => state === 'failed')
-      this.#rescue(thread.key, refused.map(({ text }) => text))
-      for (const message of refused) if (!message.attachments.length) thread.discard(message)
-    }
+    const { root, replies } = thread
+    if (!replies && (root ? root.deleted : this.#hasSeenRoot)) this.#moveDraftToChat()
     release(thread)
   }
 
-  /**
-   * Nothing leads to a thread whose root is gone and that has no replies, so what the user has written for it becomes
-   * part of the chat's draft.
-   * @param {string} key @param {string[]} refusedTexts
-   */
-  #rescue(key, refusedTexts = []) {
-    const draft = draftOf(key)
-    const text = [...refusedTexts, draft.text].filter(Boolean).join('\n')
-    addToDraft(this.#conversationId, { ...draft, text, replyTo: null, alsoInMain: false })
+  /** Nothing leads to a thread whose root is gone and that has no replies, so its draft would be lost. */
+  #moveDraftToChat() {
+    const key = `${this.#conversationId}/${this.#rootSeq}`
+    addToDraft(this.#conversationId, { ...draftOf(key), replyTo: null, alsoInMain: false })
     dropDraft(key)
     this.#chatComposer?.restore()
   }
