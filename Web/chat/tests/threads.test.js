@@ -66,6 +66,7 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     const chat = await scene.group('Counting')
     const root = await rootOfAnn(chat, 'Ideas?')
     await Promise.all(Array.from({ length: 40 }, (_, index) => chat.send({ text: `idea ${index}`, thread: root.seq })))
+    await countIs(chat, 40)
     await page.see('roost-conversations > .threads', '40')
     await page.see('roost-conversation .thread-count', '40')
     await page.see('roost-conversation .last:has([aria-label="In a thread"])', 'idea 39')
@@ -76,13 +77,16 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await until(ann.conversations(), list => list.get(chat.id).threadUnread < 40)
     assert.ok(ann.conversations().get(chat.id).threadUnread > 10)
     await page.click('roost-thread .latest')
+    await seeNone('.thread-count')
     await countIs(chat, 0)
     await page.click('roost-thread header .back')
 
     await chat.send({ text: 'one more', thread: root.seq })
     await page.see('roost-view header .thread-count', '1')
+    await page.seeInList('one more')
     await countIs(chat, 1)
     await scene.choose('Mark as read')
+    await seeNone('.thread-count')
     await countIs(chat, 0)
 
     await chat.send({ text: 'the last', thread: root.seq })
@@ -108,6 +112,7 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     // The chat is loaded behind the thread, and must stay unread there.
     await page.until(() => $$('roost-view roost-message').some(({ message }) => message.text === 'Not seen yet'))
     await scene.settle()
+    await seeAddress(`${chat.id}/${root.seq}`)
     await page.back()
     await seeAddress(null)
     await page.type('#search', Key.Escape)
