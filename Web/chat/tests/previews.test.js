@@ -35,9 +35,15 @@ describe('link previews', { skip, timeout: 600_000 }, () => {
     await scene?.stop()
   })
 
+  /** All at once, since a pause between two keys would ask for half an address. */
+  const paste = text => page.run(text => {
+    $('textarea').focus()
+    document.execCommand('insertText', false, text)
+  }, text)
+
   test('a preview is part of the draft, goes with the message, and goes when the link is edited away', async () => {
     const chat = await scene.openGroup('Sharing')
-    await page.type('textarea', `See http://${host}/one and http://${host}/two`)
+    await paste(`See http://${host}/one and http://${host}/two`)
     await page.see('roost-composer .card', 'Page one')
     await page.reload()
     await page.see('roost-composer .card', 'Page one')
@@ -55,12 +61,12 @@ describe('link previews', { skip, timeout: 600_000 }, () => {
 
   test('a preview that is removed stays away', async () => {
     const chat = await scene.openGroup('Removing')
-    await page.type('textarea', `http://${host}/plain`)
+    await paste(`http://${host}/plain`)
     await page.click('roost-composer [data-part=preview] button')
     await page.type('textarea', ' is nice')
-    // The same link in another chat has its preview again, and by then the first would have come back too.
+    // It stays away only in this draft.
     await scene.openGroup('Keeping')
-    await page.type('textarea', `http://${host}/plain`)
+    await paste(`http://${host}/plain`)
     await page.see('roost-composer .card', 'Page plain')
     await scene.open('Removing')
     const kept = await page.run(async id => (await import('/chat/drafts.js')).draftOf(id).link, chat.id)
@@ -71,11 +77,11 @@ describe('link previews', { skip, timeout: 600_000 }, () => {
   test('a slow page does not delay its message, and its late answer is ignored', async () => {
     const chat = await scene.openGroup('Hurrying')
     const asked = once(held, 'request')
-    await page.type('textarea', `http://${host}/slow`)
+    await paste(`http://${host}/slow`)
     const [response] = await asked
     assert.equal((await scene.say(chat, '')).preview, null)
     response.end(pageOf('Too late'))
-    await page.type('textarea', `http://${host}/next`)
+    await paste(`http://${host}/next`)
     assert.match(await page.run(card => card.textContent, await page.see('.card')), /^Page next/)
   })
 })
