@@ -32,8 +32,8 @@ export function draw(place, _chat, { preview }) {
 export function cardOf(preview) {
   const url = webAddress(preview.url)
   if (!url) return ''
-  const words = element('span', {},
-    element('strong', { dir: 'auto' }, preview.title ?? ''), ' ',
+  const words = element('span', { dir: 'auto' },
+    element('strong', {}, preview.title ?? ''), ' ',
     element('span', { dir: 'auto' }, preview.description ?? ''), ' ',
     element('small', { dir: 'ltr' }, url.host))
   return element('a', { className: 'card', href: url.href, target: '_blank', rel: 'noopener noreferrer' },
