@@ -105,7 +105,7 @@ async function notify({ conversation, sender, message, thread, text: words }) {
   const text = words ?? (isText && [...message.content].slice(0, 200).join(''))
   // Nothing runs when such a message expires, so its words must not be here.
   const body = message.expires_at ? t('Disappearing message')
-    : text || message.attachments?.[0]?.name || t('New message')
+    : (message.poll ? '📊 ' : '') + (text || message.attachments?.[0]?.name || t('New message'))
   await registration.showNotification(title, {
     body: thread ? `${t('In a thread')}: ${body}` : body,
     tag,

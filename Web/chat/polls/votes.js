@@ -47,11 +47,15 @@ export async function show(chat, message) {
   async function follow() {
     if (isFollowing) return
     isFollowing = true
-    while (dialog.open && asked !== current(chat, asked)) {
+    let mustRetry = false
+    while (dialog.open && (mustRetry || asked !== current(chat, asked))) {
+      mustRetry = false
       asked = current(chat, asked)
       write(question, summary(asked))
-      // Without an answer the list stays as it is, until the poll changes again.
-      voters = await chat.votes(asked).catch(() => voters)
+      voters = await chat.votes(asked).catch(error => {
+        mustRetry = error.retryable
+        return voters
+      })
       draw()
       await new Promise(resolve => setTimeout(resolve, PAUSE_MS + PAUSE_MS_PER_VOTER * voters.length))
     }

@@ -66,7 +66,7 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     }
     const about = { type: 'push.message', badge: 1, conversation: { id: 'team', name: 'Team' }, sender: { name: 'Ann' } }
     await push({ ...about, message: { seq: 1, type: 'text', content: 'one' } }, 'Ann in Team: one')
-    await push({ ...about, message: { seq: 2, type: 'text', content: 'two' } }, 'Ann in Team: two')
+    await push({ ...about, message: { seq: 2, type: 'text', content: 'two', poll: {} } }, 'Ann in Team: 📊 two')
     await push({ type: 'push.read', conversation_id: 'team', read: 2 })
   })
 
