@@ -1,6 +1,9 @@
+import { isInMain } from './chat/gone.js'
 import { t } from './language.js'
+import { close } from './notifications.js'
 import { roost } from './roost.js'
 import { origin, summary, wordsReady } from './text/summary.js'
+import { isUnread, whichAreRead } from './threads/unread-replies.js'
 
 /** How old the list of blocked people may be, except for a mention. */
 const BLOCKS_MAX_AGE_MS = 60_000
@@ -15,12 +18,12 @@ let blocks = { askedAt: -Infinity, people: Promise.resolve([]) }
 export async function notificationOf(message, conversation) {
   if (message.silent || (conversation.muted && !message.mentionsMe)) return
   // It may have been read on another device meanwhile.
-  if ((message.seq ?? 0) <= conversation.readSeq) return
+  if (isInMain(message) ? (message.seq ?? 0) <= conversation.readSeq : !await isUnread(message)) return
   if (conversation.type !== 'direct' && await isFromBlocked(message)) return
   await wordsReady(message)
   // The system keeps a notification after the page is closed, when nothing could take its words away in time.
   const body = message.expiresAt ? t('Disappearing message') : summary(message)
-  return { title: origin(message, conversation), body }
+  return { title: origin(message, conversation), body: isInMain(message) ? body : `${t('In a thread')}: ${body}` }
 }
 
 /**
@@ -34,4 +37,19 @@ async function isFromBlocked({ sender, mentions }) {
     blocks = { askedAt: performance.now(), people }
   }
   return (await blocks.people).some(({ id }) => id === sender.id)
+}
+
+/** Closes the notifications of threads that are read. A conversation has only their sum, so a node is asked. */
+export async function closeReadThreads() {
+  /** @typedef {{ thread: number, seq: number }} Shown */
+  const latestSeq = new Map()
+  await close((/** @type {string} */ id, /** @type {Shown} */ { thread, seq }) => {
+    if (thread) latestSeq.set(`${id}/${thread}`, seq)
+    return false
+  })
+  if (!latestSeq.size) return
+  const isRead = await whichAreRead()
+  // A notification that was shown while the node was answering may be newer than the answer.
+  await close((/** @type {string} */ id, /** @type {Shown} */ { thread, seq }) =>
+    seq <= latestSeq.get(`${id}/${thread}`) && isRead(id, thread))
 }
