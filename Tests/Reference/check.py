@@ -74,7 +74,7 @@ def check_frames(client, headers, file):
         return until and frame
 
     def session(user):
-        url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=changes,signals,streams"
+        url = client.replace("http", "ws") + "/api/ws/me?device_id=phone&features=changes,polls,signals,streams"
         return connect(url, subprotocols=["roost.v1"], additional_headers={**headers, "Roost-As": user})
 
     with session("alice") as alice, session("bob") as bob:
@@ -91,6 +91,9 @@ def check_frames(client, headers, file):
         send(alice, "react", "accepted", **there, seq=first["seq"], emoji=["👍"])
         send(alice, "pin", "accepted", **there, seq=first["seq"])
         send(alice, "delete", "accepted", **there, seq=second["seq"])
+        poll = send(alice, "send", "accepted", **there, content="?", poll={"options": ["a", "b"]}, thread=first["seq"])
+        send(alice, "vote", "accepted", **there, seq=poll["seq"], options=[1])
+        send(alice, "close_poll", "accepted", **there, seq=poll["seq"])
         answer = {**there, "seq": send(bob, "send", "accepted", **there, content="", streaming=True)["seq"]}
         send(bob, "append", "resend", **answer, offset=2, text="!")
         send(bob, "append", **answer, offset=0, text="Hi!")
@@ -107,6 +110,7 @@ def check_frames(client, headers, file):
         send(alice, "typing", **there)
         send(bob, "focus", **there)
         send(bob, "read", **there, seq=first["seq"])
+        send(bob, "read", **there, thread=first["seq"], seq=poll["seq"])
         send(bob, "ack", n=0)
         send(bob, "subscribe", presence=[member["user_id"] for member in group["members"]])
         while unseen:
