@@ -34,6 +34,8 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
         public static let closed = Code(rawValue: "closed")
         /// The device's store can't be opened or written.
         public static let storage = Code(rawValue: "storage")
+        /// The nodes are too old for this.
+        public static let unsupported = Code(rawValue: "unsupported")
         /// The other side, or the caller, broke the protocol.
         public static let `protocol` = Code(rawValue: "protocol")
     }

@@ -71,6 +71,14 @@ public struct ChatMessage: Identifiable, Equatable, Sendable {
     public let isPinned: Bool
     public let isForwarded: Bool
     public let reactions: [Reaction]
+    /// The seq of its thread's root, if it is a reply.
+    public let thread: UInt64?
+    public let isAlsoInMain: Bool
+    /// Nil unless it is the root of a thread.
+    public let replies: ChatReplies?
+    /// Its counts include the user's vote before that is accepted.
+    public let poll: Poll?
+    public let preview: LinkPreview?
 
     /// Empty unless the content is a string.
     public var text: String { content.stringValue ?? "" }
@@ -102,6 +110,8 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     public let clearedTo: UInt64
     public let unread: Int
     public let mentions: Int
+    /// Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line.
+    public let threadUnread: Int
     public let typing: [ChatUser]
     /// Nil unless it is muted.
     public let mutedUntil: Date?

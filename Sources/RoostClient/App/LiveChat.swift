@@ -8,7 +8,8 @@ public import RoostModel
 public final class LiveChat: Identifiable {
     public nonisolated let id: ConversationID
     public private(set) var conversation: ChatSummary
-    /// Oldest first, with those that are not sent yet at the end.
+    /// Oldest first, with those that are not sent yet at the end. Replies in threads are among them as quotes, unless the
+    /// messenger was made with `threads`.
     public private(set) var messages: [ChatMessage] = []
     /// The same, with who joined or changed what between them, if the messenger was made with `events`.
     public private(set) var timeline: [ChatEntry] = []
@@ -24,14 +25,15 @@ public final class LiveChat: Identifiable {
     private let unread: (after: UInt64, upTo: UInt64)
     /// It holds this chat too, until `close`.
     let messenger: Messenger
-    /// What is loaded has to be loaded again.
-    @ObservationIgnored var isStale = false
-    @ObservationIgnored var hasLoaded = false
+    let history: HistoryLoader
+    /// The open threads, by root.
+    @ObservationIgnored var threads: [UInt64: LiveThread] = [:]
     @ObservationIgnored private var typedAt: ContinuousClock.Instant?
 
     init(_ conversation: ChatSummary, messenger: Messenger) {
         (id, self.conversation, self.messenger) = (conversation.id, conversation, messenger)
         unread = (conversation.readSeq, messenger.state.conversations[conversation.id]?.lastSeq ?? 0)
+        history = HistoryLoader(conversation.id, messenger: messenger)
     }
 
     func show(_ state: ChatState, summary: ChatSummary?) {
@@ -40,6 +42,7 @@ public final class LiveChat: Identifiable {
         messages = timeline.compactMap(\.message)
         hasOlder = state.timelines[id]?.hasOlder ?? false
         hasNewer = state.timelines[id]?.hasNewer ?? false
+        for thread in threads.values { thread.show(state) }
     }
 
     /// It is not updated any more.
@@ -47,28 +50,38 @@ public final class LiveChat: Identifiable {
         guard messenger.chats[id] === self else { return }
         messenger.chats[id] = nil
         messenger.state.timelines[id] = nil
+        threads = [:]
     }
 
     // MARK: Writing
 
     /// Returns the id of the message in `messages`, whose `delivery` tells what becomes of it.
+    /// - Parameters:
+    ///   - thread: the seq of the message in whose thread it is a reply.
+    ///   - poll: the text is its question. Like a reply, it fails with `unsupported` at a node before version 1.2.
     /// - Throws: `overloaded` if too much is waiting, or what is wrong with the message.
     @discardableResult
     public func send(
-        _ text: String, replyTo: ChatMessage? = nil, mentions: [UserID] = [], files: [OutgoingFile] = []
+        _ text: String, replyTo: ChatMessage? = nil, mentions: [UserID] = [], files: [OutgoingFile] = [],
+        thread: UInt64? = nil, alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
     ) throws(RoostError) -> ChatMessage.ID {
-        try send(content: .string(text), type: "text", replyTo: replyTo, mentions: mentions, files: files)
+        try send(
+            content: .string(text), type: "text", replyTo: replyTo, mentions: mentions, files: files, thread: thread,
+            alsoInMain: alsoInMain, poll: poll, preview: preview)
     }
 
     /// - Parameter ttl: seconds after which it disappears. The default is the conversation's `ttl`.
     @discardableResult
     public func send(
         content: JSONValue, type: String, replyTo: ChatMessage? = nil, mentions: [UserID] = [],
-        files: [OutgoingFile] = [], meta: JSONValue? = nil, ttl: UInt32? = nil, isSilent: Bool = false
+        files: [OutgoingFile] = [], meta: JSONValue? = nil, ttl: UInt32? = nil, isSilent: Bool = false,
+        thread: UInt64? = nil, alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
     ) throws(RoostError) -> ChatMessage.ID {
         let operation = OperationRecord(
             op: "send", conversation: id, type: type, content: content, replyTo: replyTo.flatMap(seq),
-            mentions: mentions.isEmpty ? nil : Self.spelt(mentions), meta: meta, ttl: ttl, silent: isSilent ? true : nil
+            mentions: mentions.isEmpty ? nil : Self.spelt(mentions), meta: meta, ttl: ttl, silent: isSilent ? true : nil,
+            thread: thread.map(knownRoot), alsoInMain: alsoInMain ? true : nil, poll: poll.map(PollRecord.init(asking:)),
+            preview: preview
         ).written(under: conversation.ttl)
         try messenger.perform(operation, files: files, target: operation.replyTo == nil ? replyTo?.id.message : nil)
         typedAt = nil
@@ -83,7 +96,8 @@ public final class LiveChat: Identifiable {
         try messenger.perform(
             OperationRecord(
                 op: "send", conversation: id, type: message.type, content: message.content,
-                attachments: message.attachments, forwarded: true
+                attachments: message.attachments, forwarded: true, poll: message.poll.map(PollRecord.init(asking:)),
+                preview: message.preview
             ).written(under: conversation.ttl))
     }
 
@@ -116,7 +130,8 @@ public final class LiveChat: Identifiable {
 
     /// Adds the user's reaction, or takes it back if it is there.
     public func react(to message: ChatMessage, with emoji: String) throws(RoostError) {
-        let mine = (messages.first { $0.id == message.id } ?? message).reactions.filter(\.isMine).map(\.emoji)
+        let shown: [ChatMessage] = messages + threads.values.flatMap { $0.messages + [$0.summary.root].compactMap { $0 } }
+        let mine = (shown.first { $0.id == message.id } ?? message).reactions.filter(\.isMine).map(\.emoji)
         let emoji = Emoji.qualified(emoji)
         try change(message, "react") { $0.emoji = mine.contains(emoji) ? mine.filter { $0 != emoji } : mine + [emoji] }
     }
@@ -125,11 +140,12 @@ public final class LiveChat: Identifiable {
         try change(message, "pin") { $0.pinned = isPinned }
     }
 
-    private func change(_ message: ChatMessage, _ op: String, _ fill: (inout OperationRecord) -> Void)
+    func change(_ message: ChatMessage, _ op: String, _ fill: (inout OperationRecord) -> Void)
         throws(RoostError)
     {
         guard !message.isDeleted else { throw RoostError(.unknownMessage, "the message is deleted") }
         var operation = OperationRecord(op: op, conversation: message.conversation, seq: seq(of: message))
+        (operation.thread, operation.alsoInMain) = (message.thread, message.isAlsoInMain ? true : nil)
         fill(&operation)
         guard operation.seq == nil else { return try messenger.perform(operation) }
         let target: PendingRecord? = messenger.state.pendingRecord(message.id.message)
@@ -138,10 +154,14 @@ public final class LiveChat: Identifiable {
     }
 
     /// The app may hold a copy from before the message was accepted.
-    private func seq(of message: ChatMessage) -> UInt64? {
-        let loaded: [MessageRecord] = messenger.state.timelines[message.conversation]?.messages ?? []
-        return message.seq ?? loaded.last { $0.id == message.id.message && $0.sender == message.id.sender }?.seq
+    func seq(of message: ChatMessage) -> UInt64? {
+        if let seq = message.seq { return seq }
+        let loaded: [MessageRecord] = messenger.state.timelines[message.conversation]?.all ?? []
+        return loaded.last { $0.id == message.id.message && $0.sender == message.id.sender }?.seq
     }
+
+    /// Threads are not nested, so a reply to a reply goes into the thread of that one.
+    private func knownRoot(of seq: UInt64) -> UInt64 { messenger.state.timelines[id]?.lookUp(seq)?.thread ?? seq }
 
     private static func spelt(_ users: [UserID]) -> [String] { users.map { $0 == .everybody ? "all" : "\($0)" } }
 
@@ -150,11 +170,13 @@ public final class LiveChat: Identifiable {
     /// As `RoostSession.stream`. It needs a messenger that is resumed, and `suspend` cuts it off.
     @discardableResult
     public func stream<Pieces: AsyncSequence & Sendable>(
-        _ pieces: Pieces, type: String = "text", replyTo: ChatMessage? = nil, mayBeStopped: Bool = true
+        _ pieces: Pieces, type: String = "text", replyTo: ChatMessage? = nil, thread: UInt64? = nil,
+        alsoInMain: Bool = false, mayBeStopped: Bool = true
     ) async throws -> StreamedAnswer where Pieces.Element == String {
         try await messenger.session()
             .stream(
-                pieces, to: .conversation(id), type: type, replyTo: replyTo.flatMap(seq), mayBeStopped: mayBeStopped)
+                pieces, to: .conversation(id), type: type, replyTo: replyTo.flatMap(seq), thread: thread.map(knownRoot),
+                alsoInMain: alsoInMain, mayBeStopped: mayBeStopped)
     }
 
     /// Asks the sender of a message whose `stream` is `open` to end it.
@@ -166,7 +188,10 @@ public final class LiveChat: Identifiable {
 
     /// Up to this message, or all. Call it whenever what the user sees changes: the mark stays before an answer that is
     /// still being written, so that its end is unread unless this is called again.
-    public func markRead(upTo message: ChatMessage? = nil) async { await messenger.markRead(id, upTo: message?.seq) }
+    /// - Parameter includingThreads: marks the replies in all threads too, and not only the main line.
+    public func markRead(upTo message: ChatMessage? = nil, includingThreads: Bool = false) async {
+        await messenger.markRead(id, upTo: message?.seq, includingThreads: includingThreads)
+    }
 
     /// Call it for each change of the draft, and others see that the user is typing.
     public func keystroke() async {
@@ -198,7 +223,7 @@ public final class LiveChat: Identifiable {
         try await messenger.call { client, token throws(RoostError) in
             try await client.deleteForMe(seq, in: message.conversation, token: token)
         }
-        messenger.change { $0.remove(seq...seq, in: message.conversation) }
+        messenger.change { $0.remove(seq...seq, in: message.conversation, thread: message.thread) }
     }
 
     private func set(_ fields: [String: JSONValue?]) async throws(RoostError) {

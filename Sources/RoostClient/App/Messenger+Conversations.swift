@@ -1,5 +1,6 @@
 internal import Foundation
 public import RoostModel
+internal import RoostProtocol
 
 /// Conversations, and all about them that a session does not tell.
 extension Messenger {
@@ -13,19 +14,8 @@ extension Messenger {
         }
         let chat = LiveChat(summary, messenger: self)
         chats[id] = chat
-        // Frames that come while the store is read wait behind the end.
-        state.timelines[id] = Timeline()
-        state.timelines[id]?.jump(to: [], hasOlder: true, hasNewer: true)
-        let asked: Int = state.heard
-        await saved()
-        let stored = (try? await store.messages(in: id)) ?? []
+        await chat.history.begin(with: Timeline(state.hasThreads ? .main : .all))
         guard chats[id] === chat else { return chat }
-        change {
-            let page = $0.upToDate(stored, asked: asked)
-            $0.timelines[id]?.append(page, hasNewer: false)
-            if page.first?.seq == 1 { $0.timelines[id]?.prepend([], hasOlder: false) }
-            $0.effects.changed.insert(id)
-        }
         await link.session?.focus(on: id)
         return chat
     }
@@ -48,8 +38,10 @@ extension Messenger {
     }
 
     /// As `LiveChat.markRead`, for a conversation that need not be open.
-    public func markRead(_ id: ConversationID, upTo seq: UInt64? = nil) async {
+    public func markRead(_ id: ConversationID, upTo seq: UInt64? = nil, includingThreads: Bool = false) async {
+        let all: WaitingMark = WaitingMark(root: nil, seq: seq ?? state.conversations[id]?.lastSeq ?? 0)
         if let mark = change({ $0.see(id, upTo: seq) }) { await link.session?.markRead(id, upTo: mark) }
+        if includingThreads, let read = change({ $0.keep(all, in: id) }) { await link.session?.write(read) }
     }
 
     /// Their direct messages do not arrive any more, and they cannot add the user to groups.
@@ -116,17 +108,17 @@ extension Messenger {
     }
 
     /// Oldest first.
-    func history(of id: ConversationID, _ query: [(String, String?)], size: Int = 50) async throws(RoostError)
-        -> [MessageRecord]
+    func history(of id: ConversationID, _ query: [(String, String?)], in line: MessageLine = .all, size: Int = 50)
+        async throws(RoostError) -> [MessageRecord]
     {
-        let events = state.hasEvents && !query.contains { $0.0 == "seqs" }
+        let events = state.hasEvents && line.root == nil && !query.contains { $0.0 == "seqs" }
         let didReadAll = state.conversations[id]?.readsAll
         let asked: Int = state.heard
         let page: [MessageRecord.Entry] = try await call { client, token throws(RoostError) in
-            try await client.page(of: id, query, size, events: events, token)
+            try await client.page(of: id, query + line.query, size, events: events, token)
         }
         // The user may read more or less than when it was asked for.
-        if state.conversations[id]?.readsAll != didReadAll { return try await history(of: id, query, size: size) }
+        if state.conversations[id]?.readsAll != didReadAll { return try await history(of: id, query, in: line, size: size) }
         return change { $0.loaded(page.map(\.record), in: id, asked: asked) }
     }
 
@@ -142,15 +134,25 @@ extension Messenger {
 
     func follow(_ effects: ChatState.Effects) {
         link.toFetch.formUnion(effects.toFetch)
-        for id in effects.toReload { chats[id]?.isStale = true }
+        for loader in effects.toReload.flatMap({ chats[$0]?.loaders ?? [] }) { loader.isStale = true }
         guard status == .online else { return }
+        let threadNews: Set<ConversationID> = effects.threadNews.union(effects.toReload)
+        if !threadNews.isEmpty { askAboutThreads(in: threadNews) }
         for id in link.toFetch {
             // All members hear of a deletion at once.
             let delay: Duration? = state.conversations[id] == nil ? nil : .milliseconds(.random(in: 0...500))
             start(.fetch(id), after: delay) { try await $0.fetchWhileWanted(id) }
         }
         for id in effects.changed {
-            if let chat = chats[id], chat.isIncomplete { start(.load(id)) { _ in try await chat.complete() } }
+            if chats[id] != nil, state.conversations[id]?.isOutdated == true {
+                change {
+                    $0.update(id) { $0.isOutdated = nil }
+                    $0.reload(id)
+                }
+            }
+            for loader in chats[id]?.loaders ?? [] where loader.isIncomplete {
+                start(.load(id, root: loader.root)) { _ in try await loader.complete() }
+            }
             if gapEnd(in: id) != nil { start(.gap(id), after: .milliseconds(500)) { try await $0.closeGap(in: id) } }
         }
         guard !effects.changed.isEmpty else { return }
@@ -184,10 +186,11 @@ extension Messenger {
 
     private var strangers: [UserID] {
         let open = chats.keys.flatMap { id in
-            let (members, loaded) = (state.conversations[id]?.members ?? [], state.timelines[id]?.messages ?? [])
-            return members.map(\.id) + loaded.map(\.sender) + loaded.compactMap(\.event).flatMap(\.subjects)
+            let (members, loaded) = (state.conversations[id]?.members ?? [], state.timelines[id]?.all ?? [])
+            return members.map(\.id) + loaded.flatMap(\.people) + loaded.compactMap(\.event).flatMap(\.subjects)
         }
-        let all = Set(open + state.conversations.values.compactMap(\.lastMessage?.sender) + [state.me])
+        let listed: [UserID] = threadLists.flatMap(\.records).flatMap { $0.root?.people ?? $0.replies?.users ?? [] }
+        let all = Set(open + listed + state.conversations.values.compactMap(\.lastMessage?.sender) + [state.me])
         return all.filter { state.people[$0] == nil || link.doubtedPeople.contains($0) }
             .filter { $0 != .everybody && !link.lookedUp.contains($0) }.sorted()
     }
@@ -210,14 +213,15 @@ extension Messenger {
     private func closeGap(in id: ConversationID) async throws {
         while let end = gapEnd(in: id) {
             await saved()
-            var rest = Set(try await (store.messages(in: id) + (state.timelines[id]?.all ?? [])).map(\.seq))
+            let held: [MessageRecord] = try await store.messages(in: id) + (state.timelines[id]?.all ?? [])
+            var rest = Set(held.map(\.seq))
             if let outlasting = state.conversations[id]?.outlasting { rest.insert(outlasting.seq) }
             while let first = rest.min() {
                 let page = try await history(of: id, [("after", "\(max(1, first) - 1)")], size: 100).map(\.seq)
                 let last = page.count == 100 ? page[99] : .max
                 for seq in rest where seq <= last && !page.contains(seq) {
                     change {
-                        $0.remove(seq...seq, in: id)
+                        $0.remove(seq...seq, in: id, thread: held.first { $0.seq == seq }?.thread)
                         $0.effects.toFetch.insert(id)
                     }
                 }

@@ -1,4 +1,5 @@
 internal import RoostModel
+internal import RoostProtocol
 
 /// Loads the list of conversations: only its changes if a node can tell them, and otherwise page by page.
 extension Messenger {
@@ -53,13 +54,16 @@ extension Messenger {
     private func refreshOnce() async throws(RoostError) {
         // Whoever comes back now and then stays signed in.
         if let issued = account.tokenAt, time > issued + 86_400 { _ = try? await nextToken() }
+        let marks: [ClientRead] = await repeatThreadMarks()
+        askAboutThreads(in: Set(chats.keys))
         try await refreshList()
+        change { $0.forget(marks) }
         link.hasListed = true
         try await loadBlocked()
         // To take unread messages out of the counts without a connection, one has to know when they disappear.
         for known in state.conversations.values where known.ttl != nil || known.lastMessage?.expiresAt != nil {
             guard !known.hasLeft, known.stillCounted.count < min(known.unread ?? 0, 100) else { continue }
-            _ = try await history(of: known.id, [("after", "\(known.readSeq)")], size: 100)
+            _ = try await history(of: known.id, [("after", "\(known.readSeq)")], in: .main, size: 100)
         }
         let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft }.flatMap { $0.members ?? [] }
         link.doubtedPeople = Set(state.people.keys).subtracting(members.map(\.id))

@@ -138,9 +138,14 @@ extension Messenger {
                 messenger.link.submitted.insert(operation.id)
                 let isUnsent: Bool = messenger.link.released.remove(operation.id) != nil
                 do throws(RoostError) {
+                    let isReplyOrPoll: Bool = operation.isSend && (operation.thread != nil || operation.poll != nil)
+                    if isReplyOrPoll, messenger.state.conversations[operation.conversation]?.threadUnread == nil {
+                        try await session.requireThreads()
+                    }
                     _ = await session.submitRaw(try Self.frame(of: operation), isUnsent: isUnsent)
                 } catch {
                     messenger.change { $0.refused(operation.id, error) }
+                    messenger.link.submitted.remove(operation.id)
                 }
             }
         }

@@ -19,6 +19,8 @@ struct Link {
     /// The list does not keep these users' names up to date, so they are looked up when they are shown.
     var doubtedPeople: Set<UserID> = []
     var toFetch: Set<ConversationID> = []
+    /// The conversations whose open threads are to be asked about. Unless it is nil, the lists of threads are too.
+    var threadNews: Set<ConversationID>?
     var cursor: String?
     var hasListed = false
     /// These count the calls for the list of blocked users, so that an older answer does not replace a newer one.
@@ -198,7 +200,10 @@ extension Messenger {
             if abs(offset - account.clockOffset) > 1 { account.clockOffset = offset }
         }
         account.cluster = batch.cluster ?? account.cluster
-        if before.cluster != nil, before.cluster != account.cluster { account.list = nil }
+        if before.cluster != nil, before.cluster != account.cluster {
+            account.list = nil
+            for list in threadLists { list.empty() }
+        }
         account.nodes = batch.nodes ?? account.nodes
         var refusal: RoostError?
         change { [account] state in

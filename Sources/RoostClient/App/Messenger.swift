@@ -42,6 +42,7 @@ public final class Messenger {
     @ObservationIgnored var link = Link()
     @ObservationIgnored var saver = Saver()
     @ObservationIgnored var chats: [ConversationID: LiveChat] = [:]
+    @ObservationIgnored var threadLists: [LiveThreadList] = []
     @ObservationIgnored var jobs: [Job: (number: Int, task: Task<Void, Never>)] = [:]
     @ObservationIgnored private var jobCount = 0
     @ObservationIgnored private var summaries: [ConversationID: ChatSummary] = [:]
@@ -52,11 +53,12 @@ public final class Messenger {
     /// - Parameters:
     ///   - path: of the SQLite file, which is made if need be. Nil keeps all in memory.
     ///   - events: whether each chat's `timeline` has who joined or changed what.
+    ///   - threads: whether replies are left out of a chat's `messages`, because the app shows them in threads.
     ///   - getToken: for a sign-in of your own, in place of `logIn`. It gives a token, or nil if nobody is signed in.
     ///     Its tokens are not stored.
     /// - Throws: `storage` if the file can't be used. It is never replaced by an empty one.
     public init(
-        servers: [String], store path: String?, tls: ClientTLS? = nil, events: Bool = false,
+        servers: [String], store path: String?, tls: ClientTLS? = nil, events: Bool = false, threads: Bool = false,
         getToken: (@Sendable () async throws -> String?)? = nil
     ) async throws(RoostError) {
         client = try RoostClient(servers: servers, tls: tls)
@@ -69,7 +71,7 @@ public final class Messenger {
         account = contents.account
         client.learn(contents.account.nodes ?? [])
         tokens = TokenSource(client: client, stored: contents.account, getToken: getToken)
-        state = ChatState(me: contents.account.user ?? .everybody, stored: contents, hasEvents: events)
+        state = ChatState(me: contents.account.user ?? .everybody, stored: contents, hasEvents: events, hasThreads: threads)
         if let list = account.list { (link.cursor, hasMoreConversations) = (list.cursor, list.cursor != nil) }
         if account.token != nil || getToken != nil { status = .suspended }
         // With this write, the store erases what has expired.
@@ -113,6 +115,7 @@ public final class Messenger {
             summaries[id] = state.summary(of: id)
             chats[id]?.show(state, summary: summaries[id])
         }
+        for list in threadLists { list.show(state, changed: changed) }
         conversations = summaries.values.filter { !$0.isBlocked || $0.lastMessage != nil }.sorted {
             ($0.isPinned ? 1 : 0, $0.activeAt, $0.id) > ($1.isPinned ? 1 : 0, $1.activeAt, $1.id)
         }
@@ -139,10 +142,14 @@ public final class Messenger {
 
     /// Somebody else signs in, or nobody.
     func reset(for user: UserID?) {
-        for chat in chats.values { chat.show(ChatState(me: .everybody), summary: nil) }
+        for chat in chats.values {
+            chat.show(ChatState(me: .everybody), summary: nil)
+            chat.close()
+        }
+        for list in exchange(&threadLists, with: []) { list.empty() }
         (chats, summaries, conversations, hasMoreConversations) = ([:], [:], [], true)
         account = AccountRecord(device: account.device, user: user, clockOffset: account.clockOffset)
-        state = ChatState(me: user ?? .everybody, hasEvents: state.hasEvents)
+        state = ChatState(me: user ?? .everybody, hasEvents: state.hasEvents, hasThreads: state.hasThreads)
         saver.writes = []
         change { [account] in $0.effects.writes = [.forgetAll, .account(account)] }
     }
@@ -150,8 +157,8 @@ public final class Messenger {
     // MARK: Work in the background
 
     enum Job: Hashable {
-        case save, session, send, withdraw, upload, progress, refresh, people, blocks, expiry, watch
-        case fetch(ConversationID), load(ConversationID), gap(ConversationID), typing(ConversationID)
+        case save, session, send, withdraw, upload, progress, refresh, people, blocks, expiry, watch, threads
+        case fetch(ConversationID), load(ConversationID, root: UInt64?), gap(ConversationID), typing(ConversationID)
 
         /// The others end with the session.
         var isLocal: Bool { self == .save || self == .expiry }

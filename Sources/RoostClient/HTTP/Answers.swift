@@ -69,6 +69,8 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var unread: Int
     /// Unread messages that mention the user.
     @OrEmpty public var mentions: Int
+    /// Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line.
+    @OrEmpty public var threadUnread: Int
     public let lastMessage: StoredMessage?
     /// UNIX seconds.
     public let mutedUntil: Double?
@@ -92,7 +94,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
         case id, type, name, members, memberCount = "member_count", lastSeq = "last_seq"
         case avatar, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
-        case clearedTo = "cleared_to", hasLeft = "left"
+        case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
         case visibility, history, slowSeconds = "slow_seconds", silencedUntil = "silenced_until"
     }
 }
@@ -173,18 +175,30 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     @OrEmpty public var reactions: [String: Int]
     /// From `search`: the passage around the first match, in pieces. Those at odd indexes are the matches.
     @OrEmpty public var excerpt: [String]
+    /// The seq of its thread's root, if it is a reply.
+    public let thread: UInt64?
+    @OrEmpty public var isAlsoInMain: Bool
+    public let preview: LinkPreview?
+    private let repliesRecord: RepliesRecord?
+    private let pollRecord: PollRecord?
+    @OrEmpty private var myVotes: [Int]
     @OrEmpty private var streaming: Bool
     @OrEmpty private var done: Bool
     @OrEmpty private var interrupted: Bool
 
     /// Nil unless it is a streamed answer. While that is open, its content is empty.
     public var stream: StreamStage? { streaming ? .open : interrupted ? .interrupted : done ? .done : nil }
+    /// Nil unless it is the root of a thread.
+    public var replies: ThreadSummary? { repliesRecord?.summary }
+    public var poll: Poll? { pollRecord?.shown(mine: myVotes, counted: myVotes) }
 
     private enum CodingKeys: String, CodingKey {
         case id, seq, type, content, attachments, reactions, isDeleted = "deleted", isPinned = "pinned"
         case replyTo = "reply_to", editedAt = "edited_at", isForwarded = "forwarded"
         case conversation = "conversation_id", sender = "sender_id", originDevice = "origin_device_id"
         case sentAt = "sent_at", expiresAt = "expires_at", mentions, meta, excerpt, streaming, done, interrupted
+        case thread, isAlsoInMain = "also_in_main", repliesRecord = "replies", pollRecord = "poll"
+        case myVotes = "my_votes", preview
     }
 }
 

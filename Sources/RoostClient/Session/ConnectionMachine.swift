@@ -33,7 +33,7 @@ package struct ConnectionMachine: Sendable {
         /// Whom to watch from now on; replaces the former list.
         case watch([UserID])
         /// The user has read a conversation up to this seq.
-        case read(ConversationID, UInt64)
+        case read(ConversationID, UInt64, MessageLine = .main)
         /// Gives back a message and the later ones of its conversation, as far as no node can have them.
         case withdraw(MessageID)
         /// The consumer of a journal has stored each conversation up to this seq.
@@ -173,9 +173,9 @@ package struct ConnectionMachine: Sendable {
             watched.set(users)
             if isOpen { watched.write(random: &random, into: &actions) }
         case .servers(let count): servers.grow(to: count, using: &random)
-        case .read(let conversation, let seq):
-            marks.read(
-                conversation, seq, before: inbox.openAnswer(in: conversation, at: clock.time(now: now)), now: now)
+        case .read(let conversation, let seq, let line):
+            let answer: UInt64? = inbox.openAnswer(in: conversation, line, at: clock.time(now: now))
+            marks.read(conversation, line, seq, before: answer, now: now)
         case .withdraw(let id): outbox.withdraw(id, into: &actions)
         case .stored(let seqs):
             inbox.stored(seqs)

@@ -91,7 +91,7 @@ struct GoneMessages: Sendable {
         var tombstone = event
         tombstone.type = "deleted"
         tombstone.content = ByteBuffer(staticString: "null")
-        tombstone.details = nil
+        tombstone.details = MessageDetails(event.details?.extensions.remnant ?? ExtensionValues())
         tombstone.state = MessageState(isDeleted: true)
         return tombstone
     }
@@ -100,6 +100,7 @@ struct GoneMessages: Sendable {
         guard event.change == nil else { return (event.sentAt, event.seq) < (edit.time, edit.seq) ? nil : event }
         var (message, details, state) = (event, event.details ?? MessageDetails(), event.state ?? MessageState())
         details.mentions = edit.mentions ?? details.mentions
+        details.preview = details.preview?.kept(with: try? APICoding.value(JSONValue.self, of: edit.content))
         state.editedAt = edit.time
         (message.type, message.content) = (edit.type, edit.content)
         (message.details, message.state) = (details.isEmpty ? nil : details, state)

@@ -68,9 +68,9 @@ struct Inbox: Sendable {
     }
 
     /// The first streamed message of somebody else whose end the consumer still waits for.
-    func openAnswer(in conversation: ConversationID, at time: Int64?) -> UInt64? {
+    func openAnswer(in conversation: ConversationID, _ line: MessageLine, at time: Int64?) -> UInt64? {
         answers.open(in: conversation, at: time ?? 0)
-            .filter { gone.left(of: $0, at: time ?? .min)?.details?.stream == .open }.map(\.seq).min()
+            .filter { line.has($0) && gone.left(of: $0, at: time ?? .min)?.details?.stream == .open }.map(\.seq).min()
     }
 
     mutating func connected(_ welcome: WelcomeFrame) {

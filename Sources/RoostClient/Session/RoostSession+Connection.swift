@@ -10,7 +10,7 @@ extension RoostSession {
             return
         }
         doubted = Set(machine.inbox.waitingConversations)
-        let query = "device_id=\(device)&start=\(machine.start.query)&features=changes,signals,streams"
+        let query = "device_id=\(device)&start=\(machine.start.query)&features=changes,signals,streams,polls"
         let target = "/api/ws/\(token.userID)?\(query)"
         // A cluster may allow 2 MiB of content. A message that did not fit would end each session.
         let request = DialRequest(

@@ -5,13 +5,20 @@ public import RoostProtocol
 /// Messages and changes, which are resent until they are answered.
 extension RoostSession {
     /// Sends a text, and waits until it is committed.
-    public func send(_ text: String, attachments: [Attachment] = [], to target: SendTarget) async throws(RoostError)
-        -> Accepted
-    {
+    /// - Parameters:
+    ///   - thread: the seq of the message in whose thread it is a reply.
+    ///   - poll: the text is its question.
+    /// - Throws: `unsupported` for a reply or a poll if the nodes are older than version 1.2.
+    public func send(
+        _ text: String, attachments: [Attachment] = [], to target: SendTarget, thread: UInt64? = nil,
+        alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
+    ) async throws(RoostError) -> Accepted {
+        if thread != nil || poll != nil { try await requireThreads() }
         var content = ByteBuffer()
         content.writeJSON(string: text)
-        let details = attachments.isEmpty ? nil : MessageDetails(attachments: attachments)
-        return try await submit(content: content, to: target, details: details).accepted()
+        var details: MessageDetails = MessageDetails(attachments: attachments)
+        (details.thread, details.poll, details.preview) = (ThreadReply(thread, alsoInMain: alsoInMain), poll, preview)
+        return try await submit(content: content, to: target, details: details.isEmpty ? nil : details).accepted()
     }
 
     /// Queues a message without waiting. One caller's messages to one target arrive in order.
@@ -35,7 +42,7 @@ extension RoostSession {
         return submit(id) { () throws(RoostError) in try OutgoingSend(send, id: id) }
     }
 
-    /// Queues an edit, deletion, reaction or pin. Like a message, it is resent until it is answered.
+    /// Queues an edit, deletion, reaction, pin or vote. Like a message, it is resent until it is answered.
     /// - Parameters:
     ///   - seq: the message to change.
     ///   - mentions: for an edit, they replace those of the message. `[]` removes them, and nil keeps them.

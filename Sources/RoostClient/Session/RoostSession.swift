@@ -23,6 +23,8 @@ public actor RoostSession {
     var promises: [MessageID: EventLoopPromise<Accepted>] = [:]
     var journal: SessionJournal?
     var halts: [MessagePlace: AsyncStream<Void>.Continuation] = [:]
+    /// A node has answered that it knows threads and polls.
+    var hasSeenThreads: Bool = false
     private var wakeTask: Scheduled<Void>?
     private var wakeAt: UInt64?
     var consumer: CheckedContinuation<Void, Never>?
@@ -81,7 +83,10 @@ public actor RoostSession {
 
     /// The user has read everything up to this message, which is then read on all of their devices. The mark stays
     /// before an answer that `messages` has not given yet, and catches up at the first call after that.
-    public func markRead(_ conversation: ConversationID, upTo seq: UInt64) { feed(.read(conversation, seq)) }
+    /// - Parameter line: the main line and each thread have a mark of their own.
+    public func markRead(_ conversation: ConversationID, upTo seq: UInt64, in line: MessageLine = .main) {
+        feed(.read(conversation, seq, line))
+    }
 
     /// Tells the other members that the user is typing. To be repeated every 4 s; a message ends it.
     public func signalTyping(in conversation: ConversationID, _ isTyping: Bool = true) {

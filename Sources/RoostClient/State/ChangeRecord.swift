@@ -5,8 +5,20 @@ internal import RoostModel
 struct ChangeRecord: Decodable, Equatable, Sendable {
     struct Choice: Decodable, Equatable {
         var user: UserID
-        var emoji: [String]
-        private enum CodingKeys: String, CodingKey { case user = "user_id", emoji }
+        var emoji: [String]?
+        var options: [Int]?
+        private enum CodingKeys: String, CodingKey { case user = "user_id", emoji, options }
+    }
+
+    /// Reactions are counted in an object, and votes in an array.
+    struct Counts: Decodable, Equatable {
+        var ofEmoji: [String: Int]?
+        var ofOptions: [UInt32]?
+
+        init(from decoder: any Decoder) throws {
+            ofOptions = try? [UInt32](from: decoder)
+            if ofOptions == nil { ofEmoji = try [String: Int](from: decoder) }
+        }
     }
 
     var conversation: ConversationID
@@ -25,7 +37,7 @@ struct ChangeRecord: Decodable, Equatable, Sendable {
     var interrupted: Bool?
     var pinned: Bool?
     var emoji: [String]?
-    var counts: [String: Int]?
+    var counts: Counts?
     var users: [Choice]?
     var added: [UserID]?
     var removed: [UserID]?
@@ -36,11 +48,19 @@ struct ChangeRecord: Decodable, Equatable, Sendable {
     var visibility: String?
     var history: String?
     var slowSeconds: UInt32?
+    var thread: UInt64?
+    var alsoInMain: Bool?
+    /// The reply that the target has gained or lost. No frame has this: see `init(ofRoot:)`.
+    var reply: UInt64?
+    var options: [Int]?
+    var closed: Bool?
+    var preview: LinkPreview?
 
     private enum CodingKeys: String, CodingKey {
         case conversation = "conversation_id", sentAt = "sent_at", whom = "for", slowSeconds = "slow_seconds"
         case kind, seq, target, type, content, mentions, done, interrupted, pinned, emoji, counts, users
         case added, removed, roles, name, avatar, ttl, visibility, history, expired, sender = "sender_id"
+        case thread, alsoInMain = "also_in_main", options, closed, preview
     }
 }
 
@@ -66,11 +86,17 @@ struct OperationRecord: Codable, Equatable, Sendable {
     var interrupted: Bool?
     var emoji: [String]?
     var pinned: Bool?
+    /// In a change these two describe its target, and the session does not send them.
+    var thread: UInt64?, alsoInMain: Bool?
+    var poll: PollRecord?
+    var options: [Int]?
+    var preview: LinkPreview?
 
     private enum CodingKeys: String, CodingKey {
         case op, id, conversation = "conversation_id", seq, type, content, replyTo = "reply_to", mentions
         case attachments, meta, ttl, ttlIsMax = "ttl_is_max", silent, forwarded, streaming, done, interrupted, emoji,
             pinned
+        case thread, alsoInMain = "also_in_main", poll, options, preview
     }
 
     var isSend: Bool { op == "send" }
@@ -88,15 +114,16 @@ struct OperationRecord: Codable, Equatable, Sendable {
     func message(of sender: UserID, seq: UInt64, sentAt: Double, lifetime: UInt32?) -> MessageRecord {
         MessageRecord(
             id: id, conversation: conversation, seq: seq, sender: sender, sentAt: sentAt, type: type ?? "text",
-            content: content, replyTo: replyTo, mentions: mentions, attachments: attachments, meta: meta,
+            content: content, replyTo: replyTo ?? thread, mentions: mentions, attachments: attachments, meta: meta,
             expiresAt: (lifetime ?? ttl).flatMap { $0 > 0 ? sentAt + Double($0) : nil }, forwarded: forwarded,
-            streaming: streaming)
+            streaming: streaming, thread: thread, alsoInMain: alsoInMain, poll: poll, preview: preview)
     }
 
     func change(seq own: UInt64?, sentAt: Double) -> ChangeRecord {
         ChangeRecord(
             conversation: conversation, kind: op, seq: own, target: seq, sentAt: sentAt, type: type, content: content,
-            mentions: mentions, done: done, interrupted: interrupted, pinned: pinned, emoji: emoji)
+            mentions: mentions, done: done, interrupted: interrupted, pinned: pinned, emoji: emoji,
+            thread: thread, alsoInMain: alsoInMain, options: options)
     }
 }
 

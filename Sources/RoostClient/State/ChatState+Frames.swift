@@ -45,8 +45,9 @@ extension ChatState {
             guard var told = frame.conversation else { return }
             told.left = frame.left
             overtake(told.id)
+            effects.threadNews.insert(told.id)
             // A block may be over, so that nodes give the end of an answer.
-            if told.type == "direct", timelines[told.id]?.messages.contains(where: \.lacksEnd) == true {
+            if told.type == "direct", timelines[told.id]?.all.contains(where: \.lacksEnd) == true {
                 effects.toReload.insert(told.id)
             }
             receive(told)

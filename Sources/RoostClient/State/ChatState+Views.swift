@@ -11,15 +11,19 @@ extension ChatState {
     }
 
     /// Those that are loaded, then those that are on their way.
-    func entries(in id: ConversationID) -> [ChatEntry] {
-        guard let timeline = timelines[id] else { return [] }
+    func entries(in id: ConversationID, thread root: UInt64? = nil) -> [ChatEntry] {
+        guard let timeline = self[id, root] else { return [] }
         let others: [PersonRecord] = receivers(in: id)
-        let loaded = timeline.messages.filter(isThere).map { record -> ChatEntry in
+        // In the main line an expired root stays as a placeholder, so that its replies can be reached.
+        let shown: [MessageRecord] = timeline.messages.filter {
+            isThere($0) || timeline.line == .main && $0.isShownAsRoot && $0.replies?.total != nil
+        }
+        let loaded = shown.map { $0.erased(at: now) }.map { record -> ChatEntry in
             record.event.map { .event(ChatEvent($0, naming: person)) } ?? .message(message(record, among: others))
         }
         guard !timeline.hasNewer else { return loaded }
         // History may have a message before its answer has come.
-        let unsent = unsent(in: id)
+        let unsent = unsent(in: id).filter { timeline.line.has($0) }
         let known = unsent.isEmpty ? [] : Set(timeline.messages.filter { $0.sender == me }.map(\.id))
         return loaded + unsent.filter { !known.contains($0.id.message) }.map(ChatEntry.message)
     }
@@ -50,7 +54,7 @@ extension ChatState {
             activeAt: activeAt ?? created ?? .distantPast,
             // Nodes take no read marks from former members.
             readSeq: record.hasLeft ? record.lastSeq : record.readSeq, clearedTo: record.clearedTo,
-            unread: counts.unread, mentions: counts.mentions,
+            unread: counts.unread, mentions: counts.mentions, threadUnread: record.hasLeft ? 0 : record.threadUnread ?? 0,
             typing: (typing[id] ?? []).filter { $0 != me }.map(person), mutedUntil: mutedUntil,
             isArchived: record.archived == true, isPinned: record.pinned == true, ttl: record.ttl,
             rules: ConversationRules(
@@ -68,25 +72,27 @@ extension ChatState {
     }
 
     /// The other members. Nobody knows the marks of more than 100.
-    private func receivers(in id: ConversationID) -> [PersonRecord] {
+    func receivers(in id: ConversationID) -> [PersonRecord] {
         guard let record = conversations[id], record.memberCount ?? 0 <= 100 else { return [] }
         return (record.members ?? []).filter { $0.id != me }
     }
 
     /// What is true of all other members to whom the user's message was sent.
-    private static func delivery(of seq: UInt64, among others: [PersonRecord]) -> ChatMessage.Delivery {
+    private static func delivery(of message: MessageRecord, among others: [PersonRecord]) -> ChatMessage.Delivery {
+        let seq: UInt64 = message.seq
         let receivers = others.lazy.filter { $0.wasSent(seq) }
         if receivers.isEmpty { return .sent }
-        if receivers.allSatisfy({ seq <= $0.readSeq ?? 0 }) { return .read }
+        // The marks of others say nothing about threads.
+        if message.isInMain, receivers.allSatisfy({ seq <= $0.readSeq ?? 0 }) { return .read }
         return receivers.allSatisfy { seq <= max($0.deliveredSeq ?? 0, $0.readSeq ?? 0) } ? .delivered : .sent
     }
 
-    private func message(_ record: MessageRecord, among others: [PersonRecord]) -> ChatMessage {
+    func message(_ record: MessageRecord, among others: [PersonRecord]) -> ChatMessage {
         let changed = pending.filter {
             $0.operation.seq == record.seq && $0.operation.conversation == record.conversation
         }
         .reduce(record) { $0.after($1.operation.change(seq: nil, sentAt: $1.madeAt), me: me) }
-        return view(changed, record.sender == me ? Self.delivery(of: record.seq, among: others) : .sent)
+        return view(changed, record.sender == me ? Self.delivery(of: record, among: others) : .sent)
     }
 
     private func unsent(in id: ConversationID) -> [ChatMessage] {
@@ -123,7 +129,7 @@ extension ChatState {
             progress = (done + sent) / max(1, uploading.reduce(done) { $0 + Double($1.data.count) })
         }
         let quote = record.replyTo.map { seq in
-            let found = (timeline?[seq] ?? timeline?.quoted[seq] ?? nil).flatMap { isThere($0) ? $0 : nil }
+            let found = timeline?.lookUp(seq).flatMap { isThere($0) ? $0 : nil }
             return ChatMessage.Quote(seq: seq, sender: found.map { person($0.sender) }, content: found?.content)
         }
         return ChatMessage(
@@ -131,12 +137,14 @@ extension ChatState {
             seq: record.seq > 0 ? record.seq : nil, sender: person(record.sender), isMine: record.sender == me,
             delivery: delivery, sentAt: Date(timeIntervalSince1970: record.sentAt), type: record.type,
             content: grown.map(JSONValue.string) ?? record.content ?? .null, stream: stream,
-            replyTo: quote ?? unsentQuote,
+            replyTo: unsentQuote ?? quote,
             attachments: record.attachments ?? [], uploading: uploading, progress: progress,
             mentions: (record.mentions ?? []).compactMap { $0 == "all" ? .everybody : UserID($0) },
             mentionsMe: record.mentions.names(me) && !blocked.contains(record.sender),
             meta: record.meta, editedAt: stream == nil ? record.editedAt.map(Date.init(timeIntervalSince1970:)) : nil,
             expiresAt: record.expiresAt.map(Date.init(timeIntervalSince1970:)), isDeleted: record.isDeleted,
-            isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions)
+            isPinned: record.pinned == true, isForwarded: record.forwarded == true, reactions: record.shownReactions,
+            thread: record.thread, isAlsoInMain: record.isAlsoInMain, replies: view(record.replies),
+            poll: record.shownPoll, preview: record.preview)
     }
 }

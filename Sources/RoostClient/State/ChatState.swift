@@ -11,11 +11,15 @@ struct ChatState: Sendable {
         var toFetch: Set<ConversationID> = []
         /// The user may read more or less of these than is loaded.
         var toReload: Set<ConversationID> = []
+        /// Only a node knows how the threads of these are now.
+        var threadNews: Set<ConversationID> = []
     }
 
     let me: UserID
     /// The app wants the conversations' events among their messages.
     let hasEvents: Bool
+    /// The app shows replies in their threads, and not among the other messages.
+    let hasThreads: Bool
     /// The cluster's time, in UNIX seconds.
     var now = 0.0
     var effects = Effects()
@@ -40,8 +44,8 @@ struct ChatState: Sendable {
 
     private var reader: ConversationRecord.Reader { .init(id: me, blocked: blocked) }
 
-    init(me: UserID, stored: ChatStore.Contents = .init(), hasEvents: Bool = false) {
-        (self.me, self.hasEvents) = (me, hasEvents)
+    init(me: UserID, stored: ChatStore.Contents = .init(), hasEvents: Bool = false, hasThreads: Bool = false) {
+        (self.me, self.hasEvents, self.hasThreads) = (me, hasEvents, hasThreads)
         for conversation in stored.conversations { conversations[conversation.id] = conversation }
         for person in stored.people { people[person.id] = person }
         pending = stored.pending.sorted { $0.place < $1.place }
@@ -63,9 +67,9 @@ struct ChatState: Sendable {
         return known.hasLeft || known.type == "direct" && known.members?.contains { blocked.contains($0.id) } == true
     }
 
-    /// The seqs that an open chat has to ask for.
-    func missing(in id: ConversationID) -> [UInt64] {
-        timelines[id]?.missing(at: now, isCutOff: isCutOff(from: id)) ?? []
+    /// The seqs that an open chat or thread has to ask for.
+    func missing(in id: ConversationID, thread root: UInt64? = nil) -> [UInt64] {
+        self[id, root]?.missing(at: now, isCutOff: isCutOff(from: id)) ?? []
     }
 
     // MARK: What nodes tell
@@ -130,6 +134,7 @@ struct ChatState: Sendable {
         timelines[id]?.add(message)
         typing[id]?.removeAll { $0 == message.sender }
         effects.writes.append(.add(message))
+        changeRoot(ChangeRecord(ofRoot: message))
         update(id) { [reader] in $0.add(message, for: reader) }
     }
 
@@ -139,14 +144,20 @@ struct ChatState: Sendable {
         if let target = change.target {
             if change.kind == "delete" { forgetTexts(target...target, in: id) }
             if change.kind == "edit" { growing.remove(target...target, in: id) }
-            remember(change)
-            timelines[id]?.update(target) { [me] in $0.after(change, me: me) }
-            effects.writes.append(.change(MessagePlace(id, target), change, me: me))
+            changeMessage(target, by: change)
+            changeRoot(ChangeRecord(ofRoot: change))
+            if change.whom == "me" { effects.threadNews.insert(id) }
         }
         // A member who returns was not told what was sent, edited or deleted meanwhile.
         if change.added?.contains(me) == true { reload(id) }
         if change.kind == "members" { overtake(id) }
         update(id) { [reader] in $0.apply(change, for: reader) }
+    }
+
+    mutating func changeMessage(_ seq: UInt64, by change: ChangeRecord) {
+        remember(change)
+        timelines[change.conversation]?.update(seq) { [me] in $0.after(change, me: me) }
+        effects.writes.append(.change(MessagePlace(change.conversation, seq), change, me: me))
     }
 
     private mutating func remember(_ change: ChangeRecord) {
@@ -179,7 +190,7 @@ struct ChatState: Sendable {
 
     mutating func receive(piece text: String, at offset: Int, of place: MessagePlace) {
         let last = conversations[place.conversation]?.lastMessage
-        let known = timelines[place.conversation]?[place.seq] ?? (last?.seq == place.seq ? last : nil)
+        let known = timelines[place.conversation]?.lookUp(place.seq) ?? (last?.seq == place.seq ? last : nil)
         guard known == nil || known?.streaming == true, !recent.hasEnded(place) else { return }
         growing.add(text, at: offset, to: place)
         effects.changed.insert(place.conversation)
@@ -205,14 +216,19 @@ struct ChatState: Sendable {
     // MARK: What is gone
 
     /// Without a placeholder.
-    mutating func remove(_ seqs: ClosedRange<UInt64>, in id: ConversationID) {
+    /// - Parameter thread: the root, if it is a single reply that is removed.
+    mutating func remove(_ seqs: ClosedRange<UInt64>, in id: ConversationID, thread: UInt64? = nil) {
         timelines[id]?.remove(seqs)
         forgetTexts(seqs, in: id)
         recent.forgetMessages(seqs, in: id)
         // For a single message, that is a deletion which no frame may announce.
         if seqs.lowerBound == seqs.upperBound {
-            remember(ChangeRecord(conversation: id, kind: "delete", target: seqs.lowerBound, whom: "me"))
+            let deletion: ChangeRecord = ChangeRecord(
+                conversation: id, kind: "delete", target: seqs.lowerBound, whom: "me", thread: thread)
+            remember(deletion)
+            changeRoot(ChangeRecord(ofRoot: deletion))
         }
+        effects.threadNews.insert(id)
         effects.writes.append(.remove(id, seqs))
         update(id) { $0.remove(seqs) }
     }
@@ -231,6 +247,7 @@ struct ChatState: Sendable {
         for message in timelines.values.flatMap(\.all) where !message.isDeleted && message.hasExpired(at: now) {
             timelines[message.conversation]?.update(message.seq) { [now] in $0.erased(at: now) }
             forgetTexts(message.seq...message.seq, in: message.conversation)
+            changeRoot(ChangeRecord(ofRoot: message.erased(at: now)))
             effects.changed.insert(message.conversation)
         }
     }
@@ -241,11 +258,11 @@ struct ChatState: Sendable {
         effects.toReload.formUnion(timelines.keys)
         effects.writes.append(.forgetConversations)
         (conversations, recent, growing) = ([:], RecentEvents(), GrowingTexts())
-        timelines = timelines.mapValues { _ in .init() }
+        timelines = timelines.mapValues(\.emptied)
         for each in pending where each.operation.seq != nil { forget(each.operation.id) }
     }
 
-    private mutating func reload(_ id: ConversationID) {
+    mutating func reload(_ id: ConversationID) {
         effects.writes.append(.remove(id, 0...Message.seqs.upperBound))
         effects.toReload.insert(id)
     }
@@ -272,7 +289,7 @@ struct ChatState: Sendable {
         guard seen > known.readSeq else { return nil }
         doubt(id)
         let loaded = timelines[id]?.messages ?? []
-        let unread = loaded.filter { $0.seq > known.readSeq } + [known.lastMessage].compactMap { $0 }
+        let unread = (loaded.filter { $0.seq > known.readSeq } + [known.lastMessage].compactMap { $0 }).filter(\.isInMain)
         let answer = unread.first { $0.streaming == true && (known.readSeq + 1...seen).contains($0.seq) }?.seq
         if let answer, !isCutOff(from: id) {
             guard (answer, seen) != (known.heldBy, known.seenTo) else { return nil }
@@ -282,7 +299,7 @@ struct ChatState: Sendable {
             }
             return answer - 1 > known.readSeq ? answer - 1 : nil
         }
-        let rest = messages(in: id).count { !$0.isMine && !$0.isDeleted && $0.seq ?? 0 > seen }
+        let rest = messages(in: id).count { !$0.isMine && !$0.isDeleted && $0.isInMain && $0.seq ?? 0 > seen }
         let isKnown = seq == nil || timelines[id]?.hasNewer == false
         update(id) { $0.read(to: seen, leaving: isKnown ? rest : nil) }
         return seen

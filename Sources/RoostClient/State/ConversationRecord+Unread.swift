@@ -1,6 +1,7 @@
 internal import RoostModel
 
-/// `unread` and `mentions`, between two answers of a node. `isNews` says that the counts do not include something yet.
+/// `unread` and `mentions` of the main line, between two answers of a node. `isNews` says that the counts do not
+/// include something yet.
 extension ConversationRecord {
     struct Counted: Codable, Equatable {
         var seq: UInt64
@@ -36,7 +37,7 @@ extension ConversationRecord {
     }
 
     mutating func count(_ message: MessageRecord, for reader: Reader, isNews: Bool) {
-        guard message.sender != reader.id, !message.isDeleted, message.seq > max(readSeq, clearedTo),
+        guard message.sender != reader.id, !message.isDeleted, message.isInMain, message.seq > max(readSeq, clearedTo),
             counted?.contains(where: { $0.seq == message.seq }) != true
         else { return }
         let mentioner: UserID? = message.mentions.names(reader.id) ? message.sender : nil
@@ -117,7 +118,7 @@ extension ConversationRecord {
 
     /// Whether only a node can say what the counts are after this.
     func needsRecount(after change: ChangeRecord) -> Bool {
-        guard !hasLeft, let target = change.target else { return false }
+        guard !hasLeft, change.isInMain, let target = change.target else { return false }
         // Another message may be the last one now.
         if change.whom == "me" { return true }
         let mayChangeThem = change.kind == "delete" || change.kind == "edit" && change.mentions != nil
@@ -127,7 +128,7 @@ extension ConversationRecord {
 
     /// It is unknown whether the node's last counts were from before or after the deletion or the edit.
     func needsRecount(after message: MessageRecord) -> Bool {
-        guard !hasLeft, message.isAltered, mayCount(message.seq) else { return false }
+        guard !hasLeft, message.isAltered, message.isInMain, mayCount(message.seq) else { return false }
         return stillCounted.contains { $0.seq == message.seq } || counted?.contains { $0.seq == message.seq } != true
     }
 

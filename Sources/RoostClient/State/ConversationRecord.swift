@@ -70,6 +70,11 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     @OrZero var heldBy: UInt64 = 0
     /// A node has to be asked about it, even if it lists no change.
     var isUnsure: Bool?
+    /// Nil until a node of version 1.2 or later has described it.
+    var threadUnread: Int?
+    var threadMarks: [WaitingMark]?
+    /// Version 1.1 may have stored replies and polls as plain messages, so the messages are loaded again once.
+    var isOutdated: Bool?
 
     private enum CodingKeys: String, CodingKey {
         case id, type, name, avatar, ttl, visibility, history, members, archived, pinned, left, unread, mentions
@@ -77,7 +82,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         case silencedUntil = "silenced_until", mutedUntil = "muted_until", lastMessage = "last_message"
         case lastSeq = "last_seq", readSeq = "read_seq", clearedTo = "cleared_to", counted, wholeTo = "whole_to"
         case seenTo = "seen_to", heldBy = "held_by", outlasting, activeAt = "active_at", countedAt = "counted_at"
-        case describedTo = "described_to", isUnsure = "unsure"
+        case describedTo = "described_to", isUnsure = "unsure", threadUnread = "thread_unread"
+        case threadMarks = "thread_marks", isOutdated = "outdated"
     }
 
     var hasLeft: Bool { left == true }
@@ -100,6 +106,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         (mutedUntil, archived, pinned) = (told.mutedUntil, told.archived, told.pinned)
         guard told.type != nil else { return left = told.left }
         (type, createdAt, silencedUntil) = (told.type, told.createdAt, told.silencedUntil)
+        if threadUnread == nil, told.threadUnread != nil { isOutdated = true }
+        threadUnread = told.threadUnread ?? threadUnread
         if told.lastSeq >= describedTo ?? lastSeq { describe(as: told) }
         for member in told.members ?? [] { mark(member) }
         (describedTo, lastSeq) = (describedTo ?? lastSeq, max(told.lastSeq, lastSeq))
@@ -125,6 +133,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         if told.archived ?? false != archived ?? false { kept.archived = archived }
         if told.pinned ?? false != pinned ?? false { kept.pinned = pinned }
         if told.type != nil { kept.silencedUntil = silencedUntil }
+        if told.threadUnread != nil { kept.threadUnread = threadUnread ?? told.threadUnread }
         if told.type == nil, told.hasLeft != hasLeft { kept.left = left }
         return kept
     }
@@ -169,7 +178,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         let former: MessageRecord? = lastMessage
         if isNews || message.seq == former?.seq { lastMessage = former?.retold(as: message) ?? message }
         keepOutlasting(isNews ? former : message)
-        if message.sender == reader.id { return read(to: message.seq) }
+        if message.sender == reader.id, message.thread == nil { return read(to: message.seq) }
         if message.isDeleted { return uncount { $0.seq == message.seq } }
         count(message, for: reader, isNews: isNews)
     }

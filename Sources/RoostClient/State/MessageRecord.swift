@@ -27,6 +27,16 @@ struct MessageRecord: Codable, Equatable, Sendable {
     var counted: [String]?
     /// Gone without a placeholder.
     var hidden: Bool?
+    /// It is `hidden` because it has expired, and not because the user has deleted it for themselves.
+    var expired: Bool?
+    var thread: UInt64?
+    var alsoInMain: Bool?
+    var replies: RepliesRecord?
+    var poll: PollRecord?
+    var myVotes: [Int]?
+    /// The user's choice as the poll's counts include it, if that may be an older one.
+    var countedVotes: [Int]?
+    var preview: LinkPreview?
     /// The seq of the newest change of each kind.
     var changes: [String: UInt64]?
     /// Set if it is no message, but stands among them for an event of the conversation.
@@ -36,7 +46,8 @@ struct MessageRecord: Codable, Equatable, Sendable {
         case id, seq, type, content, mentions, attachments, meta, deleted, pinned, forwarded, reactions
         case conversation = "conversation_id", sender = "sender_id", sentAt = "sent_at", replyTo = "reply_to"
         case expiresAt = "expires_at", editedAt = "edited_at", myReactions = "my_reactions"
-        case streaming, done, interrupted, counted, hidden, changes, event
+        case streaming, done, interrupted, counted, hidden, changes, event, expired, thread, replies, poll, preview
+        case alsoInMain = "also_in_main", myVotes = "my_votes", countedVotes = "counted_votes"
     }
 
     var isDeleted: Bool { deleted == true }
@@ -52,10 +63,11 @@ struct MessageRecord: Codable, Equatable, Sendable {
 
     func hasExpired(at now: Double) -> Bool { now >= expiresAt ?? .infinity }
 
-    private func tombstone(isHidden: Bool) -> Self {
+    private func tombstone(isHidden: Bool, hasExpired: Bool = false) -> Self {
         Self(
             id: id, conversation: conversation, seq: seq, sender: sender, sentAt: sentAt, type: "deleted",
-            deleted: true, hidden: isHidden ? true : nil)
+            replyTo: thread == nil ? nil : replyTo, deleted: true, hidden: isHidden ? true : nil,
+            expired: hasExpired ? true : nil, thread: thread, alsoInMain: alsoInMain, replies: replies)
     }
 
     /// Without its content once it has expired.
@@ -68,19 +80,34 @@ struct MessageRecord: Codable, Equatable, Sendable {
 
     /// A node has given it again. It stays deleted, unless only this device has reckoned so or it has expired since.
     func retold(as told: Self) -> Self {
-        seq == told.seq && (hidden == true || isDeleted && !wasErased && !told.wasErased) ? self : told
+        seq == told.seq && (hidden == true || isDeleted && !wasErased && !told.wasErased) ? withReplies(of: told) : told
+    }
+
+    private func withReplies(of told: Self) -> Self {
+        var next: Self = self
+        next.replies = told.replies
+        return next
     }
 
     /// History has given it again, and may be older than what is held.
     func corrected(by told: Self) -> Self {
         let isOpen: Bool = streaming == true || lacksEnd
-        return isOpen || isDeleted || told.isDeleted || told.editedAt ?? 0 > editedAt ?? 0 ? retold(as: told) : self
+        let isReplaced: Bool = isOpen || isDeleted || told.isDeleted || told.editedAt ?? 0 > editedAt ?? 0
+        return isReplaced ? retold(as: told) : withReplies(of: told)
     }
 
     /// Changes come in any order, and again: of each kind the newest counts.
     func after(_ change: ChangeRecord, me: UserID) -> Self {
+        if let reply = change.reply {
+            var (root, all): (Self, RepliesRecord) = (self, replies ?? RepliesRecord())
+            all.apply(change, reply: reply)
+            root.replies = all
+            return root
+        }
+        if ["poll", "vote", "close_poll"].contains(change.kind) { return after(pollChange: change, me: me) }
         let endsExpired = change.kind == "delete" && (change.expired == true || hasExpired(at: change.sentAt ?? 0))
-        if change.whom == "me" || endsExpired { return tombstone(isHidden: true) }
+        if change.whom == "me" { return tombstone(isHidden: true) }
+        if endsExpired { return hidden == true ? self : tombstone(isHidden: true, hasExpired: true) }
         // It was deleted before it would have expired, while this device was away.
         if change.kind == "delete", wasErased { return tombstone(isHidden: false) }
         guard !isDeleted, change.seq ?? .max > changes?[change.kind] ?? 0 else { return self }
@@ -93,6 +120,8 @@ struct MessageRecord: Codable, Equatable, Sendable {
             (next.type, next.content, next.editedAt) = (change.type ?? "text", change.content, change.sentAt)
             (next.streaming, next.done, next.interrupted) = (nil, change.done, change.interrupted)
             next.mentions = change.mentions ?? mentions
+            // Only the frames of a node have a sender.
+            next.preview = change.sender == nil ? preview?.kept(with: change.content) : change.preview
         case "delete": return tombstone(isHidden: false)
         case "pin": next.pinned = change.pinned ?? true
         case "react":
@@ -102,7 +131,7 @@ struct MessageRecord: Codable, Equatable, Sendable {
         case "reactions":
             let mine = change.users?.first { $0.user == me }?.emoji
             let isOvertaken = change.seq ?? 0 < changes?["react"] ?? 0
-            next.reactions = change.counts
+            next.reactions = change.counts?.ofEmoji
             if !isOvertaken { next.myReactions = mine ?? myReactions }
             next.counted = mine ?? (isOvertaken ? counted : next.myReactions)
         default: return self

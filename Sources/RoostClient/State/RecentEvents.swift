@@ -24,6 +24,9 @@ struct RecentEvents: Sendable {
 
     mutating func add(_ change: ChangeRecord, heard: Int, me: UserID) {
         guard let target = change.target else { return }
+        if change.kind == "unreply" {
+            changes.removeAll { $0.change.reply == change.reply && $0.change.conversation == change.conversation }
+        }
         changes = (changes + [(heard, change)]).suffix(Self.maxChanges)
         let place: MessagePlace = MessagePlace(change.conversation, target)
         if let held = messages[place]?.message { messages[place]?.message = held.after(change, me: me) }
@@ -45,12 +48,13 @@ struct RecentEvents: Sendable {
         }
     }
 
-    /// Gives a message as it is by now. Reactions and pins from before both the call and the session are left out,
-    /// because the message may have later ones and does not say so.
+    /// Gives a message as it is by now. Reactions, votes and pins from before both the call and the session are left
+    /// out, because the message may have later ones and does not say so. Its `replies` lack those deleted before the call.
     func apply(to told: MessageRecord, asked: Int, me: UserID) -> MessageRecord {
         let place: MessagePlace = MessagePlace(told.conversation, told.seq)
         let changed: MessageRecord = changes(of: place)
             .filter { $0.heard > min(asked, sessionStart) || $0.change.replacesContent }
+            .filter { $0.heard > asked || $0.change.kind != "unreply" }
             .reduce(told) { $0.after($1.change, me: me) }
         guard let entry = messages[place], entry.heard > asked else { return changed }
         return entry.message.corrected(by: changed)
@@ -63,6 +67,7 @@ struct RecentEvents: Sendable {
     func doubtsCounts(of told: ConversationRecord, asked: Int) -> Bool {
         messages.values.contains { heard, message in
             heard > asked && message.conversation == told.id && told.mayCount(message.seq) && message.isAltered
+                && message.isInMain
         }
     }
 

@@ -1,9 +1,15 @@
-/// The loaded messages of an open chat: without holes, oldest first.
+/// The loaded messages of an open chat: without holes, oldest first. Each open thread has a timeline too, to which the
+/// chat's passes on all that happens.
 struct Timeline: Sendable {
     private static let maxMessages = 10_000
     /// As many as can come while a page is read.
     private static let maxBeyond = 100
 
+    let line: MessageLine
+    /// The open threads, by root.
+    var threads: [UInt64: Timeline] = [:]
+    /// What a node has last said about this thread. The root itself is among the `quoted` messages.
+    var status: ThreadRecord?
     private(set) var messages: [MessageRecord] = []
     private(set) var hasOlder = true
     private(set) var hasNewer = false
@@ -14,16 +20,35 @@ struct Timeline: Sendable {
     /// What the user has scrolled back to does not count: a new message must not take away what they are reading.
     private var limit = maxMessages
 
-    var all: [MessageRecord] { messages + beyond + quoted.values.compactMap { $0 } }
+    init(_ line: MessageLine = .all) { self.line = line }
+
+    /// The messages of this line that are held, loaded or not.
+    var arrived: [MessageRecord] { messages + beyond }
+    var all: [MessageRecord] { arrived + quoted.values.compactMap { $0 } + threads.values.flatMap(\.all) }
+
+    /// The same open chat and threads, without any messages.
+    var emptied: Timeline {
+        var empty: Timeline = Timeline(line)
+        empty.threads = threads.mapValues(\.emptied)
+        return empty
+    }
 
     /// What has to be asked for: messages that were erased too early, streamed ones whose end the user may see again,
-    /// and those that are answered here.
+    /// roots that have lost a reply, and those that are answered here.
     /// - Parameter isCutOff: no changes reach the user.
     func missing(at now: Double, isCutOff: Bool) -> [UInt64] {
         let early = messages.filter { $0.wasErased && !$0.hasExpired(at: now) }.map(\.seq)
         let unended: [UInt64] = isCutOff ? [] : messages.filter { $0.lacksEnd && quoted[$0.seq] == nil }.map(\.seq)
-        return early + unended
-            + Set(messages.compactMap(\.replyTo)).filter { quoted[$0] == nil && self[$0] == nil }.sorted()
+        let unsure: [MessageRecord] = (messages + quoted.values.compactMap { $0 }).filter { $0.replies?.isUnsure == true }
+        let answered: Set<UInt64> = Set(messages.compactMap(\.replyTo) + [line.root].compactMap { $0 })
+        return early + unended + Set(unsure.map(\.seq)).sorted()
+            + answered.filter { quoted[$0] == nil && self[$0] == nil }.sorted()
+    }
+
+    /// Finds a message that is loaded or quoted, here or in an open thread.
+    func lookUp(_ seq: UInt64) -> MessageRecord? {
+        if let own = self[seq] ?? quoted[seq] ?? nil { return own }
+        return threads.keys.sorted().lazy.compactMap { threads[$0]?.lookUp(seq) }.first
     }
 
     subscript(seq: UInt64) -> MessageRecord? { messages[place(seq)...].first.flatMap { $0.seq == seq ? $0 : nil } }
@@ -31,7 +56,8 @@ struct Timeline: Sendable {
     /// One that has just been sent. What lies beyond the ends is left to loading.
     mutating func add(_ message: MessageRecord) {
         update(message.seq) { $0.retold(as: message) }
-        guard self[message.seq] == nil else { return }
+        if let root = message.thread { threads[root]?.add(message) }
+        guard line.has(message), self[message.seq] == nil else { return }
         let place = place(message.seq)
         if place == messages.count && hasNewer || place == 0 && !messages.isEmpty && hasOlder {
             return beyond = (beyond.filter { $0.seq != message.seq } + [message]).suffix(Self.maxBeyond)
@@ -43,6 +69,7 @@ struct Timeline: Sendable {
     }
 
     mutating func update(_ seq: UInt64, _ change: (MessageRecord) -> MessageRecord) {
+        for root in Array(threads.keys) { threads[root]?.update(seq, change) }
         if let message = quoted[seq] ?? nil { quoted[seq] = change(message) }
         beyond = beyond.map { $0.seq == seq ? change($0) : $0 }
         if let message = self[seq] { messages[place(seq)] = change(message) }
@@ -50,7 +77,7 @@ struct Timeline: Sendable {
 
     mutating func prepend(_ page: [MessageRecord], hasOlder: Bool) {
         let first = messages.first?.seq ?? .max
-        messages.insert(contentsOf: page.filter { $0.seq < first }, at: 0)
+        messages.insert(contentsOf: page.filter { $0.seq < first && line.has($0) }, at: 0)
         self.hasOlder = hasOlder
         limit = max(Self.maxMessages, messages.count + Self.maxMessages / 2)
         addBeyond()
@@ -58,7 +85,7 @@ struct Timeline: Sendable {
 
     mutating func append(_ page: [MessageRecord], hasNewer: Bool) {
         let last = messages.last?.seq ?? 0
-        messages += page.filter { $0.seq > last }
+        messages += page.filter { $0.seq > last && line.has($0) }
         self.hasNewer = hasNewer
         addBeyond()
     }
@@ -75,7 +102,14 @@ struct Timeline: Sendable {
         append(page, hasNewer: hasNewer)
     }
 
+    /// Begins anew with the newest messages. Open threads stay as they are.
+    mutating func restart(with page: [MessageRecord], hasOlder: Bool) {
+        (messages, beyond, quoted, hasNewer) = ([], [], [:], false)
+        prepend(page, hasOlder: hasOlder)
+    }
+
     mutating func remove(_ seqs: ClosedRange<UInt64>) {
+        for root in Array(threads.keys) { threads[root]?.remove(seqs) }
         messages.removeAll { seqs.contains($0.seq) }
         beyond.removeAll { seqs.contains($0.seq) }
         for seq in quoted.keys where seqs.contains(seq) { quoted[seq] = .some(nil) }

@@ -36,7 +36,7 @@ enum StoreWrite: Sendable {
     /// From the session, which leaves out nothing.
     case add(MessageRecord)
     /// From history, oldest first: the newest, or what comes before a seq. It is kept if it meets what is stored.
-    case page([MessageRecord], before: UInt64?)
+    case page([MessageRecord], before: UInt64?, isMainLine: Bool = false)
     /// From history: it replaces only what is stored already.
     case correct([MessageRecord])
     case change(MessagePlace, ChangeRecord, me: UserID)
@@ -45,7 +45,8 @@ enum StoreWrite: Sendable {
     case forgetAll
 }
 
-/// A device's SQLite file. Of each conversation it has the last messages, without holes.
+/// A device's SQLite file. Of each conversation it has the last messages, without holes. Their oldest part may be the
+/// main line alone.
 struct ChatStore: Sendable {
     struct Contents {
         var account = AccountRecord()
@@ -55,7 +56,7 @@ struct ChatStore: Sendable {
     }
 
     static let keptMessages = 100
-    private static let version = 1
+    private static let version = 2
 
     private let queue: DatabaseQueue
 
@@ -73,9 +74,15 @@ struct ChatStore: Sendable {
             if file >= 0 { close(file) }
         }
         queue = try DatabaseQueue(path: path ?? ":memory:", configuration: configuration)
-        try queue.write { db in
-            let version = try Int.fetchOne(db, sql: "PRAGMA user_version") ?? 0
-            if version == Self.version, try db.tableExists("records") { return }
+        try queue.write(Self.prepare)
+    }
+
+    /// Makes the tables, or brings those of an earlier version up to date.
+    private static func prepare(_ db: Database) throws {
+        let version = try Int.fetchOne(db, sql: "PRAGMA user_version") ?? 0
+        let isKnown: Bool = try (1...Self.version).contains(version) && db.tableExists("records")
+        if isKnown, version == Self.version { return }
+        if !isKnown {
             guard try Int.fetchOne(db, sql: "SELECT count(*) FROM sqlite_master") == 0 else {
                 throw DatabaseError(message: "it belongs to another program, or to a newer version of this one")
             }
@@ -85,10 +92,15 @@ struct ChatStore: Sendable {
                     CREATE TABLE messages (
                         conversation TEXT, seq INTEGER, expires_at REAL, json BLOB NOT NULL,
                         PRIMARY KEY (conversation, seq));
-                    CREATE INDEX expiring ON messages (expires_at) WHERE expires_at IS NOT NULL;
-                    PRAGMA user_version = \(Self.version)
+                    CREATE INDEX expiring ON messages (expires_at) WHERE expires_at IS NOT NULL
                     """)
         }
+        try db.execute(
+            sql: """
+                ALTER TABLE messages ADD COLUMN in_main INTEGER NOT NULL DEFAULT 1;
+                CREATE TABLE replies_from (conversation TEXT PRIMARY KEY, seq INTEGER NOT NULL);
+                PRAGMA user_version = \(Self.version)
+                """)
     }
 
     func contents() async throws -> Contents {
@@ -107,6 +119,17 @@ struct ChatStore: Sendable {
     func messages(in id: ConversationID) async throws -> [MessageRecord] {
         try await queue.read {
             try Self.fetch($0, "SELECT json FROM messages WHERE conversation = ? ORDER BY seq", ["\(id)"])
+        }
+    }
+
+    /// The end of one line, as far as it is stored without holes. The oldest message is first.
+    func messages(in id: ConversationID, line: MessageLine) async throws -> [MessageRecord] {
+        try await queue.read { db in
+            let start: Int64? = try Int64.fetchOne(
+                db, sql: "SELECT seq FROM replies_from WHERE conversation = ?", arguments: ["\(id)"])
+            let sql: String = "SELECT json FROM messages WHERE conversation = ? AND seq >= ? ORDER BY seq"
+            let stored: [MessageRecord] = try Self.fetch(db, sql, ["\(id)", line == .main ? 0 : start ?? 0])
+            return stored.filter { line.has($0) }
         }
     }
 
@@ -141,12 +164,7 @@ struct ChatStore: Sendable {
             try db.execute(sql: "DELETE FROM records WHERE kind = 'pending' AND key = ?", arguments: ["\(id)"])
         case .add(let message):
             if try message.seq >= first(in: message.conversation, db) ?? 0 { try add([message], db) }
-        case .page(let page, let before):
-            guard let oldest = page.first, try before == nil || before == first(in: oldest.conversation, db) else {
-                return
-            }
-            if before == nil, oldest.seq > 0 { try perform(.remove(oldest.conversation, 0...oldest.seq - 1), db) }
-            try add(page, db)
+        case .page(let page, let before, let isMainLine): try add(page: page, before: before, isMainLine, db)
         case .correct(let page):
             for told in page {
                 if let held = try message(at: .init(told.conversation, told.seq), db) {
@@ -160,26 +178,53 @@ struct ChatStore: Sendable {
                 sql: "DELETE FROM messages WHERE conversation = ? AND seq BETWEEN ? AND ?",
                 arguments: ["\(id)", Int64(clamping: seqs.lowerBound), Int64(clamping: seqs.upperBound)])
         case .forgetConversations:
-            try db.execute(sql: "DELETE FROM messages; DELETE FROM records WHERE kind = 'conversation'")
-        case .forgetAll: try db.execute(sql: "DELETE FROM messages; DELETE FROM records")
+            try db.execute(sql: "DELETE FROM messages; DELETE FROM replies_from")
+            try db.execute(sql: "DELETE FROM records WHERE kind = 'conversation'")
+        case .forgetAll: try db.execute(sql: "DELETE FROM messages; DELETE FROM replies_from; DELETE FROM records")
         }
     }
 
     private static func add(_ messages: [MessageRecord], _ db: Database) throws {
         guard let id = messages.first?.conversation else { return }
         for told in messages { try put(message(at: .init(id, told.seq), db)?.retold(as: told) ?? told, db) }
+        try trim(id, db)
+    }
+
+    private static func add(page: [MessageRecord], before: UInt64?, _ isMainLine: Bool, _ db: Database) throws {
+        guard let oldest = page.first, let newest = page.last else { return }
+        let id: ConversationID = oldest.conversation
+        let start: UInt64 = try first(in: id, db) ?? .max
+        // The store may begin with replies, which a main line does not show.
+        if let before, !(isMainLine ? start <= before && oldest.seq < start : start == before) { return }
+        if isMainLine, oldest.seq < start { try lackReplies(before: min(start, before ?? newest.seq + 1), in: id, db) }
+        if before == nil, oldest.seq > 0 { try perform(.remove(id, 0...oldest.seq - 1), db) }
+        try add(page, db)
+    }
+
+    /// Keeps the last messages, and as many of the main line, so that replies do not push that out.
+    private static func trim(_ id: ConversationID, _ db: Database) throws {
+        func newestToRemove(where condition: String) throws -> Int64? {
+            let sql: String = "SELECT seq FROM messages WHERE conversation = ? AND \(condition) ORDER BY seq DESC"
+            return try Int64.fetchOne(db, sql: sql + " LIMIT 1 OFFSET ?", arguments: ["\(id)", keptMessages])
+        }
+        guard let cut = try newestToRemove(where: "1") else { return }
+        if let end = try newestToRemove(where: "in_main") { try perform(.remove(id, 0...UInt64(clamping: end)), db) }
         try db.execute(
-            sql: """
-                DELETE FROM messages WHERE conversation = :id AND seq <=
-                    (SELECT seq FROM messages WHERE conversation = :id ORDER BY seq DESC LIMIT 1 OFFSET :kept)
-                """, arguments: ["id": "\(id)", "kept": keptMessages])
+            sql: "DELETE FROM messages WHERE conversation = ? AND seq <= ? AND NOT in_main", arguments: ["\(id)", cut])
+        if db.changesCount > 0 { try lackReplies(before: UInt64(clamping: cut) + 1, in: id, db) }
+    }
+
+    private static func lackReplies(before seq: UInt64, in id: ConversationID, _ db: Database) throws {
+        try db.execute(
+            sql: "INSERT INTO replies_from VALUES (?, ?) ON CONFLICT (conversation) DO UPDATE SET seq = max(seq, excluded.seq)",
+            arguments: ["\(id)", Int64(clamping: seq)])
     }
 
     private static func put(_ message: MessageRecord, _ db: Database) throws {
         let (json, end) = (try JSONEncoder().encode(message), message.isDeleted ? nil : message.expiresAt)
         try db.execute(
-            sql: "REPLACE INTO messages VALUES (?, ?, ?, ?)",
-            arguments: ["\(message.conversation)", Int64(clamping: message.seq), end, json])
+            sql: "REPLACE INTO messages VALUES (?, ?, ?, ?, ?)",
+            arguments: ["\(message.conversation)", Int64(clamping: message.seq), end, json, message.isInMain])
     }
 
     private static func first(in id: ConversationID, _ db: Database) throws -> UInt64? {

@@ -14,15 +14,18 @@ public struct StreamedAnswer: Sendable, Equatable {
 extension RoostSession {
     /// Sends a message that readers see growing, and returns when its whole text is committed. It goes on when a node
     /// fails.
+    /// - Parameter thread: the seq of the message in whose thread it is a reply.
     /// - Parameter mayBeStopped: whether a reader's stop cancels the source and ends the message with the text so far.
     /// - Throws: the source's error, `CancellationError`, or `too_large`; the message then ends as interrupted, with
     ///   what there is. Also whatever `send` throws, and `unknown_message` if somebody deletes the message.
     @discardableResult
     public nonisolated func stream<Pieces: AsyncSequence & Sendable>(
         _ pieces: Pieces, to target: SendTarget, type: String = "text", replyTo: UInt64? = nil,
-        mayBeStopped: Bool = true, id: MessageID = ClientIDs.message()
+        thread: UInt64? = nil, alsoInMain: Bool = false, mayBeStopped: Bool = true, id: MessageID = ClientIDs.message()
     ) async throws -> StreamedAnswer where Pieces.Element == String {
-        let details = MessageDetails(replyTo: replyTo, stream: .open)
+        if thread != nil { try await requireThreads() }
+        var details = MessageDetails(replyTo: replyTo, stream: .open)
+        details.thread = ThreadReply(thread, alsoInMain: alsoInMain)
         let begun = try await submit(
             content: ByteBuffer(string: #""""#), type: type, to: target, details: details, id: id
         )

@@ -1,0 +1,142 @@
+internal import RoostModel
+
+/// Loads the messages of an open chat, or of one of its open threads, into their timeline.
+@MainActor final class HistoryLoader {
+    private static let page = 50
+
+    private let id: ConversationID
+    /// Nil for the chat itself.
+    let root: UInt64?
+    private let messenger: Messenger
+    /// What is loaded has to be loaded again.
+    var isStale = false
+    private var hasLoaded = false
+
+    init(_ id: ConversationID, root: UInt64? = nil, messenger: Messenger) {
+        (self.id, self.root, self.messenger) = (id, root, messenger)
+    }
+
+    /// Nil once the chat or the thread is closed.
+    private var loaded: Timeline? {
+        messenger.chats[id]?.loaders.contains { $0 === self } == true ? messenger.state[id, root] : nil
+    }
+
+    /// Puts an empty timeline in place, and fills it from the store.
+    func begin(with empty: Timeline) async {
+        // Frames that come while the store is read wait behind the end.
+        messenger.state[id, root] = empty
+        messenger.state[id, root]?.jump(to: [], hasOlder: true, hasNewer: true)
+        let asked: Int = messenger.state.heard
+        await messenger.saved()
+        let stored: [MessageRecord] = (try? await messenger.store.messages(in: id, line: empty.line)) ?? []
+        let page: [MessageRecord] = messenger.change { $0.upToDate(stored, asked: asked) }
+        update {
+            $0.append(page, hasNewer: false)
+            if page.first?.seq == 1 { $0.prepend([], hasOlder: false) }
+        }
+    }
+
+    func loadOlder() async throws(RoostError) {
+        guard loaded?.hasOlder == true else { return }
+        let before = loaded?.messages.first?.seq
+        let page = try await read([("before", before?.description)])
+        // After a jump it does not connect any more.
+        guard before == nil || before == loaded?.messages.first?.seq else { return }
+        update(write(page, before: before)) { $0.prepend(page, hasOlder: page.count == Self.page) }
+    }
+
+    func loadNewer() async throws(RoostError) {
+        guard loaded?.hasNewer == true, let after = loaded?.messages.last?.seq else { return }
+        let page = try await read([("after", "\(after)")])
+        guard after == loaded?.messages.last?.seq else { return }
+        update { $0.append(page, hasNewer: page.count == Self.page) }
+    }
+
+    func jump(to seq: UInt64) async throws(RoostError) {
+        guard loaded?[seq] == nil, Message.seqs.contains(seq) else { return }
+        let half = Self.page / 2
+        let asked: Int = messenger.state.heard
+        let older = try await read([("before", "\(seq + 1)")], size: half)
+        let newer = try await read([("after", "\(seq)")], size: half)
+        let page = messenger.state.upToDate(older, asked: asked) + newer
+        update { $0.jump(to: page, hasOlder: older.count == half, hasNewer: newer.count == half) }
+    }
+
+    func jumpToLatest() async throws(RoostError) {
+        if loaded?.hasNewer == true { try await loadLatest() }
+    }
+
+    private func loadLatest() async throws(RoostError) {
+        let known = messenger.state.conversations[id]?.lastSeq ?? 0
+        let page = try await read([])
+        // Only what has come since is kept.
+        let newer = loaded?.arrived.filter { $0.seq > max(known, page.last?.seq ?? 0) }.sorted { $0.seq < $1.seq } ?? []
+        update(write(page + newer, before: nil)) { $0.restart(with: page + newer, hasOlder: page.count == Self.page) }
+    }
+
+    private func read(_ place: [(String, String?)], size: Int = page) async throws(RoostError) -> [MessageRecord] {
+        try await messenger.history(of: id, place, in: loaded?.line ?? .all, size: size)
+    }
+
+    /// The pages of a thread are not stored, because they would leave holes.
+    private func write(_ page: [MessageRecord], before: UInt64?) -> StoreWrite? {
+        root == nil ? .page(page, before: before, isMainLine: loaded?.line == .main) : nil
+    }
+
+    private func update(_ write: StoreWrite? = nil, _ change: (inout Timeline) -> Void) {
+        guard var loaded else { return }
+        change(&loaded)
+        messenger.change {
+            $0[id, root] = loaded
+            $0.effects.changed.insert(id)
+            if let write { $0.effects.writes.append(write) }
+        }
+    }
+
+    // MARK: In the background
+
+    var isIncomplete: Bool {
+        guard let loaded else { return false }
+        return isStale || !hasLoaded && !loaded.hasNewer || !messenger.state.missing(in: id, thread: root).isEmpty
+    }
+
+    /// Gets the first page, what is stale, what loaded messages answer, and what was erased too early.
+    func complete() async throws(RoostError) {
+        while isIncomplete, let loaded {
+            let newest = messenger.state.conversations[id]?.lastSeq ?? 0
+            if isStale || !hasLoaded && newest > (loaded.messages.last?.seq ?? 0) + 200 {
+                // It may become stale again while the page is on its way.
+                isStale = false
+                do throws(RoostError) { try await loadLatest() } catch {
+                    isStale = true
+                    throw error
+                }
+                hasLoaded = true
+            } else if !hasLoaded, !loaded.hasNewer {
+                if loaded.messages.count < Self.page { try await loadOlder() }
+                hasLoaded = true
+            } else {
+                let seqs = messenger.state.missing(in: id, thread: root).prefix(Self.page)
+                let found = try await messenger.history(
+                    of: id, [("seqs", seqs.map(String.init).joined(separator: ","))])
+                update { loaded in
+                    for seq in seqs {
+                        let message = found.first { $0.seq == seq }
+                        if message == nil { loaded.remove(seq...seq) }
+                        loaded.quoted[seq] = .some(message)
+                    }
+                }
+            }
+        }
+    }
+}
+
+extension LiveChat {
+    var loaders: [HistoryLoader] { [history] + threads.values.map(\.history) }
+
+    public func loadOlder() async throws(RoostError) { try await history.loadOlder() }
+    public func loadNewer() async throws(RoostError) { try await history.loadNewer() }
+    /// Loads the messages around one, such as a hit of a search, in place of the others.
+    public func jump(to seq: UInt64) async throws(RoostError) { try await history.jump(to: seq) }
+    public func jumpToLatest() async throws(RoostError) { try await history.jumpToLatest() }
+}

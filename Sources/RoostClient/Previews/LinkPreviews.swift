@@ -1,0 +1,40 @@
+public import RoostModel
+
+extension RoostClient {
+    /// Asks a node for the preview of a link, to be sent with a message. Returns nil if the page gives none, or if the
+    /// cluster makes no previews.
+    public func preview(of url: String, token: String) async throws(RoostError) -> LinkPreview? {
+        do throws(RoostError) {
+            return try await submit("POST", "/api/previews", ["url": .string(url)], token).decoded() as LinkPreview
+        } catch {
+            // Nodes before version 1.2 answer with 404 too.
+            guard error.status == 404 || error.status == 422 else { throw error }
+            return nil
+        }
+    }
+}
+
+extension Messenger {
+    /// As `RoostClient.preview(of:token:)`.
+    public func preview(of url: String) async throws(RoostError) -> LinkPreview? {
+        try await call { client, token throws(RoostError) in try await client.preview(of: url, token: token) }
+    }
+}
+
+extension LinkPreview: Encodable {
+    private enum Keys: String, CodingKey { case url, site, title, description, file = "file_id" }
+
+    public func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: Keys.self)
+        try fields.encode(url, forKey: .url)
+        try fields.encode(site, forKey: .site)
+        try fields.encodeIfPresent(title, forKey: .title)
+        try fields.encodeIfPresent(description, forKey: .description)
+        try fields.encodeIfPresent(file, forKey: .file)
+    }
+
+    /// Returns the preview if it stays when its message is given this content, as a node decides that.
+    func kept(with content: JSONValue?) -> Self? {
+        WebLink(url)?.appears(in: (content?["text"] ?? content)?.stringValue ?? "") == true ? self : nil
+    }
+}

@@ -1,0 +1,142 @@
+public import Foundation
+public import RoostModel
+internal import RoostProtocol
+
+/// What a root shows of its replies.
+public struct ChatReplies: Equatable, Sendable {
+    public let count: Int
+    public let lastSeq: UInt64
+    public let lastAt: Date
+    /// The latest five senders, latest first.
+    public let users: [ChatUser]
+}
+
+/// A thread, as a list or the head of its screen shows it.
+public struct ChatThread: Identifiable, Equatable, Sendable {
+    public struct ID: Hashable, Sendable {
+        public let conversation: ConversationID
+        /// The seq of the root.
+        public let seq: UInt64
+    }
+
+    public let id: ID
+    /// Nil while it is not loaded, and if the user cannot read it.
+    public let root: ChatMessage?
+    public let replies: ChatReplies?
+    public let isFollowing: Bool
+    public let readSeq: UInt64
+    /// Both counts are 0 unless the user follows the thread.
+    public let unread: Int, mentions: Int
+}
+
+/// A read mark that covers threads. `read` has no answer, so the mark is stored until a node is known to have it.
+struct WaitingMark: Codable, Equatable, Sendable {
+    /// Nil stands for all threads and the main line.
+    var root: UInt64?
+    var seq: UInt64
+
+    func frame(in id: ConversationID) -> ClientRead { (root.map(MessageLine.thread) ?? .all).read(id, upTo: seq) }
+}
+
+extension ChatState {
+    private static let maxMarks: Int = 64
+
+    /// The timeline of an open chat, or of one of its open threads.
+    subscript(id: ConversationID, root: UInt64?) -> Timeline? {
+        get { if let root { timelines[id]?.threads[root] } else { timelines[id] } }
+        set { if let root { timelines[id]?.threads[root] = newValue } else { timelines[id] = newValue } }
+    }
+
+    // MARK: What nodes tell
+
+    /// Takes the answer about an open thread to a call that was made when `heard` was `asked`.
+    mutating func receive(_ told: ThreadRecord, asked: Int) {
+        let id: ConversationID = told.conversation
+        let root: MessageRecord? = loaded([told.root].compactMap { $0 }, in: id, asked: asked).first
+        // The text of the root is kept among the quoted messages alone, where changes reach it.
+        var status: ThreadRecord = told
+        status.root = nil
+        timelines[id]?.threads[told.seq]?.status = status
+        if root == nil || timelines[id]?.threads[told.seq]?.lookUp(told.seq) == nil {
+            timelines[id]?.threads[told.seq]?.quoted[told.seq] = .some(root)
+        }
+        forget([MessageLine.thread(told.seq).read(id, upTo: told.readSeq)])
+    }
+
+    /// Passes on to a root what has happened to one of its replies.
+    mutating func changeRoot(_ change: ChangeRecord?) {
+        guard let change, let root = change.target else { return }
+        changeMessage(root, by: change)
+        // Without its root, only a node can count the replies of an open thread.
+        if let open = self[change.conversation, root], open.lookUp(root)?.isShownAsRoot != true {
+            effects.threadNews.insert(change.conversation)
+        }
+    }
+
+    // MARK: Read marks
+
+    /// The marks that have to be sent again in a new session.
+    var waitingMarks: [ClientRead] {
+        conversations.values.filter { !$0.hasLeft }.sorted { $0.id < $1.id }.flatMap { known in
+            (known.threadMarks ?? []).map { $0.frame(in: known.id) }
+        }
+    }
+
+    /// The user has seen an open thread up to `seq`, or all of it. Returns the frame to send if the mark has moved. The
+    /// mark stays before an answer that is still being written.
+    mutating func see(thread root: UInt64, in id: ConversationID, upTo seq: UInt64?) -> ClientRead? {
+        let (shown, replies): (ChatThread, [MessageRecord]) = (thread(root, in: id), self[id, root]?.messages ?? [])
+        let wanted: UInt64 = seq ?? max(shown.replies?.lastSeq ?? 0, replies.last?.seq ?? 0)
+        let answer: MessageRecord? = replies.first { $0.streaming == true && $0.seq > shown.readSeq }
+        let mark: UInt64 = isCutOff(from: id) ? wanted : min(wanted, (answer?.seq ?? .max) - 1)
+        return mark > max(shown.readSeq, root) ? keep(WaitingMark(root: root, seq: mark), in: id) : nil
+    }
+
+    /// Returns the frame to send, unless the mark is as far already.
+    mutating func keep(_ mark: WaitingMark, in id: ConversationID) -> ClientRead? {
+        guard let known = conversations[id], !known.hasLeft else { return nil }
+        let marks: [WaitingMark] = known.threadMarks ?? []
+        guard mark.seq > marks.first(where: { $0.root == mark.root })?.seq ?? 0 else { return nil }
+        update(id) { $0.threadMarks = (marks.filter { $0.root != mark.root } + [mark]).suffix(Self.maxMarks) }
+        return mark.frame(in: id)
+    }
+
+    /// Forgets the marks that are no further than these, which the nodes have.
+    mutating func forget(_ arrived: [ClientRead]) {
+        for read in arrived {
+            let marks: [WaitingMark] = conversations[read.conversation]?.threadMarks ?? []
+            let rest: [WaitingMark] = marks.filter { $0.root != read.thread || $0.seq > read.seq }
+            if rest != marks { update(read.conversation) { $0.threadMarks = rest.isEmpty ? nil : rest } }
+        }
+    }
+
+    // MARK: Views
+
+    /// An open thread.
+    func thread(_ seq: UInt64, in id: ConversationID) -> ChatThread {
+        thread(seq, in: id, root: timelines[id]?.lookUp(seq), status: self[id, seq]?.status)
+    }
+
+    func thread(_ seq: UInt64, in id: ConversationID, root record: MessageRecord?, status: ThreadRecord?) -> ChatThread {
+        let root: ChatMessage? = record.flatMap {
+            $0.isShownAsRoot ? message($0.erased(at: now), among: receivers(in: id)) : nil
+        }
+        let replies: ChatReplies? = root == nil ? view(status?.repliesRecord) : root?.replies
+        let marks: [WaitingMark] = conversations[id]?.threadMarks?.filter { $0.root ?? seq == seq } ?? []
+        let written: UInt64 = self[id, seq]?.messages.last { $0.sender == me }?.seq ?? 0
+        let readSeq: UInt64 = marks.map(\.seq).reduce(max(status?.readSeq ?? 0, written), max)
+        let isRead: Bool = readSeq >= replies?.lastSeq ?? 0 || conversations[id]?.hasLeft == true
+        return ChatThread(
+            id: ChatThread.ID(conversation: id, seq: seq), root: root, replies: replies,
+            isFollowing: status?.isFollowing ?? false, readSeq: readSeq, unread: isRead ? 0 : status?.unread ?? 0,
+            mentions: isRead ? 0 : status?.mentions ?? 0)
+    }
+
+    func view(_ replies: RepliesRecord?) -> ChatReplies? {
+        replies?.total.map {
+            ChatReplies(
+                count: Int(clamping: $0.count), lastSeq: $0.lastSeq, lastAt: Date(timeIntervalSince1970: $0.lastAt),
+                users: $0.users.map(person))
+        }
+    }
+}

@@ -1,0 +1,117 @@
+public import Observation
+public import RoostModel
+internal import RoostProtocol
+
+/// An open thread, for an app's views to observe. Edit, delete and react to its messages through `chat`.
+@MainActor @Observable
+public final class LiveThread: Identifiable {
+    public nonisolated let id: ChatThread.ID
+    public let chat: LiveChat
+    /// The root, the counts, and whether the user follows the thread.
+    public private(set) var summary: ChatThread
+    /// The replies, oldest first, with those that are not sent yet at the end.
+    public private(set) var messages: [ChatMessage] = []
+    public private(set) var hasOlder: Bool = true
+    /// It is true only after `jump(to:)`.
+    public private(set) var hasNewer: Bool = false
+
+    let history: HistoryLoader
+    /// Counts the calls about the thread, so that a late answer does not replace a newer one.
+    @ObservationIgnored private var calls: Int = 0
+    private var messenger: Messenger { chat.messenger }
+
+    init(_ root: UInt64, in chat: LiveChat) {
+        (id, self.chat) = (ChatThread.ID(conversation: chat.id, seq: root), chat)
+        summary = chat.messenger.state.thread(root, in: chat.id)
+        history = HistoryLoader(chat.id, root: root, messenger: chat.messenger)
+    }
+
+    func show(_ state: ChatState) {
+        summary = state.thread(id.seq, in: chat.id)
+        messages = state.entries(in: chat.id, thread: id.seq).compactMap(\.message)
+        hasOlder = state[chat.id, id.seq]?.hasOlder ?? false
+        hasNewer = state[chat.id, id.seq]?.hasNewer ?? false
+    }
+
+    /// It is not updated any more. Closing the chat closes its threads too.
+    public func close() {
+        guard chat.threads[id.seq] === self else { return }
+        chat.threads[id.seq] = nil
+        messenger.state[chat.id, id.seq] = nil
+    }
+
+    public func loadOlder() async throws(RoostError) { try await history.loadOlder() }
+    public func loadNewer() async throws(RoostError) { try await history.loadNewer() }
+    /// Loads the replies around one in place of the others.
+    public func jump(to seq: UInt64) async throws(RoostError) { try await history.jump(to: seq) }
+    public func jumpToLatest() async throws(RoostError) { try await history.jumpToLatest() }
+
+    /// Sends a reply. For other content and streamed answers, pass `id.seq` as `thread` to the chat's methods.
+    @discardableResult
+    public func send(
+        _ text: String, replyTo: ChatMessage? = nil, mentions: [UserID] = [], files: [OutgoingFile] = [],
+        alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
+    ) throws(RoostError) -> ChatMessage.ID {
+        try chat.send(
+            text, replyTo: replyTo, mentions: mentions, files: files, thread: id.seq, alsoInMain: alsoInMain,
+            poll: poll, preview: preview)
+    }
+
+    /// Marks the thread as read up to this reply, or all of it. The main line's mark does not move.
+    public func markRead(upTo message: ChatMessage? = nil) async {
+        let read: ClientRead? = messenger.change { $0.see(thread: id.seq, in: chat.id, upTo: message?.seq) }
+        if let read { await messenger.link.session?.write(read) }
+    }
+
+    /// Followers are pushed its replies, and have them counted. This needs a connection.
+    public func follow(_ isFollowing: Bool = true) async throws(RoostError) { try await ask(following: isFollowing) }
+
+    /// - Parameter following: nil leaves that as it is.
+    func ask(following: Bool? = nil) async throws(RoostError) {
+        calls += 1
+        let (call, asked): (Int, Int) = (calls, messenger.state.heard)
+        let told: ThreadRecord = try await messenger.call { client, token throws(RoostError) in
+            try await client.threadStatus(id.seq, in: chat.id, following: following, token)
+        }
+        messenger.change {
+            if call == calls { $0.receive(told, asked: asked) } else { $0.effects.threadNews.insert(chat.id) }
+        }
+    }
+}
+
+extension LiveChat {
+    /// Opens the thread that a message begins or is in. It shows what is stored, and loads the rest in the background.
+    /// - Throws: `unknown_message`, `unsupported` at a node before version 1.2, or why no node could be asked about a
+    ///   message that is not loaded.
+    public func thread(_ seq: UInt64) async throws(RoostError) -> LiveThread {
+        let root: UInt64 = try await root(of: seq)
+        guard let loaded = messenger.state.timelines[id], messenger.chats[id] === self else {
+            throw RoostError(.closed, "the chat is closed")
+        }
+        if let open = threads[root] { return open }
+        let thread: LiveThread = LiveThread(root, in: self)
+        threads[root] = thread
+        var timeline: Timeline = Timeline(.thread(root))
+        if let known = loaded.lookUp(root) { timeline.quoted[root] = known }
+        await thread.history.begin(with: timeline)
+        messenger.change { $0.effects.threadNews.insert(id) }
+        return thread
+    }
+
+    private func root(of seq: UInt64) async throws(RoostError) -> UInt64 {
+        if threads[seq] != nil { return seq }
+        let known: MessageRecord? = messenger.state.timelines[id]?.lookUp(seq)
+        if let known, known.thread != nil || messenger.state.conversations[id]?.threadUnread != nil {
+            return known.thread ?? seq
+        }
+        do throws(RoostError) {
+            return try await messenger.call { client, token throws(RoostError) in
+                try await client.thread(seq, in: id, token: token).seq
+            }
+        } catch {
+            // A former member may still read the replies.
+            guard known != nil, error.retryable || error.code == .notMember else { throw error }
+            return seq
+        }
+    }
+}

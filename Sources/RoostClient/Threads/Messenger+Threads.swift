@@ -1,0 +1,55 @@
+internal import RoostModel
+internal import RoostProtocol
+
+extension Messenger {
+    /// The unread replies in all threads that the user follows, as far as their conversations are listed.
+    public var threadUnread: Int { conversations.reduce(0) { $0 + $1.threadUnread } }
+
+    /// Loads the threads that the user follows, and keeps that list up to date until its `close`.
+    /// - Throws: `unsupported` at a node before version 1.2, or why no node has answered.
+    public func threads(onlyUnread: Bool = false) async throws(RoostError) -> LiveThreadList {
+        let list: LiveThreadList = LiveThreadList(onlyUnread: onlyUnread, messenger: self)
+        let asked: Int = state.heard
+        try await list.reload()
+        threadLists.append(list)
+        if state.heard > asked || list.isIncomplete { askAboutThreads(in: []) }
+        return list
+    }
+
+    /// Sends the stored marks again, and returns them.
+    func repeatThreadMarks() async -> [ClientRead] {
+        let marks: [ClientRead] = state.waitingMarks
+        for read in marks { await link.session?.write(read) }
+        return marks
+    }
+
+    /// Loads the lists of threads and the open threads of these conversations again, at most twice a second.
+    func askAboutThreads(in ids: Set<ConversationID>) {
+        let open: Set<ConversationID> = ids.filter { chats[$0]?.threads.isEmpty == false }
+        guard status == .online, !open.isEmpty || !threadLists.isEmpty else { return }
+        link.threadNews = open.union(link.threadNews ?? [])
+        start(.threads) { messenger in
+            var pause: Int = 500
+            while messenger.status == .online, let ids = messenger.link.threadNews.take() {
+                let isDone: Bool = await messenger.reloadThreads(in: ids)
+                try Task.checkCancellation()
+                if !isDone { messenger.link.threadNews = ids.union(messenger.link.threadNews ?? []) }
+                pause = isDone ? 500 : min(2 * pause, 4_000)
+                try await Task.sleep(for: .milliseconds(pause))
+            }
+        }
+    }
+
+    /// Returns false if it has to be tried again.
+    private func reloadThreads(in ids: Set<ConversationID>) async -> Bool {
+        var isDone: Bool = true
+        for thread in ids.compactMap({ chats[$0] }).flatMap(\.threads.values) {
+            do { try await thread.ask() } catch { isDone = isDone && !error.retryable }
+        }
+        for list in threadLists {
+            do { try await list.reload() } catch { isDone = isDone && !error.retryable }
+            isDone = isDone && !list.isIncomplete
+        }
+        return isDone
+    }
+}
