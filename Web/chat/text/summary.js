@@ -11,6 +11,7 @@ export function summary(message) {
   if (!isText(message)) return t('Something this page cannot show')
   const text = firstWords(message).replace(/\s+/g, ' ').trim()
   const { attachments: files } = message
+  if (message.poll) return `📊 ${text}`
   if (message.interrupted) return `${text} (${t('Interrupted')})`.trim()
   if (!files.length) return text || (message.streaming ? t('typing…') : '')
   const [count, kind] = [files.length, kindOf(files[0])]
