@@ -8,7 +8,7 @@ from contextlib import AsyncExitStack
 from pathlib import Path
 from typing import Any
 
-from roost_client import Conversation, Message, Roost, RoostError, connect
+from roost_client import Conversation, Message, Poll, Replies, Roost, RoostError, connect
 
 Request = dict[str, Any]
 
@@ -17,6 +17,7 @@ class Device:
     def __init__(self, start: Request, store: Path) -> None:
         self._options = {"username": start["username"], "password": start["password"], "store": store}
         self._url = start["url"]
+        self._has_threads = start["threads"]
         self._run = AsyncExitStack()
         self._roost: Roost | None = None
 
@@ -32,7 +33,7 @@ class Device:
             case _ if self._roost is None:
                 raise RoostError("offline", "the program is not running")
             case "show":
-                return await show(self._roost, request["chats"])
+                return await show(self._roost, request["chats"], request["roots"], self._has_threads)
             case _:
                 await act(self._roost, request)
         return None
@@ -51,10 +52,26 @@ class Device:
 async def act(roost: Roost, step: Request) -> None:
     chat = step.get("chat", "")
     found = await roost.history.get(chat, [step["seq"]]) if "seq" in step else []
+    ttl = {"ttl": step["ttl"]} if step.get("ttl") else {}
     match step["op"], found:
         case "send", _:
-            ttl = {"ttl": step["ttl"]} if step["ttl"] else {}
             await roost.send(chat, step["text"], mentions=step["mentions"], **ttl)
+        case "reply", _:
+            place = {"thread": step["thread"], "also_in_main": step["alsoInMain"]}
+            await roost.send(chat, step["text"], mentions=step["mentions"], **place, **ttl)
+        case "poll", _:
+            await roost.send(chat, step["text"], poll=Poll(**step["poll"]))
+        case "vote", [message]:
+            await roost.vote(message, *step["options"])
+        case "closePoll", [message]:
+            await roost.close_poll(message)
+        case "readThread", [message]:
+            roost.threads.mark_read(message)
+        case "readAll", _:
+            if last := (await roost.conversations.get(chat)).last_message:
+                roost.mark_read(last, threads=True)
+        case "follow", [message]:
+            await roost.threads.follow(message, step["on"])
         case "edit", [message]:
             await roost.edit(message, step["text"], mentions=step["mentions"])
         case "delete", [message]:
@@ -77,15 +94,40 @@ async def act(roost: Roost, step: Request) -> None:
             raise RoostError("unknown_message", "the message is gone")
 
 
-async def show(roost: Roost, ids: list[str]) -> Any:
+async def show(roost: Roost, ids: list[str], roots: dict[str, list[int]], has_threads: bool) -> Any:
     listed = {each.id: each async for each in roost.conversations.all()}
     pinned = [each.id async for each in roost.conversations.all(pinned=True)]
     chats = {}
     for id in ids:
-        newest = [each async for each in roost.history.newest(id) if not each.hidden]
-        summary = summary_of(listed[id], roost.now()) if id in listed else None
-        chats[id] = {"summary": summary, "messages": [message_of(each) for each in reversed(newest)]}
-    return {"list": pinned + [id for id in listed if id not in pinned], "chats": chats}
+        line = roost.history.main_line(id) if has_threads else roost.history.newest(id)
+        newest = [each async for each in line if not each.hidden or (has_threads and each.replies)]
+        replies = {each.thread: each async for each in roost.history.newest(id) if not each.deleted}
+        chats[id] = {
+            "summary": summary_of(listed[id], roost.now()) if id in listed else None,
+            "messages": [message_of(each) for each in reversed(newest)],
+            "isMainLine": has_threads,
+            "threads": {root: await thread_of(roost, replies[root]) for root in roots[id] if root in replies},
+        }
+    followed = [
+        {"chat": each.conversation_id, "seq": each.seq, "unread": each.unread, "mentions": each.mentions}
+        async for each in roost.threads.all()
+    ]
+    return {"list": pinned + [id for id in listed if id not in pinned], "chats": chats, "followed": followed}
+
+
+async def thread_of(roost: Roost, reply: Message) -> Any:
+    thread = await roost.threads.get(reply)
+    return {
+        "following": thread.following,
+        "unread": thread.unread,
+        "rootText": thread.root and thread.root.text,
+        "replies": replies_of(thread.replies),
+        "messages": [message_of(each) async for each in roost.history.replies(thread) if not each.hidden][::-1],
+    }
+
+
+def replies_of(replies: Replies | None) -> Any:
+    return replies and {"count": replies.count, "lastSeq": replies.last_seq, "userIds": replies.user_ids}
 
 
 def summary_of(chat: Conversation, now: float) -> Any:
@@ -93,6 +135,7 @@ def summary_of(chat: Conversation, now: float) -> Any:
     names = "name", "ttl", "history", "unread", "mentions", "archived", "pinned"
     return {
         **{name: getattr(chat, name) for name in names},
+        "threadUnread": chat.thread_unread,
         "clearedTo": chat.cleared_to,
         "last": last and last.seq,
         "lastText": last and last.text,
@@ -102,8 +145,15 @@ def summary_of(chat: Conversation, now: float) -> Any:
 
 
 def message_of(message: Message) -> Any:
-    names = "seq", "text", "deleted", "streaming", "interrupted", "reactions"
-    return {"sender": message.sender_id, **{name: getattr(message, name) for name in names}}
+    names = "seq", "text", "deleted", "streaming", "interrupted", "reactions", "thread"
+    poll = message.poll
+    return {
+        **{name: getattr(message, name) for name in names},
+        "sender": message.sender_id,
+        "alsoInMain": message.also_in_main,
+        "replies": replies_of(message.replies),
+        "poll": poll and {"counts": poll.counts, "closed": poll.closed, "myVotes": message.my_votes},
+    }
 
 
 async def main(folder: Path) -> None:

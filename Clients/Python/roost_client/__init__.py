@@ -27,13 +27,18 @@ from .records import (
     Me,
     Member,
     Message,
+    Poll,
+    Preview,
     Reaction,
     Receipt,
+    Replies,
     Restriction,
     Settings,
     User,
+    Vote,
 )
 from .roost import Roost, connect
+from .threads import Thread, with_reply
 
 __all__ = [
     "Attachment",
@@ -54,11 +59,14 @@ __all__ = [
     "Me",
     "Member",
     "Message",
+    "Poll",
     "Presence",
+    "Preview",
     "Reaction",
     "Receipt",
     "Receipts",
     "Replaced",
+    "Replies",
     "Restriction",
     "Roost",
     "RoostError",
@@ -66,10 +74,13 @@ __all__ = [
     "SignedOut",
     "Skipped",
     "StatusChanged",
+    "Thread",
     "Typing",
     "Unreachable",
     "User",
     "UserChanged",
+    "Vote",
     "changed",
     "connect",
+    "with_reply",
 ]

@@ -6,7 +6,7 @@ from typing import Any, Literal, Self, TypeAlias
 from .actions import Status
 from .emoji import distinct, merged
 from .frames import Frame, Json
-from .records import Conversation, ConversationSettings, Message, Readable, Record, User, Visibility
+from .records import Conversation, ConversationSettings, Message, Preview, Readable, Record, User, Visibility
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -14,7 +14,7 @@ class Change(Record):
     """A change of the message whose `seq` is `target`, or of the conversation itself."""
 
     kind: str
-    """`edit`, `delete`, `pin`, `reactions`, `members` or `conversation`. Ignore those that you don't know."""
+    """`edit`, `delete`, `pin`, `reactions`, `poll`, `members` or `conversation`. Ignore those that you don't know."""
     seq: int
     target: int | None = None
     conversation_id: str = ""
@@ -32,6 +32,16 @@ class Change(Record):
     users: list[dict[str, Any]] = field(default_factory=list)
     emoji: list[str] = field(default_factory=list)
     """Of `react`, which is what the user chose themselves on this device."""
+    option_counts: list[int] = field(default_factory=list)
+    """Of `poll`: how many users have chosen each option. `users` has the `options` of those who have just voted."""
+    closed: bool = False
+    options: list[int] = field(default_factory=list)
+    """Of `vote`, which is what the user chose themselves on this device."""
+    preview: Preview | None = None
+    """Of `edit`: the preview, if the message keeps it."""
+    thread: int | None = None
+    """Of `edit` and `delete`: the root, if the target is a reply."""
+    also_in_main: bool = False
     for_me: bool = False
     """Of `delete`: the user has deleted the message only for themselves."""
     expired: bool = False
@@ -53,13 +63,19 @@ class Change(Record):
 
     @classmethod
     def of(cls, frame: Frame) -> Self:
+        counts = frame.get("counts", {})
         return super().of(
             frame
             | {
                 # `for` is a keyword in Python.
                 "for_me": frame.get("for") == "me",
-                "counts": merged(frame.get("counts", {})),
-                "users": [user | {"emoji": distinct(user["emoji"])} for user in frame.get("users", [])],
+                "counts": merged(counts) if isinstance(counts, dict) else {},
+                "option_counts": counts if isinstance(counts, list) else [],
+                "preview": Preview.maybe(frame.get("preview")),
+                "users": [
+                    user | {"emoji": distinct(user["emoji"])} if "emoji" in user else user
+                    for user in frame.get("users", [])
+                ],
                 "emoji": distinct(frame.get("emoji", [])),
             }
         )

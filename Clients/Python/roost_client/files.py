@@ -6,10 +6,11 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from .api import Api, segment
+from .errors import RoostError
 from .frames import Frame
 from .http_calls import Http
 from .nodes import file_path
-from .records import UPLOAD, Attachment
+from .records import UPLOAD, Attachment, Preview
 
 
 class Files:
@@ -51,8 +52,10 @@ class Files:
         # The cluster may have cleaned or shortened the name.
         return Attachment.of(description | {"file_id": ticket["file_id"], "name": ticket.get("name", name)})
 
-    async def url(self, attachment: Attachment) -> str:
+    async def url(self, attachment: Attachment | Preview) -> str:
         """An address that works without a token for five minutes."""
+        if attachment.file_id is None:
+            raise RoostError("unknown_file", "this preview has no picture")
         return await self._url(attachment.file_id)
 
     async def avatar_url(self, avatar: str | None) -> str | None:
@@ -63,5 +66,5 @@ class Files:
         answer = await self._api.get(f"/files/{segment(file_id)}", redirect="false")
         return self._http.complete(answer["url"])
 
-    async def download(self, attachment: Attachment) -> bytes:
+    async def download(self, attachment: Attachment | Preview) -> bytes:
         return await self._http.transfer("GET", file_path(await self.url(attachment)))

@@ -6,7 +6,8 @@ from .api import Api
 from .errors import RoostError
 from .events import Change
 from .frames import Frame
-from .records import Message, Reaction, Receipt
+from .records import Message, Reaction, Receipt, Vote
+from .threads import Thread
 
 PAGE = 100
 MAX_SEQS = 50
@@ -20,6 +21,23 @@ class History:
         """Newest first, as far back as you read on."""
         async for message in self._backwards(conversation_id, before):
             yield Message.of(message)
+
+    async def main_line(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
+        """Like `newest`, without the replies that are only in their threads."""
+        async for message in self._backwards(conversation_id, before, "main"):
+            yield Message.of(message)
+
+    async def replies(self, thread: Message | Thread, *, before: int | None = None) -> AsyncIterator[Message]:
+        """Like `newest`, only the replies of the thread that this message begins or is in."""
+        root = (thread.thread or thread.seq) if isinstance(thread, Message) else thread.seq
+        path = f"/conversations/{thread.conversation_id}/messages"
+        while page := await self._api.get(path, size=PAGE, before=before, thread=root):
+            for message in page:
+                # Nodes before version 1.2 have no replies, and give all messages.
+                if message.get("thread") != root:
+                    return
+                yield Message.of(message)
+            before = page[-1]["seq"]
 
     async def pinned(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
         """Like `newest`, only the pinned ones."""
@@ -91,3 +109,9 @@ class History:
     async def reactions(self, message: Message) -> list[Reaction]:
         answer = await self._api.get(f"/conversations/{message.conversation_id}/messages/{message.seq}/reactions")
         return [Reaction.of(reaction) for reaction in answer["reactions"]]
+
+    async def votes(self, message: Message) -> AsyncIterator[Vote]:
+        """Who has voted in a poll, and for what."""
+        path = f"/conversations/{message.conversation_id}/messages/{message.seq}/votes"
+        async for vote in self._api.pages(path, "votes"):
+            yield Vote.of(vote)

@@ -3,16 +3,20 @@
 from collections import Counter
 from dataclasses import replace
 
+from . import polls
 from .events import Change
+from .previews import kept_preview
 from .records import Message
 
 
 def changed(message: Message, change: Change, me: str) -> Message:
-    """The message after a change. `me` is the user's own id, by which their reactions are recognised.
+    """The message after a change. `me` is the user's own id, by which their reactions and votes are recognised.
 
     Changes may arrive in any order and more than once: of each kind the newest counts, and a deleted message stays
     deleted. One that is deleted because it has expired is `hidden`.
     """
+    if change.kind in polls.KINDS:
+        return polls.with_poll_change(message, change, me)
     has_expired = message.expires_at is not None and change.sent_at >= message.expires_at
     if change.for_me or (change.kind == "delete" and (change.expired or has_expired)):
         return replace(tombstone(message), hidden=True)
@@ -35,7 +39,9 @@ def changed(message: Message, change: Change, me: str) -> Message:
 
 def _edited(message: Message, edit: Change) -> Message:
     mentions = message.mentions if edit.mentions is None else edit.mentions
-    message = replace(message, streaming=False, done=edit.done, interrupted=edit.interrupted)
+    # Only the frames of a node have a sender.
+    preview = edit.preview if edit.sender_id else kept_preview(message.preview, edit.content)
+    message = replace(message, streaming=False, done=edit.done, interrupted=edit.interrupted, preview=preview)
     return replace(message, type=edit.type, content=edit.content, mentions=mentions, edited_at=edit.sent_at, excerpt=[])
 
 
@@ -50,6 +56,10 @@ def tombstone(message: Message) -> Message:
         number=message.number,
         type="deleted",
         deleted=True,
+        thread=message.thread,
+        also_in_main=message.also_in_main,
+        reply_to=message.reply_to if message.thread else None,
+        replies=message.replies,
     )
 
 

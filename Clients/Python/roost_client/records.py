@@ -30,6 +30,11 @@ class Record:
         known = {each.name for each in fields(cls)}
         return cls(**{name: value for name, value in frame.items() if name in known})
 
+    @classmethod
+    def maybe(cls, frame: Frame | None) -> Self | None:
+        """Like `of`, for a field that may be missing."""
+        return cls.of(frame) if frame else None
+
 
 @dataclass(frozen=True, kw_only=True)
 class User(Record):
@@ -83,6 +88,49 @@ class Attachment(Record):
         return UPLOAD + self.file_id
 
 
+@dataclass(frozen=True)
+class Poll(Record):
+    """The options of a message that asks a question. To send one, give 2 to 12 `options`."""
+
+    options: list[str]
+    multiple: bool = False
+    """Whether one may choose several options."""
+    closed: bool = False
+    counts: list[int] = field(default_factory=list)
+    """How many users have chosen each option."""
+
+    @classmethod
+    def of(cls, frame: Frame) -> Self:
+        return super().of({"counts": [0] * len(frame["options"])} | frame)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Replies(Record):
+    """What the root of a thread shows of its replies. `with_reply` adds one that arrives."""
+
+    count: int = 0
+    last_seq: int = 0
+    last_at: float = 0
+    user_ids: list[str] = field(default_factory=list)
+    """The latest five senders, latest first."""
+    counted_to: int | None = field(default=None, repr=False, compare=False)
+    """Up to this `seq` all replies are in the numbers, and above it those in `added`. None stands for `last_seq`."""
+    added: list[tuple[int, str]] = field(default_factory=list, repr=False, compare=False)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Preview(Record):
+    """The card that a message shows for a link."""
+
+    url: str
+    site: str = ""
+    """The host of `url`. It is the only part that a sender cannot choose, so always show it."""
+    title: str | None = None
+    description: str | None = None
+    file_id: str | None = None
+    """A picture. `files.download` gives its bytes."""
+
+
 @dataclass(frozen=True, kw_only=True)
 class Message(Record):
     """A message as it was when it was sent or read. `changed` applies what happened to it since."""
@@ -118,6 +166,17 @@ class Message(Record):
     my_reactions: list[str] = field(default_factory=list)
     counted: list[str] | None = field(default=None, repr=False)
     """Own reactions that the server's last counts include, if these are not `my_reactions`."""
+    thread: int | None = None
+    """The `seq` of its thread's root, if it is a reply."""
+    also_in_main: bool = False
+    replies: Replies | None = None
+    """None unless it is the root of a thread."""
+    poll: Poll | None = None
+    my_votes: list[int] = field(default_factory=list)
+    """The indexes of the options that the user has chosen."""
+    counted_votes: list[int] | None = field(default=None, repr=False)
+    """The user's choice as the server's last counts include it, if that may not be `my_votes`."""
+    preview: Preview | None = None
     changed_at: dict[str, int] = field(default_factory=dict, repr=False)
     """The `seq` of the newest change of each kind that is in here."""
     excerpt: list[str] = field(default_factory=list, compare=False)
@@ -132,8 +191,17 @@ class Message(Record):
                 "attachments": [Attachment.of(each) for each in frame.get("attachments", [])],
                 "reactions": merged(frame.get("reactions", {})),
                 "my_reactions": distinct(frame.get("my_reactions", [])),
+                "reply_to": frame.get("reply_to") or frame.get("thread"),
+                "replies": Replies.maybe(frame.get("replies")),
+                "poll": Poll.maybe(frame.get("poll")),
+                "preview": Preview.maybe(frame.get("preview")),
             }
         )
+
+    @property
+    def in_main(self) -> bool:
+        """Whether the main line shows it."""
+        return self.thread is None or self.also_in_main
 
     @property
     def text(self) -> str:
@@ -192,6 +260,8 @@ class Conversation(Record, Streamable):
     unread: int = 0
     """Like `mentions`, without deleted and expired messages. No event tells that it has fallen: ask again."""
     mentions: int = 0
+    thread_unread: int = 0
+    """Unread replies in the threads that the user follows. `unread` and `mentions` count only the main line."""
     last_message: Message | None = None
     active_at: float | None = None
     """Its place in the list: when the last message was sent, even if that has expired or was cleared since."""
@@ -284,6 +354,12 @@ class Reaction(User):
     @classmethod
     def of(cls, frame: Frame) -> Self:
         return super().of(frame | {"emoji": distinct(frame["emoji"])})
+
+
+@dataclass(frozen=True, kw_only=True)
+class Vote(User):
+    options: list[int]
+    """The indexes of the options that they have chosen."""
 
 
 @dataclass(frozen=True, kw_only=True)

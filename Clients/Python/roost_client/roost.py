@@ -37,12 +37,14 @@ from .nodes import Nodes
 from .operations import Operations
 from .outbox import is_slow_mode
 from .people import People
+from .previews import preview_of
 from .read_marks import ReadMarks
-from .records import Attachment, Message
+from .records import Attachment, Message, Poll, Preview
 from .session import Session
 from .sign_in import Function, GetToken, Password, SignIn
 from .store import Store
 from .streams import Streams
+from .threads import Threads
 
 log = logging.getLogger("roost_client")
 
@@ -60,6 +62,13 @@ class Extras(TypedDict, total=False):
     type: str
     reply_to: int
     """The `seq` of the message that this one quotes."""
+    thread: int | None
+    """The `seq` of the message in whose thread this one is a reply."""
+    also_in_main: bool
+    poll: Poll
+    """The content is its question. Like a reply, it raises `unsupported` at nodes before version 1.2."""
+    preview: Preview | None
+    """From `Roost.preview`."""
     mentions: list[str]
     attachments: list[Attachment]
     """From `files.upload`, or from another message to forward them."""
@@ -125,6 +134,7 @@ class Roost:
         self.history = History(self.api)
         self.invites = Invites(self.api, nodes.home, self.stream)
         self.people = People(self.api)
+        self.threads = Threads(self.api, lambda reply: self._mark(reply, reply.thread))
         self.status: Status = "idle"
         self._sign_in = sign_in
         self._store = store
@@ -227,9 +237,14 @@ class Roost:
         `reply_to`. Returns None if the message was already answered with another content, or if the user can no longer
         write there.
 
+        A message in a thread is answered in that thread, unless you pass `thread=None`. With `thread=message.seq`, a
+        message of the main line is answered in a thread too.
+
         An async iterator is streamed. If an earlier run has not finished that answer, this one replaces its text.
         """
         id = answer_id(message.conversation_id, message.seq, part)
+        if message.thread and extras.get("thread", message.seq) == message.seq:
+            extras["thread"] = message.thread
         try:
             if isinstance(content, AsyncIterable):
                 return await self._stream_once(id, message.conversation_id, content, extras)
@@ -259,23 +274,33 @@ class Roost:
         """This message after up to `size` earlier ones, as the `messages` of a chat completion.
 
         The user's own texts have the role `assistant`. Many models insist that `user` begins and that the two take
-        turns, so texts in a row are joined.
+        turns, so texts in a row are joined. A reply has its root and its thread before it, and any other message has the
+        main line.
         """
         path = f"/conversations/{message.conversation_id}/messages"
-        past = await self.api.get(path, before=message.seq, size=size) if size else []
+        line: dict[str, str | int] = {"thread": message.thread} if message.thread else {"main": "true"}
+        past = await self.api.get(path, before=message.seq, size=size, **line) if size else []
+        if message.thread and size:
+            past = [*past[: size - 1], *await self.api.get(path, seqs=message.thread)]
         texts = (each for each in [*map(Message.of, reversed(past)), message] if each.text)
         said = dropwhile(lambda each: each.sender_id == self.user_id, texts)
         runs = groupby(said, lambda each: "assistant" if each.sender_id == self.user_id else "user")
         return [{"role": role, "content": "\n".join(each.text or "" for each in run)} for role, run in runs]
 
     async def forward(self, message: Message, conversation_id: str) -> Message:
-        """Sends its content and files, marked as `forwarded`. No file is uploaded again."""
+        """Sends its content, files, preview and poll options, marked as `forwarded`. No file is uploaded again."""
         if message.deleted:
             raise RoostError("unknown_message", "a deleted message cannot be forwarded")
-        files: Extras = {"attachments": message.attachments} if message.attachments else {}
-        return await self._send(
-            new_id(), conversation_id, message.content, {"type": message.type, "forwarded": True, **files}
-        )
+        extras: Extras = {"type": message.type, "forwarded": True, "preview": message.preview}
+        if message.attachments:
+            extras["attachments"] = message.attachments
+        if message.poll:
+            extras["poll"] = message.poll
+        return await self._send(new_id(), conversation_id, message.content, extras)
+
+    async def preview(self, url: str) -> Preview | None:
+        """The preview of a link, to send with a message. None if the page gives none, or the cluster makes none."""
+        return await preview_of(self.api, url)
 
     def slowed_until(self, conversation_id: str) -> float | None:
         """When the next message goes, by `now`, while slow mode holds back those to this conversation."""
@@ -286,6 +311,14 @@ class Roost:
         fields: dict[str, Any] = {"type": "text", "content": content, **extras, **flags}
         if "attachments" in extras:
             fields["attachments"] = [asdict(each) for each in extras["attachments"]]
+        if poll := fields.pop("poll", None):
+            fields["poll"] = {"options": poll.options, "multiple": poll.multiple}
+        if preview := fields.pop("preview", None):
+            fields["preview"] = asdict(preview)
+        if fields.get("thread") is None:
+            fields.pop("thread", None)
+        if "thread" in fields or poll:
+            await self.threads.require()
         fields = repaired(fields)
         accepted = await self._operations.perform("send", id, conversation_id, fields)
         if "ttl" in extras:
@@ -320,6 +353,14 @@ class Roost:
     async def pin(self, message: Message, pinned: bool = True) -> Message:
         return await self._change(message, "pin", pinned=pinned)
 
+    async def vote(self, message: Message, *options: int) -> Message:
+        """Replaces the user's whole choice in a poll with these indexes. Without any, it takes the vote back."""
+        return await self._change(message, "vote", options=sorted(set(options)))
+
+    async def close_poll(self, message: Message) -> Message:
+        """The poll's sender, the conversation's owner and its admins may close it."""
+        return await self._change(message, "close_poll")
+
     async def _change(self, message: Message, op: str, **fields: Any) -> Message:
         target = repaired({"seq": message.seq, **fields})
         accepted = await self._operations.perform(op, new_id(), message.conversation_id, target)
@@ -330,13 +371,17 @@ class Roost:
 
     # Signals: told now or never, without an answer
 
-    def mark_read(self, message: Message) -> None:
-        """The user has read everything up to this message.
+    def mark_read(self, message: Message, *, threads: bool = False) -> None:
+        """The user has read the main line up to this message, and with `threads` all threads as well.
 
         The mark stays before an answer that is still being written, and catches up when that is marked too.
         """
-        if seq := self._marks.after(message, self.user_id, self.now()):
-            self._tell({"op": "read", "conversation_id": message.conversation_id, "seq": seq})
+        self._mark(message, None, **({"threads": True} if threads else {}))
+
+    def _mark(self, message: Message, thread: int | None, **flags: bool) -> None:
+        if seq := self._marks.after(message, self.user_id, self.now(), thread):
+            line = {"thread": thread} if thread else flags
+            self._tell({"op": "read", "conversation_id": message.conversation_id, "seq": seq, **line})
 
     def typing(self, conversation_id: str, on: bool = True) -> None:
         """Repeat it every 4 s while the user is typing."""
@@ -377,6 +422,7 @@ class Roost:
                 self._streams.received(frame)
             case "message":
                 self._deliveries.add(Message.of(frame), again)
+                self.threads.are_known |= "thread" in frame
                 if frame["sender_id"] in self._refused:
                     # Who has written may be watched.
                     self._refused = []

@@ -25,7 +25,7 @@ class FakeSession:
 
     async def accept(self) -> dict[str, Any]:
         """The next operation."""
-        frame = await self.hear("send", "edit", "delete", "react")
+        frame = await self.hear("send", "edit", "delete", "react", "vote")
         await self.say("accepted", id=frame["id"], conversation_id=frame["conversation_id"], seq=99, sent_at=1000)
         return frame
 
