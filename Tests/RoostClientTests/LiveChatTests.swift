@@ -50,7 +50,7 @@ import Testing
         messenger.change { $0.receive(ConversationRecord(id: id, type: "group", history: "all")) }
         let chat = try await messenger.open(id)
 
-        try await chat.complete()
+        try await chat.history.complete()
         await messenger.saved()
 
         #expect(chat.messages.map(\.text) == ["recent"])

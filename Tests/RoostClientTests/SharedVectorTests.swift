@@ -112,7 +112,8 @@ import Testing
         let text = try String(contentsOf: url, encoding: .utf8)
             .replacing(/"(?:c|m|e)(\d)"/) { "\"00000000-0000-4000-8000-00000000000\($0.1)\"" }
             .replacing(/id": ?"c"/, with: "id\":\"\(MachineHarness.conversation)\"")
-            .replacing(/id": ?"[md]"/, with: "id\":\"\(MachineHarness.id(3))\"")
+            .replacing(/"id": ?"[md]"/, with: "\"id\":\"\(MachineHarness.id(3))\"")
+            .replacing(/"(cy|[b-g])"(?=[,\]])/) { "\"\(MachineHarness.id($0.1.utf8.reduce(0) { $0 + UInt64($1) }))\"" }
             .replacing(#""eve""#, with: "\"\(MachineHarness.id(3))\"")
             .replacing(#""ann""#, with: "\"\(MachineHarness.id(1))\"")
             .replacing(#""bob""#, with: "\"\(MachineHarness.id(2))\"")

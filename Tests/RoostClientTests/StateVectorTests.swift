@@ -26,11 +26,11 @@ import Testing
         return try APICoding.value(ConversationRecord.self, of: merged(blank, more))
     }
 
-    private func openChat(_ conversation: JSONValue? = nil) throws -> ChatState {
+    private func openChat(_ conversation: JSONValue? = nil, line: MessageLine = .all) throws -> ChatState {
         var state = ChatState(me: ann)
         state.now = 1_000
         state.receive(try group(conversation))
-        state.timelines[id] = Timeline()
+        state.timelines[id] = Timeline(line)
         return state
     }
 
@@ -73,11 +73,54 @@ import Testing
         }
     }
 
-    @Test func countsAndWhatIsGone() throws {
-        func numbers(_ seqs: [UInt64]) -> JSONValue { .array(seqs.map { .integer(Int64($0)) }) }
+    private func numbers(_ all: [some BinaryInteger]) -> JSONValue { .array(all.map { .integer(Int64($0)) }) }
+
+    /// Plays the steps that only `threads.json` and `polls.json` have.
+    private func playFurther(_ step: JSONValue, on state: inout ChatState, asked: Int) throws {
+        if let root = step["open_thread"]?.intValue.map(UInt64.init) { state[id, root] = Timeline(.thread(root)) }
+        if let found = step["found"]?.arrayValue {
+            let told: [MessageRecord] = try found.map { try APICoding.value(MessageRecord.self, of: merged([:], $0)) }
+            _ = state.loaded(told, in: id, asked: asked)
+        }
+        guard let frame = step["pending"] ?? step["refused"] else { return }
+        let operation: OperationRecord = try APICoding.value(OperationRecord.self, of: merged([:], frame))
+        state.keep(PendingRecord(operation: operation, place: 1, madeAt: state.now))
+        if step["refused"] != nil { state.refused(operation.id, RoostError(.notAllowed, "")) }
+    }
+
+    /// What only `threads.json` and `polls.json` expect.
+    private func seenFurther(in state: ChatState) -> [String: JSONValue] {
+        let messages: [ChatMessage] = state.messages(in: id)
+        func bySeq(_ value: (ChatMessage) -> JSONValue?) -> JSONValue {
+            .object(.init(messages.compactMap { each in value(each).map { ("\(each.seq ?? 0)", $0) } }) { $1 })
+        }
+        let replies: JSONValue = bySeq {
+            guard let all = $0.replies else { return nil }
+            let users: JSONValue = .array(all.users.map { .string("\($0.id)") })
+            return .object([
+                "count": .integer(Int64(all.count)), "last_seq": .integer(Int64(all.lastSeq)), "user_ids": users,
+            ])
+        }
+        let polls: JSONValue = bySeq {
+            guard let poll = $0.poll else { return nil }
+            return .object([
+                "counts": numbers(poll.counts), "mine": numbers(poll.ownVotes), "closed": .bool(poll.isClosed),
+            ])
+        }
+        let thread: [ChatEntry] = state.entries(in: id, thread: state.timelines[id]?.threads.keys.first)
+        return [
+            "thread_unread": .integer(Int64(state.summary(of: id)?.threadUnread ?? -1)),
+            "listed": numbers(messages.compactMap(\.seq)), "thread": numbers(thread.compactMap(\.message?.seq)),
+            "quotes": bySeq { $0.replyTo.map { .integer(Int64($0.seq)) } }, "replies": replies, "polls": polls,
+            "unsure": numbers(state.missing(in: id)),
+            "previews": numbers(messages.filter { $0.preview != nil }.compactMap(\.seq)),
+        ]
+    }
+
+    @Test(arguments: ["conversations", "threads", "polls"]) func countsAndWhatIsGone(file: String) throws {
         let welcome: SessionJournal.Item = .notice(.connected(node: "node-1", user: ann))
-        for vector in try SharedVectorTests.cases("conversations") {
-            var state = try openChat(vector["conversation"])
+        for vector in try SharedVectorTests.cases(file) {
+            var state = try openChat(vector["conversation"], line: vector["threads"] == nil ? .all : .main)
             var (clock, offset) = (1_000.0, 0.0)
             var call: Int?
             for (index, step) in try #require(vector["steps"]?.arrayValue).enumerated() {
@@ -97,6 +140,7 @@ import Testing
                     let messages: [MessageRecord] = state.loaded(told, in: id, asked: asked)
                     state.timelines[id]?.prepend(messages, hasOlder: false)
                 }
+                try playFurther(step, on: &state, asked: asked)
                 if step["overtaken"] != nil { state.overtake(id) }
                 if let told = step["told"] { state.receive(answer: try group(told), asked: asked) }
                 if let frame = step["accepted"], let seq = step["seq"]?.intValue {
@@ -126,7 +170,8 @@ import Testing
                     "reactions": .array(messages.map { .integer(Int64($0.reactions.first?.count ?? 0)) }),
                     "mentions_me": numbers(messages.filter(\.mentionsMe).compactMap(\.seq)),
                 ]
-                expect(seen, step["expect"], "\(vector["name"]?.stringValue ?? ""), step \(index + 1)")
+                let name: String = "\(vector["name"]?.stringValue ?? ""), step \(index + 1)"
+                expect(seen.merging(seenFurther(in: state)) { $1 }, step["expect"], name)
             }
         }
     }

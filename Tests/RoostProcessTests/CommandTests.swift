@@ -89,6 +89,27 @@ extension ProcessSuite {
             try await fails(cluster, home: home, 64, "--username", ["users", "disable"])
         }
 
+        @Test("ws replies in a thread, and votes in a poll", .timeLimit(.minutes(6)))
+        func threadsAndPolls() async throws {
+            let cluster = try ProcessCluster.shared
+            let (home, name) = (newHome(cluster), try await cluster.account("ann-\(newID().prefix(8))").name)
+            _ = try await roost(
+                cluster, home: home, ["login", "--username", name, "--password", ProcessCluster.password])
+            var shown: String = ""
+            // Each run ends when its lines are answered.
+            for input in [
+                "/poll Where? | Lake | Hills", "/thread 1 Soon\n/vote 1 2", "/close 1", "/thread 1\n/votes 1\n/threads",
+            ] {
+                let outcome = try await roost(
+                    cluster, home: home, ["ws", "--user", name, "--to", name], input: input + "\n")
+                #expect(outcome.code == 0, "\(outcome)")
+                shown = outcome.output
+            }
+            let root: String = "#1 \(name) [1 reply] → Where? [closed poll: 1. Lake (0) | 2. Hills (1, yours)]"
+            #expect(shown.ranges(of: root).count == 3 && shown.contains("\(name) [in thread #1] → Soon"), "\(shown)")
+            #expect(shown.contains("  1. Lake: nobody\n  2. Hills: \(name)\n"), "\(shown)")
+        }
+
         @Test("What goes wrong is one line, and a code for scripts", .timeLimit(.minutes(6)))
         func errors() async throws {
             let cluster = try ProcessCluster.shared

@@ -20,7 +20,7 @@ struct MessagePrinter {
 
     private func describe(_ message: Message) -> String {
         var notes = message.type == "text" ? [] : [message.type]
-        if let seq = message.details?.replyTo { notes.append("reply to #\(seq)") }
+        notes += message.details.map(Self.place) ?? []
         if message.details?.mentions.contains(where: { $0 == user || $0 == .everybody }) == true {
             notes.append("mentions you")
         }
@@ -51,7 +51,7 @@ struct MessagePrinter {
             return
                 "\(name(of: message.sender)) changed \(group): \(title.map { "it is called \($0)" } ?? "it has no name")"
         case .pin(let isPinned): return "\(name(of: message.sender)) \(isPinned ? "pinned" : "unpinned") \(target)"
-        case .extended(let change): return "the \(change.kind) of \(target) has changed"
+        case .extended(let change): return change.poll.map { Self.describe($0, of: target) } ?? "\(target) has changed"
         case .reactions(let reactions):
             var parts: [String] = []
             if reactions.users.count > Self.maxReacting {
@@ -92,7 +92,8 @@ struct MessagePrinter {
     private func content(_ message: Message) -> String {
         let text = message.text.map { Self.readable($0, type: message.type) } ?? String(buffer: message.content)
         let files = message.attachments.map { "[file: \($0.name), \($0.size) bytes]" }
-        return ((text.isEmpty ? [] : [text]) + files).joined(separator: " ")
+        let cards: [String?] = [message.details?.poll.map(Self.describe), message.details?.preview.map(Self.describe)]
+        return ((text.isEmpty ? [] : [text]) + files + cards.compactMap { $0 }).joined(separator: " ")
     }
 
     /// Markdown loses its signs, but a link keeps its address, because there is nothing to click.

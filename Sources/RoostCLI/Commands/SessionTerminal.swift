@@ -35,7 +35,7 @@ struct SessionTerminal {
     /// Input comes from a person, who wants feedback.
     private let isTyped = isatty(STDIN_FILENO) == 1
     /// Output goes to a terminal.
-    private let isSeen = isatty(STDOUT_FILENO) == 1
+    let isSeen = isatty(STDOUT_FILENO) == 1
 
     /// Runs until the input ends or the session fails. Returns true if a send failed.
     func run() async throws -> Bool {
@@ -71,7 +71,11 @@ struct SessionTerminal {
         for try await message in session.messages where showsMessages {
             await names.load(MessagePrinter.users(in: message))
             Console.out(printer.line(message))
-            if isSeen { await session.markRead(message.conversation, upTo: message.seq) }
+            guard isSeen else { continue }
+            await session.markRead(message.conversation, upTo: message.seq)
+            if let root = message.thread, message.change == nil {
+                await session.markRead(message.conversation, upTo: message.seq, in: .thread(root))
+            }
         }
     }
 
@@ -208,12 +212,18 @@ struct SessionTerminal {
             let ticket = await session.submitRaw(ByteBuffer(string: text))
             if ticket == nil { await state.sentRaw() }
             return ticket
-        case (.text(let text, let replyTo), let chat?):
-            var content = ByteBuffer()
-            content.writeJSON(string: text)
-            let mentions = TerminalLine.mentions(in: text, of: chat.members)
-            return await session.submit(
-                content: content, to: chat.target, details: MessageDetails(replyTo: replyTo, mentions: mentions))
+        case (.text(let text, let replyTo), let chat?): return try await send(text, to: chat) { $0.replyTo = replyTo }
+        case (.threadReply(let text, let root), let chat?):
+            return try await send(text, to: chat) { $0.thread = ThreadReply(root: root) }
+        case (.poll(let question, let poll), let chat?): return try await send(question, to: chat) { $0.poll = poll }
+        case (.link(let text, let url), let chat?):
+            let preview: LinkPreview? = await preview(of: url)
+            return try await send(text, to: chat) { $0.preview = preview }
+        case (.thread(let seq), let chat?): try await showThread(seq, in: chat.id)
+        case (.threads, _): try await listThreads()
+        case (.follow(let seq, let isOn), let chat?):
+            try await client.follow(thread: seq, in: chat.id, isOn, token: token)
+        case (.votes(let seq), let chat?): try await showVotes(seq, in: chat.id)
         case (.change(let seq, let change), let chat?): return await session.submit(change, of: seq, in: chat.id)
         case (.read(let seq), let chat?): await session.markRead(chat.id, upTo: seq)
         case (.hide(let seq), let chat?): try await client.deleteForMe(seq, in: chat.id, token: token)
@@ -225,10 +235,20 @@ struct SessionTerminal {
             } catch { throw Failure(error.detail) }
         case (.save(let seq), let chat?): try await files.save(seq, of: chat.id)
         case (.mistake(let reason), _): throw Failure(reason)
-        case (.text, nil), (.change, nil), (.read, nil), (.hide, nil), (.file, nil), (.save, nil):
-            throw Failure("no recipient: use --to or --conversation, or type a frame")
+        case (_, nil): throw Failure("no recipient: use --to or --conversation, or type a frame")
         }
         return nil
+    }
+
+    private func send(_ text: String, to chat: Chat, adding add: (inout MessageDetails) -> Void) async throws
+        -> SendTicket
+    {
+        var content: ByteBuffer = ByteBuffer()
+        content.writeJSON(string: text)
+        var details: MessageDetails = MessageDetails(mentions: TerminalLine.mentions(in: text, of: chat.members))
+        add(&details)
+        if details.thread != nil || details.poll != nil { try await session.requireThreads() }
+        return await session.submit(content: content, to: chat.target, details: details)
     }
 
     private func search(_ words: String) async throws {
@@ -246,7 +266,7 @@ struct SessionTerminal {
 
     private func confirm(_ line: TerminalLine, _ accepted: Accepted, _ state: TerminalState) async {
         switch line {
-        case .text, .file:
+        case .text, .file, .threadReply, .poll, .link:
             await state.sent(accepted.seq)
             Console.note("sent as #\(accepted.seq)")
         case .change: Console.note("done")

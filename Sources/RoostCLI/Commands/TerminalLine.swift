@@ -15,6 +15,15 @@ enum TerminalLine: Equatable {
     case file(path: String)
     /// The files of the message with this seq.
     case save(UInt64)
+    case threadReply(String, root: UInt64)
+    /// Shows the thread that the message with this seq begins or is in.
+    case thread(UInt64)
+    case threads
+    case follow(UInt64, Bool)
+    case poll(String, Poll)
+    case votes(UInt64)
+    /// A text, to be sent with the preview of this link.
+    case link(String, url: String)
     case frame(String)
     case help
     /// An invalid line, with the reason.
@@ -25,6 +34,14 @@ enum TerminalLine: Equatable {
         /send FILE          sends a file
         /save 12            saves the files of message #12 in the current directory
         /reply 12 TEXT      answers message #12
+        /thread 12 TEXT     replies in the thread of message #12; without TEXT, shows it
+        /threads            lists the threads that you follow
+        /follow 12          follows the thread of message #12; /unfollow 12 stops that
+        /poll Q | A | B     asks Q with these options; /multipoll allows several choices
+        /vote 12 1          sets your choice in poll #12; none: /vote 12
+        /votes 12           shows who has voted in poll #12
+        /close 12           closes poll #12
+        /link TEXT          sends it with a preview of its first link
         /edit 12 TEXT       replaces the text of your message #12
         /delete 12          deletes message #12 for everybody
         /hide 12            deletes message #12 for you only
@@ -54,14 +71,13 @@ enum TerminalLine: Equatable {
         let words = line.split(separator: " ", maxSplits: 2)
         let seq = words.dropFirst().first.flatMap { UInt64($0.trimmingPrefix("#")) } ?? 0
         let rest = words.count > 2 ? words[2].trimmingCharacters(in: .whitespaces) : ""
+        let all: String = line.dropFirst(words[0].count).trimmingCharacters(in: .whitespaces)
         func change(_ kind: ClientChange.Kind, usage: String, if isRight: Bool) -> TerminalLine {
             seq > 0 && isRight ? .change(seq, kind) : .mistake("type \(words[0]) \(usage)")
         }
         switch words[0] {
         case "/help": return .help
-        case "/send":
-            let path = line.dropFirst(words[0].count).trimmingCharacters(in: .whitespaces)
-            return path.isEmpty ? .mistake("type /send FILE") : .file(path: path)
+        case "/send": return all.isEmpty ? .mistake("type /send FILE") : .file(path: all)
         case "/save": return seq > 0 && rest.isEmpty ? .save(seq) : .mistake("type /save 12")
         case "/reply": return seq > 0 && !rest.isEmpty ? .text(rest, replyTo: seq) : .mistake("type /reply 12 TEXT")
         case "/edit": return change(.edit(text: rest), usage: "12 TEXT", if: !rest.isEmpty)
@@ -73,6 +89,13 @@ enum TerminalLine: Equatable {
         case "/react":
             return change(.react(rest.split(separator: " ").map(String.init)), usage: "12 👍", if: true)
         case "/pin", "/unpin": return change(.pin(words[0] == "/pin"), usage: "12", if: rest.isEmpty)
+        case "/thread", "/threads", "/follow", "/unfollow":
+            return aboutThreads(words[0], seq: seq, rest: rest, hasArguments: !all.isEmpty)
+        case "/poll", "/multipoll": return asking(words[0], all)
+        case "/vote": return voting(in: seq, rest)
+        case "/votes": return seq > 0 && rest.isEmpty ? .votes(seq) : .mistake("type /votes 12")
+        case "/close": return change(.closePoll, usage: "12", if: rest.isEmpty)
+        case "/link": return linking(all)
         default: return .mistake("there is no \(words[0]): /help lists the commands, and //TEXT sends /TEXT")
         }
     }

@@ -79,8 +79,10 @@ public final class LiveChat: Identifiable {
     ) throws(RoostError) -> ChatMessage.ID {
         let operation = OperationRecord(
             op: "send", conversation: id, type: type, content: content, replyTo: replyTo.flatMap(seq),
-            mentions: mentions.isEmpty ? nil : Self.spelt(mentions), meta: meta, ttl: ttl, silent: isSilent ? true : nil,
-            thread: thread.map(knownRoot), alsoInMain: alsoInMain ? true : nil, poll: poll.map(PollRecord.init(asking:)),
+            mentions: mentions.isEmpty ? nil : Self.spelt(mentions), meta: meta, ttl: ttl,
+            silent: isSilent ? true : nil,
+            thread: thread.map(knownRoot), alsoInMain: alsoInMain ? true : nil,
+            poll: poll.map(PollRecord.init(asking:)),
             preview: preview
         ).written(under: conversation.ttl)
         try messenger.perform(operation, files: files, target: operation.replyTo == nil ? replyTo?.id.message : nil)
@@ -130,7 +132,8 @@ public final class LiveChat: Identifiable {
 
     /// Adds the user's reaction, or takes it back if it is there.
     public func react(to message: ChatMessage, with emoji: String) throws(RoostError) {
-        let shown: [ChatMessage] = messages + threads.values.flatMap { $0.messages + [$0.summary.root].compactMap { $0 } }
+        let shown: [ChatMessage] =
+            messages + threads.values.flatMap { $0.messages + [$0.summary.root].compactMap { $0 } }
         let mine = (shown.first { $0.id == message.id } ?? message).reactions.filter(\.isMine).map(\.emoji)
         let emoji = Emoji.qualified(emoji)
         try change(message, "react") { $0.emoji = mine.contains(emoji) ? mine.filter { $0 != emoji } : mine + [emoji] }

@@ -118,7 +118,9 @@ extension Messenger {
             try await client.page(of: id, query + line.query, size, events: events, token)
         }
         // The user may read more or less than when it was asked for.
-        if state.conversations[id]?.readsAll != didReadAll { return try await history(of: id, query, in: line, size: size) }
+        if state.conversations[id]?.readsAll != didReadAll {
+            return try await history(of: id, query, in: line, size: size)
+        }
         return change { $0.loaded(page.map(\.record), in: id, asked: asked) }
     }
 
@@ -144,12 +146,6 @@ extension Messenger {
             start(.fetch(id), after: delay) { try await $0.fetchWhileWanted(id) }
         }
         for id in effects.changed {
-            if chats[id] != nil, state.conversations[id]?.isOutdated == true {
-                change {
-                    $0.update(id) { $0.isOutdated = nil }
-                    $0.reload(id)
-                }
-            }
             for loader in chats[id]?.loaders ?? [] where loader.isIncomplete {
                 start(.load(id, root: loader.root)) { _ in try await loader.complete() }
             }

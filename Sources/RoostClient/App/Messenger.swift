@@ -71,7 +71,8 @@ public final class Messenger {
         account = contents.account
         client.learn(contents.account.nodes ?? [])
         tokens = TokenSource(client: client, stored: contents.account, getToken: getToken)
-        state = ChatState(me: contents.account.user ?? .everybody, stored: contents, hasEvents: events, hasThreads: threads)
+        state = ChatState(
+            me: contents.account.user ?? .everybody, stored: contents, hasEvents: events, hasThreads: threads)
         if let list = account.list { (link.cursor, hasMoreConversations) = (list.cursor, list.cursor != nil) }
         if account.token != nil || getToken != nil { status = .suspended }
         // With this write, the store erases what has expired.
@@ -97,6 +98,7 @@ public final class Messenger {
         state.now = time
         let value = body(&state)
         dispatch()
+        if status == .online { state.reloadOutdatedChats() }
         // The session may end before these are fetched.
         for id in state.effects.toFetch.union(link.toFetch) { state.doubt(id) }
         let effects = state.effects

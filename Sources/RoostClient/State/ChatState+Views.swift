@@ -23,7 +23,10 @@ extension ChatState {
         }
         guard !timeline.hasNewer else { return loaded }
         // History may have a message before its answer has come.
-        let unsent = unsent(in: id).filter { timeline.line.has($0) }
+        let unsent = unsent(in: id).filter {
+            // A reply that has failed stands in the main line too, because its thread may not open any more.
+            timeline.line.has($0) || root == nil && $0.delivery != .sending
+        }
         let known = unsent.isEmpty ? [] : Set(timeline.messages.filter { $0.sender == me }.map(\.id))
         return loaded + unsent.filter { !known.contains($0.id.message) }.map(ChatEntry.message)
     }
@@ -54,7 +57,8 @@ extension ChatState {
             activeAt: activeAt ?? created ?? .distantPast,
             // Nodes take no read marks from former members.
             readSeq: record.hasLeft ? record.lastSeq : record.readSeq, clearedTo: record.clearedTo,
-            unread: counts.unread, mentions: counts.mentions, threadUnread: record.hasLeft ? 0 : record.threadUnread ?? 0,
+            unread: counts.unread, mentions: counts.mentions,
+            threadUnread: record.hasLeft ? 0 : record.threadUnread ?? 0,
             typing: (typing[id] ?? []).filter { $0 != me }.map(person), mutedUntil: mutedUntil,
             isArchived: record.archived == true, isPinned: record.pinned == true, ttl: record.ttl,
             rules: ConversationRules(

@@ -125,7 +125,8 @@ struct ChatState: Sendable {
     mutating func receive(_ told: MessageRecord, isDelivered: Bool = true) {
         let id = told.conversation
         guard let message = upToDate([told]).first else { return }
-        if isDelivered {
+        // The user's own replies are remembered too, so that their roots learn when they expire.
+        if isDelivered || message.thread != nil {
             heard += 1
             recent.add(message, heard: heard)
         }
@@ -239,6 +240,8 @@ struct ChatState: Sendable {
     }
 
     mutating func expire() {
+        // While the user blocks its sender, no frame says that a reply has expired.
+        for reply in recent.expiredReplies(at: now) { changeRoot(ChangeRecord(ofRoot: reply)) }
         recent.expire(at: now)
         for (id, conversation) in conversations where conversation.nextExpiry ?? .infinity <= now {
             update(id) { [now] in $0.expire(at: now) }
@@ -252,6 +255,14 @@ struct ChatState: Sendable {
         }
     }
 
+    /// Version 1.1 may have stored replies and polls as plain messages. Call it only while there is a connection.
+    mutating func reloadOutdatedChats() {
+        for id in timelines.keys where conversations[id]?.isOutdated == true {
+            update(id) { $0.isOutdated = nil }
+            reload(id)
+        }
+    }
+
     /// The cluster has gone back in time, and gives known seqs to other messages.
     mutating func restored() {
         effects.changed.formUnion(conversations.keys)
@@ -262,7 +273,7 @@ struct ChatState: Sendable {
         for each in pending where each.operation.seq != nil { forget(each.operation.id) }
     }
 
-    mutating func reload(_ id: ConversationID) {
+    private mutating func reload(_ id: ConversationID) {
         effects.writes.append(.remove(id, 0...Message.seqs.upperBound))
         effects.toReload.insert(id)
     }
@@ -289,7 +300,8 @@ struct ChatState: Sendable {
         guard seen > known.readSeq else { return nil }
         doubt(id)
         let loaded = timelines[id]?.messages ?? []
-        let unread = (loaded.filter { $0.seq > known.readSeq } + [known.lastMessage].compactMap { $0 }).filter(\.isInMain)
+        let unread = (loaded.filter { $0.seq > known.readSeq } + [known.lastMessage].compactMap { $0 }).filter(
+            \.isInMain)
         let answer = unread.first { $0.streaming == true && (known.readSeq + 1...seen).contains($0.seq) }?.seq
         if let answer, !isCutOff(from: id) {
             guard (answer, seen) != (known.heldBy, known.seenTo) else { return nil }
@@ -331,7 +343,12 @@ struct ChatState: Sendable {
             // The messages that the user's own change has overtaken will not look new.
             let id: ConversationID = operation.conversation
             if seq > (conversations[id]?.lastSeq ?? 0) + 1 { effects.toFetch.insert(id) }
-            return receive(operation.change(seq: seq, sentAt: sentAt))
+            var change: ChangeRecord = operation.change(seq: seq, sentAt: sentAt)
+            // The operation says whether its target is a reply, unless version 1.1 has stored it.
+            if let target = operation.seq.flatMap({ timelines[id]?.lookUp($0) }) {
+                (change.thread, change.alsoInMain) = (target.thread, target.alsoInMain)
+            }
+            return receive(change)
         }
         let lifetime: UInt32? = expiresAt.flatMap { UInt32(exactly: ($0 - sentAt).rounded()) }
         receive(operation.message(of: me, seq: seq, sentAt: sentAt, lifetime: lifetime), isDelivered: false)

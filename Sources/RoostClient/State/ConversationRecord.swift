@@ -73,7 +73,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     /// Nil until a node of version 1.2 or later has described it.
     var threadUnread: Int?
     var threadMarks: [WaitingMark]?
-    /// Version 1.1 may have stored replies and polls as plain messages, so the messages are loaded again once.
+    /// Its messages were stored before `threadUnread` was known, so they are loaded again when it is next open.
     var isOutdated: Bool?
 
     private enum CodingKeys: String, CodingKey {

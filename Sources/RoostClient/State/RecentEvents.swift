@@ -42,6 +42,12 @@ struct RecentEvents: Sendable {
         messages = messages.filter { $0.key.conversation != id || !seqs.contains($0.key.seq) }
     }
 
+    /// The replies that have expired since the last `expire`, without their content.
+    func expiredReplies(at now: Double) -> [MessageRecord] {
+        messages.values.map(\.message).filter { $0.thread != nil && !$0.isDeleted && $0.hasExpired(at: now) }
+            .map { $0.erased(at: now) }
+    }
+
     mutating func expire(at now: Double) {
         for (place, entry) in messages where !entry.message.isDeleted && entry.message.hasExpired(at: now) {
             messages[place]?.message = entry.message.erased(at: now)

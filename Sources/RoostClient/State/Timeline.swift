@@ -39,7 +39,9 @@ struct Timeline: Sendable {
     func missing(at now: Double, isCutOff: Bool) -> [UInt64] {
         let early = messages.filter { $0.wasErased && !$0.hasExpired(at: now) }.map(\.seq)
         let unended: [UInt64] = isCutOff ? [] : messages.filter { $0.lacksEnd && quoted[$0.seq] == nil }.map(\.seq)
-        let unsure: [MessageRecord] = (messages + quoted.values.compactMap { $0 }).filter { $0.replies?.isUnsure == true }
+        let unsure: [MessageRecord] = (messages + quoted.values.compactMap { $0 }).filter {
+            $0.replies?.isUnsure == true
+        }
         let answered: Set<UInt64> = Set(messages.compactMap(\.replyTo) + [line.root].compactMap { $0 })
         return early + unended + Set(unsure.map(\.seq)).sorted()
             + answered.filter { quoted[$0] == nil && self[$0] == nil }.sorted()

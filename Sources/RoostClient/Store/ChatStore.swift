@@ -145,7 +145,12 @@ struct ChatStore: Sendable {
                 try Self.perform(write, db)
             }
             let due: [MessageRecord] = try Self.fetch(db, "SELECT json FROM messages WHERE expires_at <= ?", [now])
-            for message in due { try Self.put(message.erased(at: now), db) }
+            for erased in due.map({ $0.erased(at: now) }) {
+                try Self.put(erased, db)
+                // While the user blocks its sender, no frame says that a reply has expired.
+                guard let root = erased.thread, let change = ChangeRecord(ofRoot: erased) else { continue }
+                try Self.perform(.change(MessagePlace(erased.conversation, root), change, me: .everybody), db)
+            }
             return try Double.fetchOne(db, sql: "SELECT min(expires_at) FROM messages WHERE expires_at IS NOT NULL")
         }
     }
@@ -216,7 +221,8 @@ struct ChatStore: Sendable {
 
     private static func lackReplies(before seq: UInt64, in id: ConversationID, _ db: Database) throws {
         try db.execute(
-            sql: "INSERT INTO replies_from VALUES (?, ?) ON CONFLICT (conversation) DO UPDATE SET seq = max(seq, excluded.seq)",
+            sql:
+                "INSERT INTO replies_from VALUES (?, ?) ON CONFLICT (conversation) DO UPDATE SET seq = max(seq, excluded.seq)",
             arguments: ["\(id)", Int64(clamping: seq)])
     }
 

@@ -117,7 +117,8 @@ extension ChatState {
         thread(seq, in: id, root: timelines[id]?.lookUp(seq), status: self[id, seq]?.status)
     }
 
-    func thread(_ seq: UInt64, in id: ConversationID, root record: MessageRecord?, status: ThreadRecord?) -> ChatThread {
+    func thread(_ seq: UInt64, in id: ConversationID, root record: MessageRecord?, status: ThreadRecord?) -> ChatThread
+    {
         let root: ChatMessage? = record.flatMap {
             $0.isShownAsRoot ? message($0.erased(at: now), among: receivers(in: id)) : nil
         }

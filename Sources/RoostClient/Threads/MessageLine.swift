@@ -1,5 +1,5 @@
-internal import RoostProtocol
 public import RoostModel
+internal import RoostProtocol
 
 /// Which of a conversation's messages are meant.
 public enum MessageLine: Sendable, Hashable, Comparable {

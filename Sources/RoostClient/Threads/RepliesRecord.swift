@@ -31,7 +31,8 @@ struct RepliesRecord: Codable, Equatable, Sendable {
     }
 
     var summary: ThreadSummary {
-        ThreadSummary(count: count, lastSeq: lastSeq, lastAt: Int64(exactly: (lastAt * 1e6).rounded()) ?? 0, users: users)
+        ThreadSummary(
+            count: count, lastSeq: lastSeq, lastAt: Int64(exactly: (lastAt * 1e6).rounded()) ?? 0, users: users)
     }
 
     /// Takes in a change that `ChangeRecord.init(ofRoot:)` has made. The same one twice does no harm.

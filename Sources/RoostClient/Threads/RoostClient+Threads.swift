@@ -1,5 +1,5 @@
-internal import RoostProtocol
 public import RoostModel
+internal import RoostProtocol
 
 /// A thread as a node describes it to one user.
 public struct ThreadStatus<Root: Decodable & Equatable & Sendable>: Decodable, Equatable, Sendable {
@@ -108,7 +108,9 @@ extension RoostClient {
     }
 
     private static func explained(_ error: RoostError) -> RoostError {
-        guard error.status == 404, error.code != .unknownMessage, error.code != .unknownConversation else { return error }
+        guard error.status == 404, error.code != .unknownMessage, error.code != .unknownConversation else {
+            return error
+        }
         return RoostError(.unsupported, "threads and polls need nodes of version 1.2: upgrade the cluster", status: 404)
     }
 }

@@ -5,7 +5,8 @@ import RoostModel
 /// Does what `Tests/Agreement/compare.mjs` asks for on devices that run the Swift SDK.
 @MainActor final class AgreementDriver {
     private let directory: String
-    private var devices: [String: (messenger: Messenger, url: String)] = [:]
+    private var devices: [String: (messenger: Messenger, start: Step)] = [:]
+    private var lists: [String: LiveThreadList] = [:]
 
     init(directory: String) { self.directory = directory }
 
@@ -24,19 +25,20 @@ import RoostModel
     private func perform(_ step: Step) async throws -> JSONValue {
         let name: String = step["device"]
         if step["op"] == "start" {
-            try await launch(name, at: step["url"]).logIn(username: step["username"], password: step["password"])
+            try await launch(step).logIn(username: step["username"], password: step["password"])
         }
-        let (messenger, url): (Messenger, String) = try devices[name].orThrow("there is no device \(name)")
+        let (messenger, start): (Messenger, Step) = try devices[name].orThrow("there is no device \(name)")
         switch step["op"] {
         case "start", "online":
             await messenger.resume()
             try await eventually("\(name) is online") { messenger.status == .online }
+            if lists[name] == nil { lists[name] = try await messenger.threads() }
         case "offline", "stop":
             await messenger.suspend()
-            if step.flag("restarts") { try await launch(name, at: url) }
-            if step["op"] == "stop" { devices[name] = nil }
+            if step.flag("restarts") { try await launch(start) }
+            if step["op"] == "stop" { (devices[name], lists[name]) = (nil, nil) }
         case "pending": return .integer(Int64(messenger.pending))
-        case "show": return await show(step.ids("chats"), on: messenger)
+        case "show": return await show(step, on: messenger, isMainLine: start.flag("threads"))
         case "block": try await messenger.block(UserID(step["other"]).orThrow("no user"), step.flag("on"))
         case "catchUp":
             guard let chat = try? await messenger.open(step.chat), let first = chat.messages.first else { break }
@@ -50,17 +52,23 @@ import RoostModel
     }
 
     @discardableResult
-    private func launch(_ name: String, at url: String) async throws -> Messenger {
-        let messenger: Messenger = try await Messenger(servers: [url], store: "\(directory)/devices/\(name).db")
-        devices[name] = (messenger, url)
+    private func launch(_ start: Step) async throws -> Messenger {
+        let name: String = start["device"]
+        let messenger: Messenger = try await Messenger(
+            servers: [start["url"]], store: "\(directory)/devices/\(name).db", threads: start.flag("threads"))
+        (devices[name], lists[name]) = ((messenger, start), nil)
         return messenger
     }
 
     /// A suspended messenger still makes HTTP calls, so its settings change without any frame telling it.
     private func act(_ step: Step, in chat: LiveChat) async throws {
+        let (seq, root): (UInt64?, UInt64?) = (step.seq("seq"), step.seq("thread"))
+        let needsThread: Bool =
+            ["readThread", "follow"].contains(step["op"])
+            || root != seq && step["op"] != "read" && !chat.messages.contains { $0.seq == seq }
+        let thread: LiveThread? = needsThread ? try await chat.thread(root ?? 0) : nil
         func target() throws -> ChatMessage {
-            let seq: UInt64? = step.fields["seq"]?.intValue.map(UInt64.init)
-            guard let message = chat.messages.first(where: { $0.seq == seq }) else {
+            guard let message = (thread?.messages ?? chat.messages).first(where: { $0.seq == seq }) else {
                 throw RoostError(.unknownMessage, "it is not loaded")
             }
             return message
@@ -70,9 +78,24 @@ import RoostModel
         let isOn: Bool = step.flag("on")
         switch (step["op"], step["setting"]) {
         case ("close", _): chat.close()
-        case ("send", _):
+        case ("send", _), ("reply", _), ("poll", _):
             let ttl: UInt32? = step.fields["ttl"]?.intValue.map(UInt32.init)
-            try chat.send(content: .string(step["text"]), type: "text", mentions: mentions, ttl: ttl)
+            let poll: Poll? = step.fields["poll"].map {
+                Poll(
+                    options: $0["options"]?.arrayValue?.compactMap(\.stringValue) ?? [],
+                    isMultiple: $0["multiple"] == .bool(true))
+            }
+            try chat.send(
+                content: .string(step["text"]), type: "text", mentions: mentions, ttl: ttl, thread: root,
+                alsoInMain: step.flag("alsoInMain"), poll: poll)
+        case ("vote", _):
+            // A poll that was deleted a moment ago has no options any more.
+            guard try target().poll != nil else { break }
+            try chat.vote(in: target(), for: step.fields["options"]?.arrayValue?.compactMap(\.intValue) ?? [])
+        case ("closePoll", _): if try target().poll != nil { try chat.closePoll(target()) }
+        case ("readThread", _): await thread?.markRead(upTo: step.flag("isAll") ? nil : try target())
+        case ("readAll", _): await chat.markRead(includingThreads: true)
+        case ("follow", _): try await thread?.follow(isOn)
         case ("edit", _): try chat.edit(target(), to: step["text"], mentions: mentions)
         case ("delete", _): try chat.delete(target())
         case ("hide", _): try await chat.deleteForMe(target())
@@ -86,20 +109,29 @@ import RoostModel
         }
     }
 
-    private func show(_ ids: [ConversationID], on messenger: Messenger) async -> JSONValue {
+    private func show(_ step: Step, on messenger: Messenger, isMainLine: Bool) async -> JSONValue {
         // The list is taken before opening a chat can load what it lacks.
         let list: [JSONValue] = messenger.conversations.filter { $0.role != nil }.map { .string("\($0.id)") }
         var chats: [String: JSONValue] = [:]
-        for id in ids {
+        for id in step.ids("chats") {
             guard let chat = try? await messenger.open(id) else { continue }
             for message in chat.messages where message.seq == nil && message.delivery != .sending {
                 await chat.discard(message)
             }
+            var threads: [String: JSONValue] = [:]
+            for root in step.fields["roots"]?["\(id)"]?.arrayValue?.compactMap(\.intValue) ?? [] {
+                threads["\(root)"] = try? await chat.thread(UInt64(root)).shown
+            }
             chats["\(id)"] = .object([
                 "summary": chat.conversation.shown, "messages": .array(chat.messages.map(\.shown)),
+                "isMainLine": .bool(isMainLine), "threads": .object(threads),
             ])
         }
-        return .object(["pending": .integer(Int64(messenger.pending)), "list": .array(list), "chats": .object(chats)])
+        let followed: [JSONValue] = lists[step["device"]]?.threads.map(\.shown) ?? []
+        return .object([
+            "pending": .integer(Int64(messenger.pending)), "list": .array(list), "chats": .object(chats),
+            "followed": .array(followed),
+        ])
     }
 }
 
@@ -108,6 +140,7 @@ private struct Step {
 
     subscript(name: String) -> String { fields[name]?.stringValue ?? "" }
     var chat: ConversationID { get throws { try ConversationID(self["chat"]).orThrow("the step names no chat") } }
+    func seq(_ name: String) -> UInt64? { fields[name]?.intValue.map(UInt64.init) }
     func flag(_ name: String) -> Bool { fields[name] == .bool(true) }
 
     func ids(_ name: String) -> [ConversationID] {
@@ -124,6 +157,7 @@ extension ChatSummary {
             "name": type == .direct ? .null : .string(title), "ttl": number(ttl),
             "history": .string(rules.history.name),
             "unread": number(unread), "mentions": number(mentions), "clearedTo": number(clearedTo),
+            "threadUnread": number(threadUnread),
             "last": number(lastMessage?.seq), "lastText": lastMessage.map { .string($0.text) } ?? .null,
             "muted": .bool(isMuted), "archived": .bool(isArchived), "pinned": .bool(isPinned),
             "members": .object(Dictionary(uniqueKeysWithValues: roles)),
@@ -139,6 +173,44 @@ extension ChatMessage {
             "streaming": .bool(stream == .open), "interrupted": .bool(stream == .interrupted),
             "mentionsMe": .bool(mentionsMe), "state": .string("\(delivery)"),
             "reactions": .object(Dictionary(uniqueKeysWithValues: counts)),
+            "thread": number(thread), "alsoInMain": .bool(isAlsoInMain), "replies": replies?.shown ?? .null,
+            "poll": poll?.shown ?? .null,
+        ])
+    }
+}
+
+extension LiveThread {
+    fileprivate var shown: JSONValue {
+        .object([
+            "following": .bool(summary.isFollowing), "unread": number(summary.unread),
+            "rootText": summary.root.map { .string($0.text) } ?? .null, "replies": summary.replies?.shown ?? .null,
+            "messages": .array(messages.map(\.shown)),
+        ])
+    }
+}
+
+extension ChatThread {
+    fileprivate var shown: JSONValue {
+        .object([
+            "chat": .string("\(id.conversation)"), "seq": number(id.seq), "unread": number(unread),
+            "mentions": number(mentions),
+        ])
+    }
+}
+
+extension ChatReplies {
+    fileprivate var shown: JSONValue {
+        .object([
+            "count": number(count), "lastSeq": number(lastSeq), "userIds": .array(users.map { .string("\($0.id)") }),
+        ])
+    }
+}
+
+extension Poll {
+    fileprivate var shown: JSONValue {
+        .object([
+            "counts": .array(counts.map { number($0) }), "closed": .bool(isClosed),
+            "myVotes": .array(ownVotes.map { number($0) }),
         ])
     }
 }
