@@ -212,6 +212,7 @@ let package = Package(
             name: "RoostClientTests",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostClient", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioWebSocket,
+                .product(name: "GRDB", package: "GRDB.swift"),
             ],
             swiftSettings: unoptimised),
         .testTarget(

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import NIOCore
+import NIOHTTP1
 import RoostModel
 import RoostProtocol
 import Testing
