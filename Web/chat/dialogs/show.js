@@ -8,6 +8,7 @@ const NAMES = [
   'new-chat', 'new-group', 'reactions', 'receipts', 'recorder', 'report', 'restrict', 'selection', 'settings',
   '../attachments/animation', '../attachments/voice-note', '../markdown/view', '../sidebar/search-results',
   '../polls/new-poll', '../polls/poll', '../polls/votes', '../previews/card', '../previews/draft-preview',
+  '../threads/list', '../threads/locate', '../threads/marks', '../threads/panel', '../threads/unread-replies',
 ]
 const VISITED = own('roost.visited')
 
