@@ -109,14 +109,17 @@ import Testing
         let url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
             .appendingPathComponent("../../../Clients/vectors/\(file).json").standardized
         // This client checks that ids are UUIDs.
-        let text = try String(contentsOf: url, encoding: .utf8)
+        var text = try String(contentsOf: url, encoding: .utf8)
             .replacing(/"(?:c|m|e)(\d)"/) { "\"00000000-0000-4000-8000-00000000000\($0.1)\"" }
             .replacing(/id": ?"c"/, with: "id\":\"\(MachineHarness.conversation)\"")
             .replacing(/"id": ?"[md]"/, with: "\"id\":\"\(MachineHarness.id(3))\"")
-            .replacing(/"(cy|[b-g])"(?=[,\]])/) { "\"\(MachineHarness.id($0.1.utf8.reduce(0) { $0 + UInt64($1) }))\"" }
             .replacing(#""eve""#, with: "\"\(MachineHarness.id(3))\"")
             .replacing(#""ann""#, with: "\"\(MachineHarness.id(1))\"")
             .replacing(#""bob""#, with: "\"\(MachineHarness.id(2))\"")
+        // In other files such letters are texts.
+        for (number, user) in zip(10..., ["cy", "b", "c", "d", "e", "f", "g"]) where file == "threads" {
+            text.replace("\"\(user)\"", with: "\"\(MachineHarness.id(UInt64(number)))\"")
+        }
         let cases = try JSONDecoder().decode([JSONValue].self, from: Data(text.utf8))
         #expect(!cases.isEmpty)
         return cases

@@ -121,6 +121,7 @@ extension RoostSession {
     package func requireThreads() async throws(RoostError) {
         guard !hasSeenThreads else { return }
         do throws(RoostError) {
+            // An old node answers with 404 even before the session has a token.
             _ = try await client.threads(limit: 1, token: token?.token ?? "")
             hasSeenThreads = true
         } catch {
