@@ -112,12 +112,12 @@ import Testing
         var text = try String(contentsOf: url, encoding: .utf8)
             .replacing(/"(?:c|m|e)(\d)"/) { "\"00000000-0000-4000-8000-00000000000\($0.1)\"" }
             .replacing(/id": ?"c"/, with: "id\":\"\(MachineHarness.conversation)\"")
-            .replacing(/"id": ?"[md]"/, with: "\"id\":\"\(MachineHarness.id(3))\"")
+            .replacing(/id": ?"[md]"/, with: "id\":\"\(MachineHarness.id(3))\"")
             .replacing(#""eve""#, with: "\"\(MachineHarness.id(3))\"")
             .replacing(#""ann""#, with: "\"\(MachineHarness.id(1))\"")
             .replacing(#""bob""#, with: "\"\(MachineHarness.id(2))\"")
-        // In other files such letters are texts.
-        for (number, user) in zip(10..., ["cy", "b", "c", "d", "e", "f", "g"]) where file == "threads" {
+        // In other files such letters are texts. As a sender, "d" has got the number 3 above.
+        for (number, user) in zip(3..., ["d", "cy", "b", "c", "e", "f", "g"]) where file == "threads" {
             text.replace("\"\(user)\"", with: "\"\(MachineHarness.id(UInt64(number)))\"")
         }
         let cases = try JSONDecoder().decode([JSONValue].self, from: Data(text.utf8))

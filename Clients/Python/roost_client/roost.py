@@ -317,6 +317,7 @@ class Roost:
             fields["preview"] = asdict(preview)
         if fields.get("thread") is None:
             fields.pop("thread", None)
+            fields.pop("also_in_main", None)
         if "thread" in fields or poll:
             await self.threads.require()
         fields = repaired(fields)

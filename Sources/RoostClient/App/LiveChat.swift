@@ -81,7 +81,7 @@ public final class LiveChat: Identifiable {
             op: "send", conversation: id, type: type, content: content, replyTo: replyTo.flatMap(seq),
             mentions: mentions.isEmpty ? nil : Self.spelt(mentions), meta: meta, ttl: ttl,
             silent: isSilent ? true : nil,
-            thread: thread.map(knownRoot), alsoInMain: alsoInMain ? true : nil,
+            thread: thread.map(knownRoot), alsoInMain: alsoInMain && thread != nil ? true : nil,
             poll: poll.map(PollRecord.init(asking:)),
             preview: preview
         ).written(under: conversation.ttl)

@@ -206,7 +206,7 @@ struct ChatStore: Sendable {
         try add(page, db)
     }
 
-    /// Keeps the last messages, and as many of the main line, so that replies do not push that out.
+    /// Keeps the last messages, and as many of the main line, so that replies do not crowd that out.
     private static func trim(_ id: ConversationID, _ db: Database) throws {
         func newestToRemove(where condition: String) throws -> Int64? {
             let sql: String = "SELECT seq FROM messages WHERE conversation = ? AND \(condition) ORDER BY seq DESC"

@@ -63,7 +63,7 @@ public final class LiveThread: Identifiable {
         if let read { await messenger.link.session?.write(read) }
     }
 
-    /// Followers are pushed its replies, and have them counted. This needs a connection.
+    /// Followers are notified of its replies, and have them counted. This needs a connection.
     public func follow(_ isFollowing: Bool = true) async throws(RoostError) { try await ask(following: isFollowing) }
 
     /// - Parameter following: nil leaves that as it is.

@@ -69,7 +69,7 @@ extension RoostClient {
         try await threadStatus(seq, in: id, following: nil, token)
     }
 
-    /// Followers are pushed its replies, and have them counted. Who begins to follow has nothing unread.
+    /// Followers are notified of its replies, and have them counted. Who begins to follow has nothing unread.
     @discardableResult
     public func follow(thread seq: UInt64, in id: ConversationID, _ isFollowing: Bool = true, token: String)
         async throws(RoostError) -> ThreadStatus<StoredMessage>
