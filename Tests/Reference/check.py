@@ -83,6 +83,9 @@ def check_frames(client, headers, file):
         there = {"conversation_id": group["id"]}
         first = send(alice, "send", "accepted", **there, content="hello", mentions=["all"], attachments=[file])
         send(alice, "send", "accepted", **there, content="hello", attachments=[file], forwarded=True)
+        link = {"url": "https://shop.example/", "title": "Shop"}
+        linked = send(alice, "send", "accepted", **there, content=link["url"], preview=link)
+        send(alice, "edit", "accepted", **there, seq=linked["seq"], content=f"see {link['url']}")
         second = send(alice, "send", "accepted", **there, content={"text": "oops"}, reply_to=first["seq"], ttl=9_999)
         send(alice, "edit", "accepted", **there, seq=first["seq"], content="hello again")
         send(alice, "react", "accepted", **there, seq=first["seq"], emoji=["👍"])
