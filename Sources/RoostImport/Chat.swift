@@ -24,6 +24,9 @@ struct Draft {
     var text = ""
     var edited: Int64?
     var replyTo: Int64?
+    /// Set for a reply in Slack, whose `replyTo` is the root of its thread. It says whether the channel shows it too.
+    var isAlsoInMain: Bool?
+    var poll: TelegramPoll?
     var mentions: [Int] = []
     var mentionsAll = false
     var attachments: [Attached] = []
@@ -46,6 +49,7 @@ struct Draft {
         let most = Attachment.maxPerMessage
         return (0..<max(texts.count, (attachments.count + most - 1) / most)).map { index in
             var piece = index == 0 ? self : Draft(key: "\(key) piece \(index)", sender: sender, time: time)
+            if isAlsoInMain != nil { (piece.replyTo, piece.isAlsoInMain) = (replyTo, isAlsoInMain) }
             piece.text = index < texts.count ? texts[index] : ""
             piece.attachments = Array(attachments.dropFirst(index * most).prefix(most))
             return piece
@@ -68,6 +72,9 @@ package struct Chat {
         var length: Int32
         var sender: Int32
         var reactions: Int32
+        var isAlsoInMain: Bool
+        var isPoll: Bool
+        var isClosedPoll: Bool
     }
 
     package enum Kind { case group, open, channel, direct }
@@ -88,10 +95,14 @@ package struct Chat {
     var pinned: Set<Int64> = []
     /// The numbers of the messages that stand for the titles of topics.
     var topics: Set<Int64> = []
+    /// The numbers of those titles with which a topic begins. The others rename one.
+    var forumTopics: Set<Int64> = []
     /// The numbers of the messages that the export shows as deleted.
     var deleted: Set<Int64> = []
     /// The numbers of the originals that the export lacks, by the indexes of their replies.
     var missingOriginals: [Int: Int64] = [:]
+    /// The originals that only the cluster has, by the indexes of their replies.
+    var storedOriginals: [Int: References.Stored] = [:]
     var continuation: Continuation?
     private(set) var entries: [Entry] = []
 
@@ -120,7 +131,8 @@ package struct Chat {
             Entry(
                 time: draft.time, number: draft.number ?? Entry.none, replyTo: draft.replyTo ?? Entry.none,
                 edited: draft.edited ?? 0, offset: spooled.lowerBound, length: Int32(spooled.count),
-                sender: Int32(draft.sender), reactions: Int32(reactions)))
+                sender: Int32(draft.sender), reactions: Int32(reactions), isAlsoInMain: draft.isAlsoInMain == true,
+                isPoll: draft.poll != nil, isClosedPoll: draft.poll?.isClosed == true))
     }
 
     /// Sorts the messages, drops repeated ones and finds what replies answer. Returns the senders of those dropped.

@@ -30,6 +30,8 @@ extension History {
         fileprivate var time: Int64 = 0
         /// Messages whose edit is later than that.
         fileprivate var edits: [Int] = []
+        /// The result of `Chat.threads(of:)` for the chat.
+        fileprivate var threads: [Int64] = []
         package init() {}
     }
 
@@ -100,6 +102,7 @@ extension History {
 
     private func write(_ chat: Chat, from mark: inout Bookmark, size: Int, to part: inout Part) throws {
         writeHead(of: chat, to: &part)
+        if mark.entry == 0 { mark.threads = chat.threads(of: product) }
         let (start, stored, omitted) = (mark.entry, chat.continuation?.matches, chat.continuation?.omitted ?? [])
         var (times, bytes) = ([Int64](), 0)
         for entry in chat.entries[start...].prefix(size) where bytes < Self.maxPartBytes {
@@ -111,14 +114,15 @@ extension History {
         (part.goesOn, part.messages) = (mark.entry < chat.count, times.count)
         // The members' read marks follow from the chat's last message.
         let own = (start..<mark.entry).filter {
-            !omitted.contains($0) && (stored?[$0]?.isComplete != true || $0 == chat.count - 1)
+            !omitted.contains($0) && (chat.continuation?.needsLine($0) != false || $0 == chat.count - 1)
         }
         mark.edits += own.filter { chat.entries[$0].edited > 0 && stored?[$0]?.lacksEdit != false }
         let (end, goesOn) = (mark.time, part.goesOn)
         let edits = Set(mark.edits.filter { !goesOn || chat.entries[$0].edited <= end })
         mark.edits.removeAll(where: edits.contains)
         let originals = (own + edits).map { Int(chat.entries[$0].replyTo) }.filter { $0 >= 0 && !omitted.contains($0) }
-        let repeated = edits.union(originals).subtracting(own)
+        let roots = (own + edits).map { [threads = mark.threads] in Int(threads[$0]) - 1 }.filter { $0 >= 0 }
+        let repeated = edits.union(originals).union(roots).subtracting(own)
         (part.repeats, part.skipped) = (repeated.count, times.count - own.count)
         if stored != nil { part.continued[chat.id] = (times.first ?? 0, [:]) }
         var names: [Int32: String] = [:]
@@ -128,16 +132,19 @@ extension History {
             names[entry.sender] = sender
             try writeMessage(
                 index, of: chat, sender: sender, time: index >= start ? times[index - start] : entry.time, isOwn: isOwn,
-                isEdit: edits.contains(index), to: &part)
+                isEdit: edits.contains(index), thread: mark.threads[index], to: &part)
         }
-        // Edits, pins and reactions take a microsecond each. The last two come after the part's messages.
+        // Edits, pins, reactions and results of polls take a microsecond each. All but edits come after the part's messages.
         let marked = own.count { chat.entries[$0].reactions > 0 }
-        mark.time += Int64(6 * edits.count + 5 * marked + min(chat.pinned.count, times.count))
+        mark.time += Int64(
+            6 * edits.count + 5 * marked + own.count { chat.entries[$0].isClosedPoll }
+                + min(chat.pinned.count, times.count))
     }
 
     /// - Parameter isOwn: false for a message that comes only because another line answers it, or for its edit.
     private func writeMessage(
-        _ index: Int, of chat: Chat, sender: String, time: Int64, isOwn: Bool, isEdit: Bool, to part: inout Part
+        _ index: Int, of chat: Chat, sender: String, time: Int64, isOwn: Bool, isEdit: Bool, thread: Int64,
+        to part: inout Part
     ) throws {
         let (entry, stored) = (chat.entries[index], chat.continuation?.matches[index])
         let fields = try spooled(entry)
@@ -146,11 +153,14 @@ extension History {
         let id = other?.description ?? String(decoding: fields[0], as: UTF8.self)
         if let stored { part.continued[chat.id]?.seqs[UInt64(index + 1)] = stored.seq }
         // An edit replaces what the message answers, whom it mentions and its attachments too.
-        let isWhole = isOwn && stored == nil || isEdit
+        let isWhole = isOwn && stored?.lacksResult != false || isEdit
         var line = #"{"record":"message","conversation_id":"\#(chat.id)","id":"\#(id)","seq":\#(index + 1)"#
         line += #","sender_id":\#(stored.map { "\"\($0.sender)\"" } ?? sender),"sent_at":\#(Self.seconds(time))"#
         if isEdit { line += #","edited_at":\#(Self.seconds(entry.edited))"# }
         if isWhole, entry.replyTo >= 0 { line += #","reply_to":\#(entry.replyTo + 1)"# }
+        if isOwn || isEdit, thread != 0 {
+            line += #","thread":\#(thread),"also_in_main":\#(stored?.thread?.isAlsoInMain ?? entry.isAlsoInMain)"#
+        }
         if isOwn, stored?.lacksPin ?? chat.pinned.contains(entry.number) { line += #","pinned":true"# }
         part.records += (line + #","silent":true,"content":"#).utf8
         part.records += fields[1]
@@ -242,7 +252,7 @@ extension History {
         }
         let more =
             list("mentions", mentions.prefix(50)) + list("attachments", attachments)
-            + (draft.isForwarded ? #","forwarded":true"# : "")
+            + (draft.isForwarded ? #","forwarded":true"# : "") + (draft.poll.map { #","poll":"# + $0.json } ?? "")
         let text = "\(id)\n\(JSON.quoted(draft.text))\n\(more)\n\(list("reactions_by_user", reacting))\(paths)"
         return (text, reactions.values.reduce(0) { $0 + $1.count })
     }

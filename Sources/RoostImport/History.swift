@@ -91,6 +91,14 @@ package final class History {
 
     package var messageCount: Int { chats.reduce(0) { $0 + $1.count } }
 
+    /// Whether the records have threads or polls, which nodes of version 1.1 do not know.
+    package var hasExtensions: Bool {
+        chats.contains { chat in
+            chat.continuation?.isComplete != true
+                && (chat.entries.contains(where: \.isPoll) || chat.threads(of: product).contains { $0 != 0 })
+        }
+    }
+
     /// The export may end here. An edit with a later time would leave no place for the messages of the next export.
     package var lastMessageTime: Int64 { chats.compactMap { $0.times?.upperBound }.max() ?? 0 }
 
@@ -257,6 +265,7 @@ package final class History {
             guard let original = references.found[number] else { continue }
             originals[UInt64(reply + 1)] = original.seq
             chats[index].missingOriginals[reply] = nil
+            chats[index].storedOriginals[reply] = original
         }
         for number in chats[index].deleted.sorted() {
             guard let stored = references.found[number], !stored.isDeleted else { continue }

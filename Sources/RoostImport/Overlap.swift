@@ -14,11 +14,14 @@ package struct Overlap {
         var id: MessageID
         var seq: UInt64
         var sender: UserID
+        var thread: ThreadReply?
         var lacksEdit: Bool
         var lacksPin: Bool
         var lacksReactions: Bool
+        /// Whether it is an open poll without votes, whose result the export has.
+        var lacksResult: Bool
 
-        var isComplete: Bool { !lacksEdit && !lacksPin && !lacksReactions }
+        var isComplete: Bool { !lacksEdit && !lacksPin && !lacksReactions && !lacksResult }
     }
 
     /// When this many stored messages wait for a looser comparison, they get it at once.
@@ -181,9 +184,11 @@ package struct Overlap {
         // An edit may have been stored with an earlier time than its own.
         let lacksEdit = entry.edited > state.editedAt ?? 0 && (!isEqual || state.editedAt == nil)
         matches[index] = Match(
-            id: stored.id, seq: stored.seq, sender: stored.sender, lacksEdit: lacksEdit && !state.isDeleted,
+            id: stored.id, seq: stored.seq, sender: stored.sender, thread: stored.details?.thread,
+            lacksEdit: lacksEdit && !state.isDeleted,
             lacksPin: chat.pinned.contains(entry.number) && !state.isPinned && !state.isDeleted,
-            lacksReactions: entry.reactions > 0 && reactions == 0 && !state.isDeleted)
+            lacksReactions: entry.reactions > 0 && reactions == 0 && !state.isDeleted,
+            lacksResult: entry.isClosedPoll && stored.details?.poll.map { !$0.isClosed && $0.totals.isEmpty } == true)
         (known, lastSeq, lastMatched) = (known + 1, max(lastSeq, stored.seq), max(lastMatched, index))
         senders[Int(entry.sender)] = stored.sender
         if indexes[stored.id] == Int32(index) { sharesIDs = true }

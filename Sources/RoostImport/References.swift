@@ -1,14 +1,24 @@
+internal import NIOCore
 package import RoostModel
 
 /// Finds the stored messages that an export refers to but does not contain: the originals of its replies, and those
 /// that it shows as deleted.
 package struct References {
+    struct Stored {
+        var seq: UInt64
+        var isDeleted: Bool
+        /// Set if it is a reply in a thread.
+        var root: UInt64?
+        /// Whether it stands for the title of a topic.
+        var isTitle: Bool
+    }
+
     /// None of them is older than this, in microseconds since 1970.
     package let start: Int64
     /// The numbers of the messages that have not been found yet.
     private var wanted: [MessageID: Int64] = [:]
     /// The messages that have been found, by their numbers.
-    private(set) var found: [Int64: (seq: UInt64, isDeleted: Bool)] = [:]
+    private(set) var found: [Int64: Stored] = [:]
 
     package init(of chat: Chat, in history: History) {
         for number in chat.deleted.union(chat.missingOriginals.values) where chat.isStable(number) {
@@ -22,6 +32,9 @@ package struct References {
 
     package mutating func add(_ stored: Message) {
         guard let number = wanted.removeValue(forKey: stored.id) else { return }
-        found[number] = (stored.seq, stored.state?.isDeleted == true)
+        let hasSign: Bool = stored.content.readableBytesView.dropFirst().starts(with: TelegramExport.topicSign.utf8)
+        found[number] = Stored(
+            seq: stored.seq, isDeleted: stored.state?.isDeleted == true, root: stored.details?.thread?.root,
+            isTitle: hasSign)
     }
 }

@@ -119,10 +119,10 @@ private struct MarkedScene {
         ]
     }
 
-    /// Makes the messages 4 and 5.
+    /// Makes the messages 4 and 5: a poll whose question will be edited, and a reply with a poll that will be deleted.
     func writeReplaced() async throws -> [String] {
-        try await post(#""content":"markedited""#, as: stayer)
-        try await post(#""content":"markdeleted""#, as: stayer)
+        try await post(#""content":"markedited","poll":{"options":["a","b"]}"#, as: stayer)
+        try await post(#""content":"markdeleted","thread":4,"poll":{"options":["markoption","b"]}"#, as: stayer)
         try await call("PUT", "me", #"{"name":"markformer","avatar":"mark-old-avatar"}"#, as: stayer)
         try await call("PUT", "devices/desk/push", #"{"provider":"webhook","token":"mark-old-token"}"#, as: stayer)
         try await call("PUT", "conversations/\(group)", #"{"name":"علامة","avatar":"mark-logo"}"#, as: stayer)
@@ -130,7 +130,7 @@ private struct MarkedScene {
             "POST", "reports", #"{"conversation_id":"\#(group)","seq":1,"reason":"mark-dismissed"}"#, as: stayer)
         return [
             "markedited", "markdeleted", "markformer", "mark-old-avatar", "mark-old-token", "mark-first-title", "علامة",
-            "mark-logo", "mark-dismissed",
+            "mark-logo", "mark-dismissed", "markoption",
         ]
     }
 

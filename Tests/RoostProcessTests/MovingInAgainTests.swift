@@ -73,7 +73,7 @@ extension ProcessSuite {
                 ]
                 try await slack(cluster, 0..<6, isPrivate: false, members: [1], more: again)
                 let last = try await cluster.roost("export")
-                #expect(texts(in: last) == ["v3", "v2", "n2", "n3", "n4", "r"] && last.contains(#""reply_to":5"#))
+                #expect(texts(in: last) == ["v3", "v2", "n2", "n3", "n4", "r"] && last.contains(#""thread":5"#))
             }
         }
 
@@ -93,10 +93,10 @@ extension ProcessSuite {
                     cluster, 1..<3, isPrivate: false, members: [4, 1], more: more, option: absent)
                 #expect(summary.contains(#"not used: 1 ("U9")"#) && summary.contains("stay readable"))
                 let export = try await cluster.roost("export")
-                #expect(export.contains(#""reply_to":1"#) && !summary.contains("original is missing"))
+                #expect(export.contains(#""thread":1"#) && !summary.contains("original is missing"))
                 let members = export.split(separator: "\n").filter { $0.contains(#""record":"member""#) }
                 #expect(members.count { $0.contains(#""role":"member""#) } == 2)
-                #expect(members.count { $0.contains(#""read_seq":3"#) } == 3)
+                #expect(members.count { $0.contains(#""read_seq":3"#) && $0.contains(#""threads_read_seq":3"#) } == 3)
             }
         }
 

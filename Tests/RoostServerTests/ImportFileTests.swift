@@ -169,6 +169,80 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
     }
 }
 
+@Suite("Message extensions in files to import") struct ImportedExtensionTests {
+    private static let poll: String = #","poll":{"options":["a","b"]}"#
+
+    private func votes(_ fields: String) throws -> (changes: [PollChange?], report: [String]) {
+        let found: ImportFile = try file(group + [message(1, seq: "1", fields)])
+        let item: ImportedMessage = try found.message(at: #require(found.conversations.first?.messages.first))
+        return (
+            item.markings.map { if case .extended(let change) = $0.kind { change.poll } else { nil } },
+            found.report.lines
+        )
+    }
+
+    @Test func aRootThatIsGoneGetsAPlaceholder() throws {
+        let found: ImportFile = try file(
+            group + [
+                message(1, seq: "1", #","deleted":true"#), message(2, seq: "2", #","deleted":true"#),
+                message(3, seq: "3", #","expires_at":63"#), message(5, seq: "5", #","thread":2,"reply_to":2"#),
+                message(6, seq: "6", #","thread":3"#), message(7, seq: "7", #","thread":4"#),
+                message(8, seq: "8", #","thread":5"#), message(9, seq: "9", #","thread":9"#),
+            ])
+        let plan: ConversationPlan = try #require(found.conversations.first)
+        #expect(plan.messages.compactMap(\.end) == [.deleted, .expired(ttl: 60), .expired(ttl: 5)])
+        #expect(plan.messages.map(\.rootNumber) == [nil, nil, nil, 1, 2, 3, 1, nil] && found.counts.messages == 5)
+        #expect(plan.events.map(\.time).prefix(4) == [2_000_000, 3_000_000, 4_999_998, 5_000_000])
+        #expect(try String(buffer: found.message(at: plan.messages[1]).message.content) == "null")
+        #expect(
+            found.report.lines == [
+                "line 3: message \(id(1)) is left out: it is deleted",
+                "line 8: thread 4 is not in the file, and begins at an expired message",
+                "line 10: message \(id(9)) goes into the main line: no earlier message has the seq 9",
+            ])
+    }
+
+    @Test func votesAreCountedAgainUnlessAClosedPollHasNoVoters() throws {
+        let (counted, ada): (String, UserID) = (
+            #","poll":{"options":["a","b"],"counts":[3,4]"#, UserID(foldedUsername: "ada")
+        )
+        let named = try votes(counted + #"},"votes_by_user":[{"user_id":"ada","options":[1]}]"#)
+        #expect(named.changes == [PollChange(users: [UserVotes(user: ada, options: [1])], counts: [0, 1])])
+        #expect(named.report == ["line 3: poll.counts becomes [0, 1], since only votes_by_user is counted"])
+        #expect(try votes(counted + "}").changes.isEmpty)
+        let closed = try votes(counted + #","closed":true},"my_votes":[]"#)
+        #expect(closed.changes == [PollChange(counts: [3, 4], isClosed: true)] && closed.report.isEmpty)
+    }
+
+    private static let flaws: [(fields: String, complaint: String)] = [
+        (#","thread":"1""#, "thread has the wrong type"),
+        (#","also_in_main":true"#, "also_in_main needs thread"),
+        (#","poll":{"options":["a"]}"#, "poll.options must be 2 to 12 different texts of 1 to 400 bytes"),
+        (#","poll":{"options":["a","b"],"counts":[1]}"#, "poll.counts must have 2 numbers"),
+        (#","votes_by_user":[]"#, "votes_by_user needs a poll"),
+        (poll + #","votes_by_user":[{"user_id":"ada"}]"#, "votes_by_user.options is missing"),
+        (
+            poll + #","votes_by_user":[{"user_id":"ada","options":[2]}]"#,
+            "votes_by_user.options must be different indexes from 0 to 1"
+        ),
+        (poll + #","votes_by_user":[{"user_id":"ada","options":[0,1]}]"#, "votes_by_user.options must have at most 1"),
+        (
+            poll + #","votes_by_user":[{"user_id":"ada","options":[]},{"user_id":"Ada","options":[]}]"#,
+            "votes_by_user has the user"
+        ),
+    ]
+
+    @Test(arguments: flaws) func refusals(fields: String, complaint: String) {
+        let error = #expect(throws: NodeRunError.self) { try file(group + [message(1, seq: "1", fields)]) }
+        #expect(error?.message.hasPrefix("line 3: " + complaint) == true, "\(error?.message ?? "")")
+    }
+
+    @Test func aMembersThreadsAreChecked() {
+        let error = #expect(throws: NodeRunError.self) { try file(group + [member("bob", #","threads":[{}]"#)]) }
+        #expect(error?.message.hasPrefix("line 3: threads.seq is missing") == true, "\(error?.message ?? "")")
+    }
+}
+
 @Suite("However a file to import was saved") struct ImportTextTests {
     private static let lines = group + [message(1, seq: "1"), user("Ｂ")]
     private static func text(_ separator: String) -> String { lines.joined(separator: separator) }
@@ -185,7 +259,7 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
 
     private func expectTheSame(_ file: ImportFile, lastLine: Int) throws {
         let place = try #require(file.conversations.first?.messages.first)
-        #expect(try Array(file.message(at: place.bytes).message.content.readableBytesView) == Array(#""é}\"😀""#.utf8))
+        #expect(try Array(file.message(at: place).message.content.readableBytesView) == Array(#""é}\"😀""#.utf8))
         #expect(file.report.lines == [#"line \#(lastLine): username "Ｂ" becomes "B""#])
     }
 

@@ -18,7 +18,8 @@ import Testing
             25: "receipts_hidden", 26: "files", 27: "push_setup", 28: "send_orders", 29: "memberships",
             30: "quotas", 31: "totals", 32: "bases", 33: "installations", 34: "removals",
             40: "footprints", 41: "footprint_stages", 42: "conversation_rules", 43: "invites", 44: "restraints",
-            45: "sign_up_invites", 46: "listings", 47: "attachments", 48: "open_answers",
+            45: "sign_up_invites", 46: "listings", 47: "attachments", 48: "open_answers", 49: "votes",
+            50: "thread_replies", 51: "thread_follows",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }

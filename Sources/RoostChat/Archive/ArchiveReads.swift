@@ -192,7 +192,7 @@ private let archivePageBytes = 256 << 10
 
 extension ReadStep {
     /// At the database, backups and exports take their turns like one more user.
-    fileprivate static func fromArchive(
+    static func fromArchive(
         _ freshness: Freshness, _ job: @escaping @Sendable (any ChatStore) throws -> Answer?
     ) -> Self {
         .lookUp(for: .everybody, freshness, job) { found, replica in

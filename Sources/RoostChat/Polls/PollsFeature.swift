@@ -4,7 +4,7 @@ internal import RoostProtocol
 
 /// A poll is a message with options. Its votes are a `Tally`, and so is its end.
 enum PollsFeature: Feature {
-    static let reads: [any DeclaredRead.Type] = [VotesRead.self]
+    static let reads: [any DeclaredRead.Type] = [VotesRead.self, ArchivedVotesRead.self]
     static let tables: [CheckedTable] = [PollChange.table]
     static let extensions: [any MessageExtension.Type] = [PollsExtension.self]
 }

@@ -82,11 +82,12 @@ package struct FollowThreadCommand: Sendable, Equatable, StoredCommand, WireReco
 
 extension ApplyOutput {
     /// Records the effect, and tells the user's lists and sessions that their count may have changed.
-    fileprivate mutating func note(
+    mutating func note(
         _ effect: ThreadFollow.Effect, of user: UserID, root: UInt64, in conversation: ConversationID,
         _ state: PartitionState
     ) {
         changes.append(.merge(ThreadFollow(effect, of: user, root: root, in: conversation)))
+        guard state.isMember(user, of: conversation) else { return }
         state.journal.note(conversation, for: user)
         news.append((conversation, [user]))
     }

@@ -57,6 +57,8 @@ package struct ThreadFollow: MergedRow {
         case follow(after: UInt64)
         case unfollow
         case read(UInt64)
+        /// A stored row keeps whether the user follows, and its mark if that is higher.
+        case imported(isFollowing: Bool, read: UInt64)
     }
 
     /// The row with this root holds a mark that counts for all threads of the conversation.
@@ -93,6 +95,8 @@ package struct ThreadFollow: MergedRow {
         case .unfollow: row.isFollowing = false
         // Nothing is unread in a thread that one has never followed, so its mark is not worth a row.
         case .read(let seq) where seq > row.read && (stored != nil || root == Self.allThreads): row.read = seq
+        case .imported(let isFollowing, let seq) where stored == nil || seq > row.read:
+            (row.isFollowing, row.read) = (stored?.isFollowing ?? isFollowing, seq)
         default: return nil
         }
         return row

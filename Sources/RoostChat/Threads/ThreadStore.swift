@@ -62,6 +62,7 @@ package protocol ThreadStore {
     func followers(
         of root: UInt64, in conversation: ConversationID, partition: PartitionID
     ) throws(StoreError) -> [(user: UserID, read: UInt64)]
+    func follows(_ read: ArchivedFollowsRead, partition: PartitionID) throws(StoreError) -> [ArchivedFollow]
     /// A page of the replies to `root`, or of the main line if that is nil.
     func page(_ query: MessageQuery, inThread root: UInt64?) throws(StoreError) -> MessagePage
 }

@@ -5,9 +5,11 @@ internal import RoostProtocol
 /// Replies are messages of their conversation's log. The tables say which thread each is in, and who follows it. See
 /// docs/decisions/0051-threads.md.
 enum ThreadsFeature: Feature {
-    static let commands: [any StoredCommand.Type] = [MarkThreadsCommand.self, FollowThreadCommand.self]
+    static let commands: [any StoredCommand.Type] = [
+        MarkThreadsCommand.self, FollowThreadCommand.self, ImportFollowsCommand.self,
+    ]
     static let reads: [any DeclaredRead.Type] = [
-        ThreadRootRead.self, ThreadRead.self, ThreadsRead.self, ThreadHistoryRead.self,
+        ThreadRootRead.self, ThreadRead.self, ThreadsRead.self, ThreadHistoryRead.self, ArchivedFollowsRead.self,
     ]
     static let tables: [CheckedTable] = [ThreadReplyRow.table, ThreadFollow.table]
     static let extensions: [any MessageExtension.Type] = [ThreadsExtension.self]

@@ -141,6 +141,7 @@ final class SlackExport {
         var draft = Draft(key: "\(time)", number: time, sender: sender(of: entry), time: time)
         draft.edited = Self.time(entry["edited"]["ts"])
         draft.replyTo = Self.time(entry["thread_ts"]).flatMap { $0 == time ? nil : $0 }
+        if draft.replyTo != nil { draft.isAlsoInMain = subtype == "thread_broadcast" }
         if !entry["pinned_to"].items.isEmpty { chat.pinned.insert(time) }
         let written = text(of: entry, in: &draft, at: place)
         var lines = [subtype == "me_message" ? Markup.styled(written, "_") : written]

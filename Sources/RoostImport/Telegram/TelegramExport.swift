@@ -22,6 +22,9 @@ struct TelegramExport {
         "giveaway_information": "giveaways", "giveaway_results": "giveaways",
     ]
 
+    /// The title of a topic becomes a message that begins with this.
+    static let topicSign: String = "🧵 "
+
     let history: History
     private let path: String
     private let reader: JSONReader
@@ -140,12 +143,18 @@ struct TelegramExport {
         var draft = Draft(key: key, number: entry["id"].integer, sender: sender, time: time)
         if let topic {
             // The messages of a topic answer this one.
-            draft.text = "🧵 " + topic
-            if let number = draft.number { chat.topics.insert(number) }
+            draft.text = Self.topicSign + topic
+            if let number = draft.number {
+                chat.topics.insert(number)
+                if entry["action"].text == "topic_created" { chat.forumTopics.insert(number) }
+            }
             return try history.add(draft, to: &chat, at: place)
         }
         // Very old exports give 1970 for messages that were never edited.
         draft.edited = try self.time("edited", of: entry, after: time)
+        draft.poll = TelegramPoll(entry["poll"])
+        // A poll's question never changes. An edit would take the options from one that release 1.1 has stored as text.
+        if draft.poll != nil { draft.edited = nil }
         if entry["reply_to_peer_id"] == .null { draft.replyTo = entry["reply_to_message_id"].integer }
         if case .object(let fields) = entry {
             draft.isForwarded = fields["forwarded_from"] != nil
@@ -251,7 +260,14 @@ struct TelegramExport {
                 entry["file_name"].text ?? (name.hasPrefix("(") ? entry["media_type"].text ?? field : name.lastPart)
             lines.append(entry["sticker_emoji"].text ?? "📎 \(shown)")
         }
-        for (sign, list, title) in [("📊", entry["poll"], "question"), ("☑️", entry["todo_list"], "title")]
+        if let poll = draft.poll {
+            lines.append(text(of: entry["poll"]["question"], in: &draft))
+            if poll.wasOpen, poll.isClosed {
+                history.note("open polls, closed because the export does not name their voters", at: "line \(line)")
+            }
+        }
+        let asText: JSON = draft.poll == nil ? entry["poll"] : .null
+        for (sign, list, title) in [("📊", asText, "question"), ("☑️", entry["todo_list"], "title")]
         where list != .null {
             lines.append("\(sign) " + text(of: list[title], in: &draft))
             for answer in list["answers"].items {

@@ -15,6 +15,11 @@ public struct Poll: Sendable, Equatable {
 
     public init(options: [String], isMultiple: Bool = false) { (self.options, self.isMultiple) = (options, isMultiple) }
 
+    package static func allows(_ options: [String]) -> Bool {
+        optionCounts.contains(options.count) && Set(options).count == options.count
+            && options.allSatisfy { $0.utf8.count <= maxOption && !$0.allSatisfy(\.isWhitespace) }
+    }
+
     /// How many users have chosen each option.
     public var counts: [UInt32] {
         get { options.indices.map { $0 < totals.count ? totals[$0] : 0 } }

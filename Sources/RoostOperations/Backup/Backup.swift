@@ -68,6 +68,10 @@ package struct Backup {
         try await eachPartition(atOnce: 8) { try await $0.copyNewAccounts() }
         try await copyBlobs()
         losses = try await client.losses()
+        // It is asked last, because the upgrade may have been finished during the backup.
+        if try await !client.isUpgraded(to: DataClient.extendedVersion) {
+            manifest.format = BackupManifest.formerFormat
+        }
         manifest.parts = copies.map(\.part)
         manifest.bytes = copies.reduce(0) { $0 + $1.writer.bytes }
     }

@@ -20,7 +20,10 @@ package struct BackupManifest: Codable, Sendable {
         var blobs: [ObjectName] = []
     }
 
-    static let format = 2
+    /// Format 3 has the files of format 2, with rows and entries that version 1.1 cannot read.
+    static let format = 3
+    /// A cluster that still has nodes of version 1.1 is backed up in this format, so that it can go back.
+    static let formerFormat: Int = 2
 
     var format = Self.format
     package var number: Int

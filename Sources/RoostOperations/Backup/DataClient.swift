@@ -39,6 +39,8 @@ package final class DataClient: Sendable {
 
     /// The version of the peer protocol that has snapshots and lists conversations.
     static let leastVersion: UInt16 = 2
+    /// The version that has message extensions.
+    static let extendedVersion: UInt16 = 3
     package static let notUpgraded = NodeRunError(
         .unavailable, "the cluster has nodes of version 1.0: finish the upgrade, or run this command with roost 1.0")
 
@@ -81,11 +83,20 @@ package final class DataClient: Sendable {
         guard try await isUpgraded(attempts: 20) else { throw Self.notUpgraded }
     }
 
-    func isUpgraded(attempts: Int = 1) async throws -> Bool {
+    /// Refuses an import that the cluster could take only in part.
+    package func requireExtensions() async throws {
+        guard try await !isUpgraded(to: Self.extendedVersion, attempts: 20) else { return }
+        throw NodeRunError(
+            .unavailable,
+            "the cluster has nodes of version 1.1, which do not know all kinds of message in this export: finish the "
+                + "upgrade; nothing was imported")
+    }
+
+    func isUpgraded(to version: UInt16 = leastVersion, attempts: Int = 1) async throws -> Bool {
         do {
             for attempt in 0..<attempts {
                 if attempt > 0 { try await pause(.milliseconds(250)) }
-                if try await ask(RingRead())?.speaks ?? 1 >= Self.leastVersion { return true }
+                if try await ask(RingRead())?.speaks ?? 1 >= version { return true }
             }
         } catch let refusal as Refusal where refusal.status == 400 {
             // A node of 1.0 refuses the read.

@@ -4,7 +4,7 @@ internal import RoostCore
 internal import RoostServer
 internal import RoostStorage
 
-/// Reads a backup of format 2.
+/// Reads a backup of format 2 or 3.
 struct SnapshotBackup: BackupContents {
     let store: BackupStore
     let parts: [BackupManifest.Part]

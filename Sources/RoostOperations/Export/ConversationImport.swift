@@ -12,11 +12,13 @@ struct ConversationImport {
     private typealias Place = ConversationPlan.Place
 
     private let job: Import
-    private let plan: ConversationPlan
+    let plan: ConversationPlan
     private let fileID: ConversationID
     private let continuation: Import.Continuation?
     /// The cluster's seqs by the plan's numbers.
-    private var seqs: [UInt64: UInt64] = [:]
+    private(set) var seqs: [UInt64: UInt64] = [:]
+    /// The keys of `seqs` in ascending order, once all messages are sent.
+    private var numbers: [UInt64] = []
     private var batch: [(send: SendCommand, place: Place)] = []
     private var time: Int64 = 0
     /// The conversation's last event, while nobody else can add one. Then a reply need not wait for its original's seq.
@@ -30,11 +32,16 @@ struct ConversationImport {
         guard let continuation else { return }
         time = job.times.withLockedValue { [fileID] in $0.removeValue(forKey: fileID) } ?? continuation.lastEvent
         for place in plan.messages {
-            seqs[place.number] = place.seq.flatMap { continuation.seqs[UInt64(clamping: $0)] }
+            seqs[place.number] = place.seq.flatMap {
+                $0 < 0 ? UInt64(clamping: $0.magnitude) : continuation.seqs[UInt64(clamping: $0)]
+            }
         }
     }
 
     private var subject: String { "\(plan.subject) (line \(plan.line))" }
+    private var count: Int { plan.messages.count { !$0.isPlaceholder && seqs[$0.number] != nil } }
+    /// The members of a continued conversation for whom the new messages count as read.
+    var readers: [UserID] { continuation?.readers ?? [] }
 
     /// Returns how many of its messages the cluster has.
     mutating func run(in cluster: Import.Cluster) async throws -> Int {
@@ -46,10 +53,12 @@ struct ConversationImport {
         // Their times are not known.
         for place in plan.messages where place.hasMarkings { try await addMarkings(at: place) }
         try await flush()
+        numbers = seqs.keys.sorted()
+        for part in lineExtensions { try await job.apply(part.commands(after: self), subject) }
         if job.role == .earlierPart {
             job.ends.withLockedValue { [id = plan.head.id, end] in $0[id] = end }
             job.times.withLockedValue { [fileID, time] in $0[fileID] = time }
-            return seqs.count
+            return count
         }
         var members = translatedMembers()
         if job.role == .lastPart, present?.members.contains(where: \.isCurrent) == true {
@@ -66,7 +75,7 @@ struct ConversationImport {
         noteLimits(of: cluster)
         if job.role == .lastPart {
             let last = members.map(\.readSeq).max() ?? 0
-            let marks = Set(members.map(\.user)).union(continuation?.readers ?? []).sorted().map {
+            let marks = Set(members.map(\.user)).union(readers).sorted().map {
                 CursorAdvance(user: $0, device: .reader, conversation: plan.head.id, seq: last)
             }
             try await job.apply(
@@ -75,7 +84,7 @@ struct ConversationImport {
             try await noteDifferences(to: present, members: members)
             try await noteDifferentMessages()
         }
-        return seqs.count
+        return count
     }
 
     // MARK: Messages
@@ -85,27 +94,34 @@ struct ConversationImport {
         let isStored = !event.isEdit && seqs[place.number] != nil
         // An edit brings the attachments with it.
         if isStored, place.editedAt == nil { return }
-        let send = try await send(at: place).command
+        var send = try await send(at: place).command
         if event.isEdit {
+            if let sent = send.details?.extensions.asSent { send.details?.extensions = sent }
             let wanted = place.editedAt ?? 0 > job.latestEdit ? time : event.time
             return try await add(.edit, "edit \(event.earliest)", of: send, place, at: wanted)
         }
-        if let target = place.replyTo, place.original != nil, send.details?.replyTo == nil {
+        if let target = place.replyTo, let original = place.original, seqs[original] == nil {
             job.note(.replies, line: place.line, "reply_to \(target) is left out, as that message is")
         }
         for archive in blobArchives { try await archive.import(of: send, line: place.line, in: job) }
         if !isStored { try await add(send, place, at: event.time) }
+        guard let end = place.end else { return }
+        (send.type, send.content) = ("", ByteBuffer())
+        if case .expired(let ttl) = end, MessageDetails.allowedTTL.contains(ttl) {
+            send.details = MessageDetails(ttl: ttl)
+        }
+        try await add(.delete, "deletion", of: send, place, at: time)
     }
 
-    private mutating func send(at place: Place) async throws -> (command: SendCommand, item: ArchivedMessage) {
-        var item = try job.file.message(at: place.bytes)
+    private mutating func send(at place: Place) async throws -> (command: SendCommand, item: ImportedMessage) {
+        var item = try job.file.message(at: place)
         item.message.conversation = plan.head.id
         var target = place.seq.flatMap { continuation?.originals[UInt64(clamping: $0)] }
         if let original = place.original { target = try await seq(of: original) }
-        if target != nil || place.original != nil {
-            var details = item.message.details ?? MessageDetails()
-            details.replyTo = target
-            item.message.details = details
+        if target != nil { item.details.replyTo = target }
+        if !item.details.extensions.isEmpty {
+            let root: UInt64? = if let number = place.rootNumber { try await seq(of: number) } else { nil }
+            for part in lineExtensions { part.complete(&item.details, root: root) }
         }
         return (SendCommand(importing: item.message), item)
     }
@@ -113,12 +129,7 @@ struct ConversationImport {
     private mutating func addMarkings(at place: Place) async throws {
         var (send, item) = try await send(at: place)
         (send.type, send.content, send.details) = ("", ByteBuffer(), nil)
-        if item.message.state?.isPinned == true { try await add(.pin(true), "pin", of: send, place, at: time) }
-        let counts = ReactionCount.of(item.reactions)
-        for (number, users) in item.reactions.chunks(of: 250).enumerated() {
-            let change = ReactionChange(users: users, counts: counts)
-            try await add(.reactions(change), "reactions \(number)", of: send, place, at: time)
-        }
+        for (name, kind) in item.markings { try await add(kind, name, of: send, place, at: time) }
     }
 
     /// - Parameter name: tells the change from others of the same message.
@@ -162,7 +173,8 @@ struct ConversationImport {
                 if seq > end?.seq ?? .max { end = (seq, sentAt) }
             } else {
                 if isMessage { seqs[place.number] = nil }
-                let what = (isMessage ? "" : "an edit, pin or reaction of ") + "message \(place.id)"
+                if place.isPlaceholder { continue }
+                let what = (isMessage ? "" : "an edit, pin, reaction or vote of ") + "message \(place.id)"
                 job.note(
                     .tooOld, line: place.line, "\(what) is left out: the cluster has later ones in \(plan.subject)")
             }
@@ -172,18 +184,20 @@ struct ConversationImport {
 
     // MARK: Members
 
+    /// The seq of the last message up to `number` that the cluster has.
+    func seq(upTo number: UInt64) -> UInt64 {
+        numbers[..<numbers.lowerBound { $0 <= number }].last.flatMap { seqs[$0] } ?? 0
+    }
+
     private func translatedMembers() -> [ArchivedMember] {
-        let numbers = seqs.keys.sorted()
-        /// The seq of the last message up to `number`.
-        func place(of number: UInt64) -> UInt64 {
-            numbers[..<numbers.lowerBound { $0 <= number }].last.flatMap { seqs[$0] } ?? 0
-        }
-        return plan.members.map(\.member).map { old in
+        plan.members.map(\.member).map { old in
             var new = old
-            new.memberships = old.memberships.map { .init(after: place(of: $0.after), through: $0.through.map(place)) }
-            new.readSeq = place(of: old.readSeq)
-            new.settings.clearedTo = place(of: old.settings.clearedTo)
-            new.settings.hiddenAbove = old.settings.hiddenAbove.map(place)
+            new.memberships = old.memberships.map {
+                .init(after: seq(upTo: $0.after), through: $0.through.map(seq(upTo:)))
+            }
+            new.readSeq = seq(upTo: old.readSeq)
+            new.settings.clearedTo = seq(upTo: old.settings.clearedTo)
+            new.settings.hiddenAbove = old.settings.hiddenAbove.map(seq(upTo:))
             new.settings.hidden = Set(old.settings.hidden.compactMap { seqs[$0] }).sorted()
             return new
         }
@@ -245,7 +259,7 @@ struct ConversationImport {
             after = last.message.seq
             for stored in page.map(\.message) {
                 guard let place = places.removeValue(forKey: stored.seq) else { continue }
-                let wanted = try job.file.message(at: place.bytes).message
+                let wanted = try job.file.message(at: place).message
                 if (stored.type, stored.content) == (wanted.type, wanted.content) { continue }
                 job.note(.present, line: place.line, "message \(place.id) keeps the content that the cluster has")
             }

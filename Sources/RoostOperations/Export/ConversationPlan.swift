@@ -1,4 +1,5 @@
 internal import Foundation
+internal import NIOCore
 internal import RoostChat
 internal import RoostModel
 internal import RoostProtocol
@@ -9,25 +10,40 @@ internal import RoostServer
 struct ConversationPlan: Sendable {
     /// What is known of a message without reading its line again.
     struct Place: Sendable {
+        enum End: Sendable, Equatable {
+            case deleted
+            case expired(ttl: UInt32)
+        }
+
         var line: Int
         var bytes: Range<Int>
-        /// As in the file, like `replyTo`.
+        /// As in the file, like `replyTo` and `root`.
         var seq: Int128?
         var replyTo: Int128?
+        var root: Int128?
         var id: MessageID
         var sender: UserID
         var sentAt: Int64
         var editedAt: Int64?
-        var hasMarkings: Bool
+        var mentions: [UserID] = []
+        var hasMarkings: Bool = false
+        /// Set if the message is gone. It is imported only if others need it, without its text, and is deleted at once.
+        var end: End?
         var number: UInt64 = 0
         /// The number of the message that it answers.
         var original: UInt64?
+        /// The number of the message at which its side line begins.
+        var rootNumber: UInt64?
+
+        var isPlaceholder: Bool { end != nil }
     }
 
     struct Member: Sendable {
         var line: Int
         var given: MemberLine
         var member: ArchivedMember
+        /// The whole line, if it has fields of a `LineExtension`.
+        var extended: ByteBuffer?
 
         var subject: String { "member \(ImportReport.quoted(given.userId))" }
     }
@@ -48,6 +64,8 @@ struct ConversationPlan: Sendable {
     let access: ArchivedAccess
     var members: [Member] = []
     var messages: [Place] = []
+    /// The messages that are deleted or expired.
+    private var ended: [Place] = []
     private(set) var events: [Event] = []
     /// For each message, the seq by which it is sorted.
     private var keys: [Int128] = []
@@ -61,6 +79,8 @@ struct ConversationPlan: Sendable {
     /// - Throws: what completes a sentence about the conversation.
     mutating func complete(from data: Data, report: inout ImportReport) throws(Problem) {
         try dropRepeatedMessages(in: data, &report)
+        for part in lineExtensions { part.prepare(&self, report: &report) }
+        noteEnded(&report)
         sortMessages()
         findOriginals(&report)
         schedule(&report)
@@ -71,6 +91,34 @@ struct ConversationPlan: Sendable {
     }
 
     // MARK: Messages
+
+    mutating func add(_ place: Place) {
+        if place.isPlaceholder { ended.append(place) } else { messages.append(place) }
+    }
+
+    /// Imports placeholders for some of the messages that are deleted or expired.
+    mutating func keepAsPlaceholders(where isNeeded: (Place) -> Bool) {
+        for place in exchange(&ended, with: []) {
+            if isNeeded(place) { messages.append(place) } else { ended.append(place) }
+        }
+    }
+
+    /// Imports an expired message for a seq that the file lacks. It has the sender of the message that needs it, and is
+    /// dated just before the next message.
+    mutating func addPlaceholder(at seq: Int128, for other: Place) {
+        let id: MessageID = MessageID(.version5(namespace: head.id.uuid, name: "placeholder \(seq)".utf8))
+        messages.append(
+            Place(
+                line: other.line, bytes: other.bytes, seq: seq, id: id, sender: other.sender, sentAt: .min,
+                end: .expired(ttl: MessageDetails.allowedTTL.lowerBound)))
+    }
+
+    private mutating func noteEnded(_ report: inout ImportReport) {
+        for place in exchange(&ended, with: []) {
+            let reason: String = place.end == .deleted ? "is deleted" : "has expired, or will within ten minutes"
+            report.note(.deleted, line: place.line, "message \(place.id) is left out: it \(reason)")
+        }
+    }
 
     private mutating func dropRepeatedMessages(in data: Data, _ report: inout ImportReport) throws(Problem) {
         var (indexes, kept) = ([[UUID128]: Int](), [Place]())
@@ -104,12 +152,23 @@ struct ConversationPlan: Sendable {
         messages.sort { (key($0), $0.sentAt, $0.line) < (key($1), $1.sentAt, $1.line) }
         keys = numbered.isEmpty ? messages.indices.map { Int128($0 + 1) } : messages.map(key)
         for index in messages.indices { messages[index].number = UInt64(index + 1) }
+        for index in messages.indices.dropLast().reversed() where messages[index].sentAt == .min {
+            messages[index].sentAt = max(1, messages[index + 1].sentAt - 2)
+        }
     }
 
     private mutating func findOriginals(_ report: inout ImportReport) {
         var earlier: [Int128: (number: UInt64, line: Int)] = [:]
         for index in messages.indices {
             let place = messages[index]
+            if let root = place.root {
+                // A side line never begins within another.
+                messages[index].rootNumber = earlier[root].map { messages[Int($0.number) - 1].rootNumber ?? $0.number }
+                if earlier[root] == nil {
+                    let text = "message \(place.id) goes into the main line: no earlier message has the seq \(root)"
+                    report.note(.replies, line: place.line, text)
+                }
+            }
             if let target = place.replyTo {
                 messages[index].original = earlier[target]?.number
                 if earlier[target] == nil {
@@ -143,7 +202,9 @@ struct ConversationPlan: Sendable {
             events[position].time = time
             let place = messages[event.index]
             let wanted = event.isEdit ? place.editedAt ?? 0 : place.sentAt
-            guard time != wanted else { continue }
+            // The deletion of a placeholder takes the next microsecond.
+            if place.isPlaceholder { time += 1 }
+            guard time != wanted, !place.isPlaceholder else { continue }
             let falls = wanted < event.earliest
             report.note(
                 falls ? .fallingTimes : .equalTimes, line: place.line,
@@ -159,7 +220,12 @@ struct ConversationPlan: Sendable {
     private func number(upTo seq: Int128) -> UInt64 { UInt64(keys.lowerBound { $0 <= seq }) }
 
     /// For marks whose 0 stands for the beginning, even in a file that counts from 0 or below.
-    private func number(ofMark seq: Int128) -> UInt64 { seq == 0 ? 0 : number(upTo: seq) }
+    func number(ofMark seq: Int128) -> UInt64 { seq == 0 ? 0 : number(upTo: seq) }
+
+    /// The numbers of the messages that have this seq in the file.
+    func numbers(of seq: Int128) -> [UInt64] {
+        messages[keys.lowerBound { $0 < seq }..<Int(number(upTo: seq))].filter { $0.seq == seq }.map(\.number)
+    }
 
     private mutating func translateMarks(at index: Int, _ report: inout ImportReport) {
         let (entry, given) = (members[index], members[index].given)
@@ -176,9 +242,9 @@ struct ConversationPlan: Sendable {
         member.settings.clearedTo = number(ofMark: given.clearedTo ?? 0)
         member.settings.hiddenAbove = given.blockedAfter.map(number(upTo:))
         member.settings.hidden = (given.hidden ?? []).flatMap { seq -> [UInt64] in
-            let numbers = messages[keys.lowerBound { $0 < seq }..<Int(number(upTo: seq))].filter { $0.seq == seq }
+            let numbers = numbers(of: seq)
             if numbers.isEmpty { note("hidden \(seq) is left out: no message that is imported has this seq") }
-            return numbers.map(\.number)
+            return numbers
         }
         if let until = given.mutedUntil, member.settings.mutedUntil == .max {
             note("muted_until \(until) is out of range for UNIX seconds, and mutes for good")
@@ -235,7 +301,7 @@ struct ConversationPlan: Sendable {
                 end = max(end, range.through ?? .max)
                 ranges.removeFirst()
             }
-            guard place.number > end else { continue }
+            guard place.number > end, !place.isPlaceholder else { continue }
             report.note(.unreadable, line: place.line, "nobody can read message \(place.id): no membership covers it")
         }
     }

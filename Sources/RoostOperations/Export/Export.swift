@@ -23,6 +23,8 @@ package struct Export {
     private let encoder = JSONEncoder()
     /// False until a cluster is upgraded from 1.0, whose conversations have no rules.
     private var hasAccess = true
+    /// False until a cluster is upgraded from 1.1, which has no message extensions.
+    private var hasExtensions: Bool = false
     private var writtenUsers: Set<UserID> = []
     /// The number of lines of each kind.
     package private(set) var counts: [String: Int] = [:]
@@ -52,6 +54,7 @@ package struct Export {
         } else {
             hasAccess = try await client.isUpgraded()
         }
+        hasExtensions = try await client.isUpgraded(to: DataClient.extendedVersion)
         switch scope {
         case .cluster:
             for partition in partitions { try await writeAccounts(of: partition) }
@@ -136,20 +139,27 @@ package struct Export {
             line.add(reader == nil ? access : ArchivedAccess(of: id, rules: access.rules))
         }
         try write(line: line)
+        var extended: [[UserID: JSONText]] = []
+        for part in lineExtensions where hasExtensions {
+            let users: [UserID] = reader.map { [$0] } ?? conversation.members.map(\.user)
+            extended.append(try await part.fields(ofMembers: users, in: id, from: client))
+        }
         for member in conversation.members {
             let isOwn = reader == nil || member.user == reader
             guard isOwn || isCurrent && member.isCurrent else { continue }
             try await introduce(member.user)
-            try write(line: isOwn ? MemberLine(member, of: conversation) : MemberLine(naming: member, of: conversation))
+            try write(
+                line: isOwn ? MemberLine(member, of: conversation) : MemberLine(naming: member, of: conversation),
+                and: extended.compactMap { $0[member.user] })
         }
         var page: [ArchivedMessage] = []
         repeat {
             page = try await client.ask(ArchivedMessagesRead(of: id, for: reader, after: page.last?.message.seq ?? 0))
-            for item in page { try await write(item) }
+            for item in page { try await write(item, for: reader) }
         } while !page.isEmpty
     }
 
-    private mutating func write(_ item: ArchivedMessage) async throws {
+    private mutating func write(_ item: ArchivedMessage, for reader: UserID?) async throws {
         try await introduce(item.message.sender)
         var object = Array(JSONText { $0.value(item.message) }.bytes.readableBytesView)
         if !item.reactions.isEmpty {
@@ -157,8 +167,12 @@ package struct Export {
             let field = Data(#","reactions_by_user":"#.utf8) + (try encoder.encode(reactions))
             object.insert(contentsOf: field, at: object.count - 1)
         }
+        var extended: [JSONText] = []
+        for part in lineExtensions where item.message.details?.extensions.isEmpty == false {
+            if let more = try await part.fields(of: item.message, for: reader, from: client) { extended.append(more) }
+        }
         // Content is stored as it was sent, which may be with line breaks between its values.
-        try write(MessageLine.record, object.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 })
+        try write(MessageLine.record, object.map { $0 == 0x0a || $0 == 0x0d ? 0x20 : $0 }, and: extended)
         guard let filesDirectory else { return }
         for archive in blobArchives {
             try await archive.export(of: item.message, from: client, to: filesDirectory, unreadable: &unreadable)
@@ -167,12 +181,18 @@ package struct Export {
 
     // MARK: Lines
 
-    private mutating func write<Line: ExportLine>(line: Line) throws {
-        try write(Line.record, Array(encoder.encode(line)))
+    private mutating func write<Line: ExportLine>(line: Line, and others: [JSONText] = []) throws {
+        try write(Line.record, Array(encoder.encode(line)), and: others)
     }
 
-    private mutating func write(_ record: String, _ object: [UInt8]) throws {
+    /// - Parameter others: objects whose fields are added to the line.
+    private mutating func write(_ record: String, _ object: [UInt8], and others: [JSONText]) throws {
         counts[record, default: 0] += 1
-        try output(Array(#"{"record":"\#(record)","#.utf8) + object.dropFirst() + [0x0a])
+        var line: [UInt8] = Array(#"{"record":"\#(record)""#.utf8)
+        for part in [object] + others.map({ Array($0.bytes.readableBytesView) }) {
+            line.append(UInt8(ascii: ","))
+            line += part.dropFirst().dropLast()
+        }
+        try output(line + "}\n".utf8)
     }
 }

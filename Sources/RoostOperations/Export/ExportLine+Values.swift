@@ -1,10 +1,20 @@
 internal import Foundation
+internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 internal import RoostServer
 
+/// Some or all fields of a line.
+protocol LineFields: Decodable {}
+
 /// Writing the values of a line, and checking those that are read.
-extension ExportLine {
+extension LineFields {
+    init(_ line: ByteBuffer) throws {
+        let decoder: JSONDecoder = JSONDecoder()
+        decoder.keyDecodingStrategy = .convertFromSnakeCase
+        self = try decoder.decode(Self.self, from: Data(line.readableBytesView))
+    }
+
     static func seconds(_ microseconds: Int64) -> Double { Double(microseconds) / 1e6 }
 
     func require(_ condition: Bool, _ complaint: String) throws {

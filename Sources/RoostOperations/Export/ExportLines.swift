@@ -6,7 +6,7 @@ internal import RoostProtocol
 internal import RoostServer
 
 /// One line of an export. docs/backup.md describes the fields. Times are UNIX seconds.
-protocol ExportLine: Codable, Sendable {
+protocol ExportLine: LineFields, Encodable, Sendable {
     /// The value of the field `record`.
     static var record: String { get }
 }
@@ -217,7 +217,7 @@ struct MessageLine: ExportLine {
 
     /// Without seq and `replyTo`: `ConversationPlan` translates those.
     /// - Parameter text: the whole line. Content and meta are taken from it byte for byte.
-    func message(_ text: ByteBuffer) throws -> ArchivedMessage {
+    func message(_ text: ByteBuffer) throws -> ImportedMessage {
         let files = try (attachments ?? []).map {
             try require(
                 $0.type.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7f }, "attachments is not valid")
@@ -244,6 +244,16 @@ struct MessageLine: ExportLine {
             seq: 0, sender: try userID(senderId, "sender_id"), originDevice: DeviceID(validated: "import"),
             type: type ?? "text", content: try valid(JSONBody.raw("content", in: text), "content is missing"),
             sentAt: sent, details: details, state: state)
+        var item = ImportedMessage(message: message, markings: pinned == true ? [("pin", .pin(true))] : [])
+        try addReactions(to: &item)
+        let body = try JSONBody(text)
+        for part in lineExtensions where part.messageFields.contains(where: body.has) {
+            try part.read(message: text, into: &item)
+        }
+        return item
+    }
+
+    private func addReactions(to item: inout ImportedMessage) throws {
         let reactions = try (reactionsByUser ?? []).map {
             UserReactions(user: try userID($0.userId, "reactions_by_user"), emoji: $0.emoji)
         }
@@ -252,6 +262,12 @@ struct MessageLine: ExportLine {
                 && Set(reactions.map(\.user)).count == reactions.count,
             "reactions_by_user is not valid")
         let distinct = reactions.map { UserReactions(user: $0.user, emoji: Emoji.distinct($0.emoji)) }
-        return ArchivedMessage(message, reactions: distinct)
+        if zip(reactions, distinct).contains(where: { $0.emoji.count != $1.emoji.count }) {
+            item.notes.append((.reactions, "a user's repeated reactions to message \(id) are merged"))
+        }
+        let counts = ReactionCount.of(distinct)
+        for (number, users) in distinct.chunks(of: 250).enumerated() {
+            item.markings.append(("reactions \(number)", .reactions(ReactionChange(users: users, counts: counts))))
+        }
     }
 }

@@ -28,7 +28,8 @@ package struct Import: Sendable {
         var lastEvent: Int64
         /// Messages from this time on are put after the last event, even if they are older than that.
         package var start: Int64
-        /// The seqs of the messages that the cluster has, by their seqs in the file. These are not sent again.
+        /// The seqs of the messages that the cluster has, by their seqs in the file. These are not sent again. A
+        /// negative seq in the file names a message that the file lacks: -7 is the one with the cluster's seq 7.
         package var seqs: [UInt64: UInt64] = [:]
         /// The cluster's seqs of originals that the file lacks, by the seqs of their replies in the file.
         package var originals: [UInt64: UInt64] = [:]
@@ -65,6 +66,7 @@ package struct Import: Sendable {
     /// Returns how many of the file's messages are in the cluster now, whether they were before or not.
     package func run() async throws -> Int {
         let cluster = try await client.begin("import", as: Cluster.self)
+        if file.hasExtensions { try await client.requireExtensions() }
         try await requireUsers()
         let accounts = file.accounts.values.sorted { $0.mention.line < $1.mention.line }
         _ = try await concurrently(accounts.chunks(of: 100)) { try await add($0, to: cluster) }

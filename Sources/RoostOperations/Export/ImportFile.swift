@@ -30,6 +30,8 @@ package struct ImportFile: Sendable {
     private(set) var signUpInvites: [Invite] = []
     /// Members and senders.
     private(set) var users: [UserID: Mention] = [:]
+    /// Whether any line needs a message extension.
+    private(set) var hasExtensions: Bool = false
     package private(set) var report: ImportReport
 
     /// - Parameter path: `-` for standard input.
@@ -53,12 +55,19 @@ package struct ImportFile: Sendable {
     }
 
     package var counts: (users: Int, conversations: Int, messages: Int) {
-        (accounts.count, conversations.count, conversations.reduce(0) { $0 + $1.messages.count })
+        (accounts.count, conversations.count, conversations.reduce(0) { $0 + $1.messages.count { !$0.isPlaceholder } })
     }
 
     /// Without seq and `replyTo`, which are the plan's.
-    func message(at bytes: Range<Int>) throws -> ArchivedMessage {
-        try decoder.decode(MessageLine.self, from: data[bytes]).message(ByteBuffer(bytes: data[bytes]))
+    func message(at place: ConversationPlan.Place) throws -> ImportedMessage {
+        let text: Data = data[place.bytes]
+        var item: ImportedMessage = try decoder.decode(MessageLine.self, from: text).message(ByteBuffer(bytes: text))
+        if place.isPlaceholder {
+            item = ImportedMessage(message: item.message)
+            (item.message.id, item.message.details, item.message.state) = (place.id, nil, nil)
+            (item.message.type, item.message.content) = ("deleted", ByteBuffer(string: "null"))
+        }
+        return item
     }
 
     func bytes(of attachment: Attachment) -> Data? {
@@ -130,13 +139,19 @@ package struct ImportFile: Sendable {
             let given = try read(MemberLine.self)
             let member = try given.member()
             users[member.user] = users[member.user] ?? (line, given.userId)
+            let parts = lineExtensions.filter { $0.memberFields.contains(where: body.has) }
+            let extended = parts.isEmpty ? nil : ByteBuffer(bytes: text)
+            if let extended {
+                for part in parts { try part.check(member: extended) }
+                hasExtensions = true
+            }
             if let id = try draft(given.conversationId) {
-                drafts[id]?.members.append(.init(line: line, given: given, member: member))
+                drafts[id]?.members.append(.init(line: line, given: given, member: member, extended: extended))
             }
         case MessageLine.record:
             let given = try read(MessageLine.self)
             let place = try take(given, at: bytes, line: line)
-            if let id = try draft(given.conversationId), let place { drafts[id]?.messages.append(place) }
+            if let id = try draft(given.conversationId) { drafts[id]?.add(place) }
         case InviteLine.record:
             let given = try read(InviteLine.self)
             try take(given, line: line)
@@ -188,16 +203,18 @@ package struct ImportFile: Sendable {
         signUpInvites.append(invite)
     }
 
-    /// Nil if the message is left out.
-    private mutating func take(_ given: MessageLine, at bytes: Range<Int>, line: Int) throws -> ConversationPlan.Place?
-    {
+    private mutating func take(_ given: MessageLine, at bytes: Range<Int>, line: Int) throws -> ConversationPlan.Place {
         let item = try given.message(ByteBuffer(bytes: data[bytes]))
-        let (message, isDeleted) = (item.message, given.deleted == true)
-        guard !isDeleted, message.expiresAt ?? .max > Date().microseconds + Self.shortestLife else {
-            let reason = isDeleted ? "is deleted" : "has expired, or will within ten minutes"
-            report.note(.deleted, line: line, "message \(given.id) is left out: it \(reason)")
-            return nil
+        let message = item.message
+        var place = ConversationPlan.Place(
+            line: line, bytes: bytes, seq: given.seq, id: message.id, sender: message.sender, sentAt: message.sentAt)
+        if message.expiresAt ?? .max <= Date().microseconds + Self.shortestLife {
+            place.end = .expired(ttl: message.details?.ttl ?? 0)
+        } else if given.deleted == true {
+            place.end = .deleted
         }
+        guard place.end == nil else { return place }
+        if !item.details.extensions.isEmpty { hasExtensions = true }
         try Self.check(.send(SendCommand(importing: message)))
         users[message.sender] = users[message.sender] ?? (line, given.senderId)
         for (file, attachment) in zip(given.attachments ?? [], message.attachments) {
@@ -208,13 +225,10 @@ package struct ImportFile: Sendable {
                 "attachment \(ImportReport.quoted(file.name)) is left out: --files must name a directory that has "
                     + "\(attachment.file), of \(attachment.size) bytes")
         }
-        if zip(given.reactionsByUser ?? [], item.reactions).contains(where: { $0.emoji.count != $1.emoji.count }) {
-            report.note(.reactions, line: line, "a user's repeated reactions to message \(given.id) are merged")
-        }
-        return ConversationPlan.Place(
-            line: line, bytes: bytes, seq: given.seq, replyTo: given.replyTo, id: message.id, sender: message.sender,
-            sentAt: message.sentAt, editedAt: message.state?.editedAt,
-            hasMarkings: given.pinned == true || !item.reactions.isEmpty)
+        for (topic, text) in item.notes { report.note(topic, line: line, text) }
+        (place.replyTo, place.root, place.mentions) = (given.replyTo, item.root, item.details.mentions)
+        (place.editedAt, place.hasMarkings) = (message.state?.editedAt, !item.markings.isEmpty)
+        return place
     }
 
     private mutating func noteChange(
@@ -237,7 +251,9 @@ package struct ImportFile: Sendable {
         switch error {
         case let flaw as FrameError: return "not a JSON object (\(flaw.detail))"
         case let problem as Problem: return problem.detail
-        case DecodingError.keyNotFound(let key, _): return "\(UnknownFields.snakeCase(key.stringValue)) is missing"
+        case DecodingError.keyNotFound(let key, let place):
+            let names = (place.codingPath + [key]).filter { $0.intValue == nil }.map(\.stringValue)
+            return "\(UnknownFields.snakeCase(names.joined(separator: "."))) is missing"
         case DecodingError.typeMismatch(_, let place), DecodingError.valueNotFound(_, let place),
             DecodingError.dataCorrupted(let place):
             guard let key = place.codingPath.first else { return "a number is too large, negative or not whole" }

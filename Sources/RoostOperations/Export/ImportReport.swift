@@ -18,6 +18,7 @@ package struct ImportReport: Sendable {
         case renumbered = "conversations with new seqs"
         case replies = "replies that lose their original"
         case reactions = "messages with repeated reactions"
+        case votes = "messages whose votes are counted again"
         case fallingTimes = "times that are moved because they fall"
         case equalTimes = "equal times that are moved apart"
         case attachments = "attachments that are left out"

@@ -19,11 +19,12 @@ struct UnknownFields: Sendable {
         var others: Set<String> = ["record"]
         if let message = given as? MessageLine {
             // Read byte for byte, or worked out again by the cluster.
-            others.formUnion(["content", "meta", "number"])
+            others.formUnion(["content", "meta", "number"] + lineExtensions.flatMap(\.messageFields))
             if message.reactionsByUser != nil { others.formUnion(["reactions", "my_reactions"]) }
             find(in: "attachments", of: body, readAs: message.attachments?.first, line: line)
             find(in: "reactions_by_user", of: body, readAs: message.reactionsByUser?.first, line: line)
         }
+        if given is MemberLine { others.formUnion(lineExtensions.flatMap(\.memberFields)) }
         find(in: "memberships", of: body, readAs: (given as? MemberLine)?.memberships?.first, line: line)
         count(body.names.filter { !others.contains($0) }, of: "a \(Line.record)", readAs: given, line: line)
     }

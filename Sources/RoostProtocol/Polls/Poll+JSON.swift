@@ -14,11 +14,6 @@ extension Poll: JSONExtension {
         details.poll = Poll(options: options, isMultiple: try given.optional("multiple") ?? false)
     }
 
-    package static func allows(_ options: [String]) -> Bool {
-        optionCounts.contains(options.count) && Set(options).count == options.count
-            && options.allSatisfy { $0.utf8.count <= maxOption && !$0.allSatisfy(\.isWhitespace) }
-    }
-
     package static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard let given = try json.optional("poll", "an object", \.object) else { return }
         var poll: Poll = try Poll(options: given.required("options"), isMultiple: given.optional("multiple") ?? false)

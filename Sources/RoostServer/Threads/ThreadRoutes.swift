@@ -5,7 +5,8 @@ internal import RoostNode
 internal import RoostProtocol
 
 extension ServerFeature {
-    static let threads: ServerFeature = ServerFeature(parts: [ThreadRoutes.self])
+    static let threads: ServerFeature = ServerFeature(
+        parts: [ThreadRoutes.self], imports: { $0.as(ImportFollowsCommand.self) != nil })
 }
 
 /// Lists threads, and changes who follows them. Replies and their read marks are sent over the WebSocket.

@@ -7,6 +7,8 @@ import RoostModel
 /// conversation, and exists only if there are any.
 protocol StoredExtension: SendableMetatype {
     static var table: CheckedTable { get }
+    /// What an operator is told is lost with a row, by the names of its tables.
+    static var losses: [String: String] { get }
 
     init(db: Database, partition: PartitionID, key: Int64)
     /// Adds to a message that is read, even a deleted one.
@@ -21,6 +23,8 @@ protocol StoredExtension: SendableMetatype {
 
 enum StoredExtensions {
     private static let all: [any StoredExtension.Type] = [ReplyRows.self]
+
+    static func loss(ofRowIn table: String) -> String? { all.lazy.compactMap { $0.losses[table] }.first }
 
     /// An SQL expression with a bit for each extension that has rows in the conversation ?1.
     static let presence: String = all.enumerated().reduce("0") { sum, item in

@@ -20,6 +20,7 @@ struct LostRows {
         "sign_up_invites": "an invite link",
         "listings": "the entry of an open conversation in the directory",
         "signing_keys": "a signing key, so users may have to log in again",
+        "votes": "a member's vote in a poll",
     ]
 
     private let db: Database
@@ -67,7 +68,8 @@ struct LostRows {
         case let name where Self.harmless.contains(name): break
         case let name:
             let place = try table.isByConversation ? conversation(row.integer(0)) : nil
-            note((Self.meanings[name] ?? "a row of \(name)") + (place.map { " of conversation \($0)" } ?? ""))
+            let meaning: String? = Self.meanings[name] ?? StoredExtensions.loss(ofRowIn: name)
+            note((meaning ?? "a row of \(name)") + (place.map { " of conversation \($0)" } ?? ""))
         }
     }
 

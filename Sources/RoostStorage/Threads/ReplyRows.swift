@@ -14,6 +14,10 @@ struct ReplyRows: StoredExtension {
     }
 
     static var table: CheckedTable { ThreadReplyRow.table }
+    static let losses: [String: String] = [
+        table.name: "a reply's place in the list and the count of a thread",
+        ThreadFollow.table.name: "a member's read mark and their choice to follow a thread",
+    ]
     /// A count of a thread's replies stops here.
     static let maxCounted: Int = 10_000
 

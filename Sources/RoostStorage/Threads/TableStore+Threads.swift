@@ -62,6 +62,27 @@ extension TableStore {
         } ?? []
     }
 
+    package func follows(_ read: ArchivedFollowsRead, partition: PartitionID) throws(StoreError) -> [ArchivedFollow] {
+        let table: CheckedTable = ThreadFollow.table
+        let sql: String = table.select(
+            """
+            conversation = ?1 AND (user, root) > (coalesce(?2, x''), ?3) AND user <= coalesce(?4, ?5)
+            ORDER BY user, root LIMIT ?6
+            """)
+        let (user, root): (UserID?, Int64) = (
+            read.after?.user ?? read.user, read.after.map { Int64(clamping: $0.root) } ?? -1
+        )
+        let last: UserID = UserID(UUID128(high: .max, low: .max))
+        return try withRows(of: read.conversation, partition) { replies in
+            let rows: RowCursor = try replies.db.rows(
+                sql, replies.key, user, root, read.user, last, ArchivedFollowsRead.limit)
+            return try StateReader(replies.db, partition).all(table, rows) {
+                try ArchivedFollow(
+                    user: UserID($0.uuid(1)), root: $0.bits(2), isFollowing: $0.integer(3) != 0, read: $0.bits(4))
+            }
+        } ?? []
+    }
+
     package func page(_ query: MessageQuery, inThread root: UInt64?) throws(StoreError) -> MessagePage {
         guard query.limit > 0, query.after < query.before else { return MessagePage() }
         return try withRows(of: query.conversation, query.partition) { replies in

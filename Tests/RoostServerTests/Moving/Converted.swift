@@ -29,9 +29,10 @@ struct Converted {
         var mark = History.Bookmark()
         while let part = try history.part(at: &mark, size: partSize) {
             let file = try ImportFile(Data(part.records))
-            for place in file.conversations.flatMap(\.messages) {
-                stored.append(try file.message(at: place.bytes).message)
+            for place in file.conversations.flatMap(\.messages) where !place.isPlaceholder {
+                stored.append(try file.message(at: place).message)
                 stored[stored.count - 1].seq = UInt64(stored.count)
+                stored[stored.count - 1].details?.thread?.root = place.rootNumber ?? 0
             }
             records += try part.records.split(separator: 0x0a).map {
                 try JSONReader(MemoryArchive(["line": Array($0)]).read("line")).value()

@@ -1,0 +1,1 @@
+../../../Sources/RoostImport/Chat+Threads.swift

@@ -1,0 +1,36 @@
+package import RoostCore
+package import RoostModel
+
+/// A page of a poll's votes for an export, sorted by user. It is as long as that of a `VotesRead`.
+package struct ArchivedVotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package var seq: UInt64
+    package var conversation: ConversationID
+    /// If it is set, the page is empty unless this user still learns of changes in the conversation.
+    package var reader: UserID?
+    package var after: UserID?
+
+    package init(of seq: UInt64, in conversation: ConversationID, for reader: UserID?, after: UserID?) {
+        (self.seq, self.conversation, self.reader, self.after) = (seq, conversation, reader, after)
+    }
+
+    static var tag: UInt8 { 211 }
+    static var since: UInt16 { 3 }
+    static var isExport: Bool { true }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: .everybody) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.seq, $0.conversation, $0.reader, $0.after) }, Self.init)
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserVotes]> {
+        // Former members must not learn who is still active.
+        if let reader, replica.state.changesEnd(for: reader, in: conversation) < .max { return .answer([]) }
+        let partition: PartitionID = replica.partition
+        return .fromArchive(.messages(in: [conversation])) { store in
+            try store.choices(
+                in: PollChange.table, partition: partition, conversation: conversation, target: seq, after: after,
+                limit: VotesRead.pageSize
+            ).map(UserVotes.init)
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package import RoostCore
+package import RoostModel
+
+/// Whether a user follows a thread and how far they have read it, as it is exported.
+package struct ArchivedFollow: Sendable, Equatable, WireRecord {
+    package var user: UserID
+    /// It may be `ThreadFollow.allThreads`.
+    package var root: UInt64
+    package var isFollowing: Bool
+    package var read: UInt64
+
+    package init(user: UserID, root: UInt64, isFollowing: Bool, read: UInt64) {
+        (self.user, self.root, self.isFollowing, self.read) = (user, root, isFollowing, read)
+    }
+
+    package init(ofAllThreads user: UserID, read: UInt64) {
+        self.init(user: user, root: ThreadFollow.allThreads, isFollowing: false, read: read)
+    }
+
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.user, $0.root, $0.isFollowing, $0.read) }, Self.init(user:root:isFollowing:read:))
+    }
+}
+
+/// A page of a conversation's follows, sorted by user and root.
+package struct ArchivedFollowsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    package static let limit: Int = 2_000
+
+    package var conversation: ConversationID
+    /// If it is set, the page has only this user's.
+    package var user: UserID?
+    package var after: ArchivedFollow?
+
+    package init(of conversation: ConversationID, for user: UserID?, after: ArchivedFollow?) {
+        (self.conversation, self.user, self.after) = (conversation, user, after)
+    }
+
+    static var tag: UInt8 { 210 }
+    static var since: UInt16 { 3 }
+    static var isExport: Bool { true }
+    var home: HomePartition { .of(conversation) }
+    package static var fields: some WireFields<Self> {
+        FieldList({ ($0.conversation, $0.user, $0.after) }, Self.init)
+    }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[ArchivedFollow]> {
+        let partition: PartitionID = replica.partition
+        return .fromArchive(.messages(in: [conversation])) { try $0.follows(self, partition: partition) }
+    }
+}
+
+/// Adds the follows of an import. It neither changes whether somebody follows nor moves a mark back, so it can be repeated.
+/// The users need not be members yet.
+package struct ImportFollowsCommand: Sendable, Equatable, StoredCommand, WireRecord {
+    package var follows: [ArchivedFollow]
+    package var conversation: ConversationID
+
+    package init(_ follows: [ArchivedFollow], in conversation: ConversationID) {
+        (self.follows, self.conversation) = (follows, conversation)
+    }
+
+    package static let tag: CommandTag = CommandTag(210, "importFollows")
+    package static var since: UInt16 { 3 }
+    package var home: HomePartition { .of(conversation) }
+    package var conversations: [ConversationID] { [conversation] }
+    package static var fields: some WireFields<Self> { FieldList({ ($0.follows, $0.conversation) }, Self.init) }
+
+    package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
+        guard let last = state.lastSeq(of: conversation) else { return .rejected(.noConversation(conversation)) }
+        for row in follows where row.root <= last {
+            let effect: ThreadFollow.Effect = .imported(isFollowing: row.isFollowing, read: min(row.read, last))
+            output.note(effect, of: row.user, root: row.root, in: conversation, state)
+        }
+        return .done
+    }
+}

@@ -1,0 +1,73 @@
+internal import NIOCore
+internal import RoostChat
+internal import RoostModel
+
+/// The fields of a member's line about threads.
+struct MemberFollows: LineFields {
+    struct Follow: Decodable {
+        var seq: Int128
+        var following: Bool?
+        var readSeq: Int128?
+    }
+
+    var threads: [Follow]?
+    var threadsReadSeq: Int128?
+}
+
+/// Works out who follows the threads of an imported conversation, and how far they have read, in the cluster's seqs.
+struct ImportedFollows {
+    /// A read mark for each root that one user follows.
+    private typealias Marks = [UInt64: UInt64]
+
+    private let job: ConversationImport
+
+    init(_ job: ConversationImport) { self.job = job }
+
+    func all() throws -> [ArchivedFollow] {
+        let usual: [UserID: Marks] = usualFollows()
+        var rows: [ArchivedFollow] = []
+        for entry in job.plan.members {
+            let user: UserID = entry.member.user
+            let given: MemberFollows? = try entry.extended.map { try MemberFollows($0) }
+            var mark: UInt64 = given?.threadsReadSeq.map(seq(ofMark:)) ?? 0
+            if let threads = given?.threads {
+                rows += threads.compactMap { row(for: $0, of: user) }
+            } else if !usual.isEmpty {
+                rows += (usual[user] ?? [:]).sorted { $0.key < $1.key }.map {
+                    ArchivedFollow(user: user, root: $0.key, isFollowing: true, read: $0.value)
+                }
+                if given?.threadsReadSeq == nil { mark = job.seq(upTo: entry.member.readSeq) }
+            }
+            if mark > 0 { rows.append(ArchivedFollow(ofAllThreads: user, read: mark)) }
+        }
+        guard !usual.isEmpty else { return rows }
+        let last: UInt64 = job.seq(upTo: UInt64(job.plan.messages.count))
+        return rows + job.readers.map { ArchivedFollow(ofAllThreads: $0, read: last) }
+    }
+
+    /// Nil if the root is not imported, as when it was deleted with all its replies.
+    private func row(for given: MemberFollows.Follow, of user: UserID) -> ArchivedFollow? {
+        guard let root = job.plan.numbers(of: given.seq).first.flatMap({ job.seqs[$0] }) else { return nil }
+        let read: UInt64 = seq(ofMark: given.readSeq ?? .max)
+        return ArchivedFollow(user: user, root: root, isFollowing: given.following ?? true, read: read)
+    }
+
+    private func seq(ofMark mark: Int128) -> UInt64 { job.seq(upTo: job.plan.number(ofMark: mark)) }
+
+    /// Who would follow if the replies had been sent in this cluster.
+    private func usualFollows() -> [UserID: Marks] {
+        var follows: [UserID: Marks] = [:]
+        let both: [UserID] = job.plan.head.isDirect ? job.plan.members.map(\.member.user) : []
+        for reply in job.plan.messages {
+            guard let number = reply.rootNumber, let root = job.seqs[number], let seq = job.seqs[reply.number] else {
+                continue
+            }
+            let first: ConversationPlan.Place = job.plan.messages[Int(number) - 1]
+            for (users, read) in [(both + [first.sender] + first.mentions, 0), (reply.mentions, seq - 1)] {
+                for user in users where follows[user]?[root] == nil { follows[user, default: [:]][root] = read }
+            }
+            follows[reply.sender, default: [:]][root] = seq
+        }
+        return follows
+    }
+}
