@@ -45,8 +45,8 @@ package struct FileDuty: Duty {
             // A deletion names the files of its message, so that they need not wait for the sweep. If this is lost, the
             // next sweep finds out.
             for event in output.committed where event.message.change?.kind == .delete {
-                effects += event.message.attachments.map {
-                    .ask(FilesRead(among: [$0.file])) { .records((try? $0.get()) ?? []) }
+                effects += event.message.usedFiles.map {
+                    .ask(FilesRead(among: [$0])) { .records((try? $0.get()) ?? []) }
                 }
             }
             for person in output.profiles where person.isDeleted {
