@@ -119,10 +119,15 @@ private struct MarkedScene {
         ]
     }
 
-    /// Makes the messages 4 and 5: a poll whose question will be edited, and a reply with a poll that will be deleted.
+    /// Makes the messages 4 and 5: a poll that will be edited, and a reply that will be deleted. Both have a preview.
     func writeReplaced() async throws -> [String] {
-        try await post(#""content":"markedited","poll":{"options":["a","b"]}"#, as: stayer)
-        try await post(#""content":"markdeleted","thread":4,"poll":{"options":["markoption","b"]}"#, as: stayer)
+        let upload = try await call("POST", "files", #"{"name":"a","type":"image/png","size":12}"#, as: stayer)
+        _ = try await cluster.transfer(0, "PUT", try #require(upload["upload"]["url"].string), body: "mark-picture")
+        let picture = try #require(upload["file_id"].string)
+        let preview = #""preview":{"url":"https://marksite.example","title":"markheading","file_id":"\#(picture)"}"#
+        try await post(#""content":"markedited","poll":{"options":["a","b"]},\#(preview)"#, as: stayer)
+        try await post(
+            #""content":"markdeleted","thread":4,"poll":{"options":["markoption","b"]},\#(preview)"#, as: stayer)
         try await call("PUT", "me", #"{"name":"markformer","avatar":"mark-old-avatar"}"#, as: stayer)
         try await call("PUT", "devices/desk/push", #"{"provider":"webhook","token":"mark-old-token"}"#, as: stayer)
         try await call("PUT", "conversations/\(group)", #"{"name":"علامة","avatar":"mark-logo"}"#, as: stayer)
@@ -130,7 +135,7 @@ private struct MarkedScene {
             "POST", "reports", #"{"conversation_id":"\#(group)","seq":1,"reason":"mark-dismissed"}"#, as: stayer)
         return [
             "markedited", "markdeleted", "markformer", "mark-old-avatar", "mark-old-token", "mark-first-title", "علامة",
-            "mark-logo", "mark-dismissed", "markoption",
+            "mark-logo", "mark-dismissed", "markoption", "marksite", "markheading", "mark-picture",
         ]
     }
 

@@ -27,6 +27,9 @@ extension ProcessSuite {
                 try await new.roost("import", path, "--files", files)
                 #expect(try await new.roost("export") == once)
             }
+            let manifests: [Data] = try FileManager.default.subpathsOfDirectory(atPath: restored.directory + "/backup")
+                .compactMap { FileManager.default.contents(atPath: "\(restored.directory)/backup/\($0)") }
+            #expect(manifests.contains { $0.range(of: Data(#""format":3"#.utf8)) != nil })
             try await restored.roost("restore", "--from", restored.directory + "/backup")
             try await restored.startAll()
             #expect(try await scene.views(in: restored) == views)
@@ -43,16 +46,22 @@ extension ProcessSuite {
     }
 }
 
-/// A group with three threads, one of which has a deleted root, and with an open and a closed poll.
+/// A group with three threads, one of which has a deleted root, and with an open and a closed poll and a preview.
 private struct Scene {
     let users: [Account]
     let talk: String
+    private let picture: String
 
     init(in cluster: ProcessCluster) async throws {
         let (ada, bob, eve) = (
             try await cluster.account("ada"), try await cluster.account("bob"), try await cluster.account("eve")
         )
         (users, talk) = ([ada, bob, eve], try await cluster.conversation("group", ada, with: [bob, eve]))
+        let body: String = #"{"name":"lake.png","type":"image/png","size":5}"#
+        let upload: JSON = try await cluster.api(0, "POST", "files", body: body, token: ada.token).json
+        picture = try #require(upload["file_id"].string)
+        _ = try await cluster.transfer(0, "PUT", #require(upload["upload"]["url"].string), body: "bytes")
+        let preview: String = #""preview":{"url":"https://lake.example","title":"Lake","file_id":"\#(picture)"}"#
         let steps: [(user: Account, fields: String)] = [
             (ada, #""content":"Where to?","poll":{"options":["Lake","Hills"],"multiple":true}"#),
             (bob, #""op":"vote","seq":1,"options":[0,1]"#), (ada, #""content":"regrettable""#),
@@ -60,7 +69,7 @@ private struct Scene {
             (bob, #""content":"gone","thread":3"#), (bob, #""op":"delete","seq":6"#), (ada, #""op":"delete","seq":3"#),
             (eve, #""content":"When?","thread":1,"reply_to":4,"poll":{"options":["Now","Later"]}"#),
             (eve, #""op":"edit","seq":9,"content":"When then?""#), (eve, #""op":"close_poll","seq":9"#),
-            (ada, #""content":"See https://lake.example""#),
+            (ada, #""content":"See https://lake.example",\#(preview)"#),
             (bob, #""content":"third","thread":12,"also_in_main":true"#),
             (bob, #""content":"fourth","thread":1"#),
         ]
@@ -76,6 +85,8 @@ private struct Scene {
         var views: [[JSON]] = []
         for known in users {
             let user: Account = try await cluster.logIn(known)
+            let address: String = try #require(try await cluster.locate(picture, for: user).headers["location"])
+            #expect(try await cluster.transfer(0, "GET", address).body == Array("bytes".utf8))
             let all: [JSON] = try await cluster.get("conversations/\(talk)/messages?after=0", as: user).array
             func id(at seq: JSON) -> JSON { all.first { $0["seq"] == seq }?["id"] ?? seq }
             for message in all where message["deleted"].isNull || !message["replies"].isNull {

@@ -214,8 +214,22 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
         #expect(closed.changes == [PollChange(counts: [3, 4], isClosed: true)] && closed.report.isEmpty)
     }
 
+    private static let preview: String =
+        #","preview":{"url":"https://a.example","site":"b.example","file_id":"\#(id(7))"}"#
+    private static let picture: String =
+        #","preview_file":{"file_id":"\#(id(7))","name":"a","type":"image/png","size":1}"#
+
+    @Test(arguments: ["", picture]) func aPreviewKeepsItsRealHostAndLosesAPictureThatIsMissing(fields: String) throws {
+        let found: ImportFile = try file(group + [message(1, seq: "1", Self.preview + fields)])
+        let item: ImportedMessage = try found.message(at: #require(found.conversations.first?.messages.first))
+        #expect(item.details.preview == LinkPreview(url: "https://a.example") && found.report.losses.count == 1)
+    }
+
     private static let flaws: [(fields: String, complaint: String)] = [
         (#","thread":"1""#, "thread has the wrong type"),
+        (#","preview":{"url":"javascript:1"}"#, "preview.url must be an http:// or https:// URL of at most 2048"),
+        (picture, "preview_file.file_id must be preview.file_id"),
+        (preview + picture.replacing("image/png", with: "text/html"), "preview_file.type must begin with image/"),
         (#","also_in_main":true"#, "also_in_main needs thread"),
         (#","poll":{"options":["a"]}"#, "poll.options must be 2 to 12 different texts of 1 to 400 bytes"),
         (#","poll":{"options":["a","b"],"counts":[1]}"#, "poll.counts must have 2 numbers"),

@@ -54,6 +54,26 @@ import Testing
         #expect(try texts(world, group) == ["hi", "****"])
     }
 
+    @Test func theQuestionHasTheFieldsOfExtensions() throws {
+        let world = try world()
+        let group = try world.conversation(.group, "ada", "bob")
+        try world.write(in: group, by: "ada")
+        let fields = #""thread":1,"poll":{"options":["a","b"],"multiple":false},"preview":{"url":"https://a.example""#
+        world.cluster.features.webhooks.answer = { call in
+            let action = String(buffer: call.events[0].data).contains(fields) ? "reject" : "accept"
+            return WebhookResponse(status: 200, body: ByteBuffer(string: #"{"action":"\#(action)"}"#))
+        }
+        var details = MessageDetails()
+        (details.thread, details.poll) = (ThreadReply(root: 1), Poll(options: ["a", "b"]))
+        details.preview = LinkPreview(url: "https://a.example")
+        let ada = try world.device("ada", "phone")
+        var send = ClientSend(id: nil, conversation: group, content: ByteBuffer(string: #""hi""#))
+        send.details = details
+        _ = ada.send(send)
+        #expect(world.run(5_000) { ada.outbox.isEmpty })
+        #expect(Array(ada.refused.values) == [.rejected])
+    }
+
     @Test func aRepeatedSendGetsItsFirstAnswerWithoutTheHook() throws {
         let world = try world()
         let group = try world.conversation(.group, "ada", "bob")

@@ -12,7 +12,8 @@ import Testing
     private static let tables: [String] = ["votes", "thread_replies", "thread_follows"]
 
     private let group: ConversationID = conversation(1)
-    private let (ada, bob): (UserID, UserID) = (user(1), user(2))
+    private let ada: UserID = user(1)
+    private let bob: UserID = user(2)
     private var replica: ApplyingReplica
 
     /// Ada asks in 1, Bob replies in 2 and 3, and he votes in 4.
@@ -69,7 +70,9 @@ import Testing
             try copy.install(.piece(UInt32(number), SnapshotPiece.decoded(piece)))
         }
         try copy.install(.finish)
-        #expect(try Self.tables.map(copy.count) == [1, 2, 2] && messages(in: copy) == messages())
+        let counts: [Int] = try Self.tables.map(copy.count)
+        #expect(counts == [1, 2, 2])
+        #expect(try messages(in: copy) == messages())
     }
 
     @Test mutating func anImportChangesNoChoiceAndMovesNoMarkBack() throws {
@@ -117,9 +120,10 @@ import Testing
         try replica.compact()
         try replica.execute(damage)
         let store: SQLiteStore = replica.store
-        let plan = try #require(
-            try store.planSalvage(of: ApplyingReplica.partition, among: 4, mayGiveUp: true) as? Salvage)
-        return try store.writer.write { try plan.write(to: store.log, in: store, $0).losses }
+        var write: PartitionWrite = PartitionWrite(partition: ApplyingReplica.partition)
+        write.salvage = try store.planSalvage(of: ApplyingReplica.partition, among: 4, mayGiveUp: true)
+        try store.commit([write])
+        return store.losses
     }
 
     @Test(arguments: zip(tables, ["a member's vote in a poll", "a reply's place", "a member's read mark"]))

@@ -22,7 +22,7 @@ protocol BlobArchive: Sendable {
     func export(of message: Message, from client: DataClient, to directory: String, unreadable: inout Set<String>)
         async throws
     /// Before the message itself.
-    func `import`(of send: SendCommand, line: Int, in job: Import) async throws
+    func `import`(_ files: [Attachment], of send: SendCommand, line: Int, in job: Import) async throws
 }
 
 struct SavedBlob: Sendable, Equatable, WireRecord {

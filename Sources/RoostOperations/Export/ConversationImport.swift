@@ -94,7 +94,7 @@ struct ConversationImport {
         let isStored = !event.isEdit && seqs[place.number] != nil
         // An edit brings the attachments with it.
         if isStored, place.editedAt == nil { return }
-        var send = try await send(at: place).command
+        var (send, item) = try await send(at: place)
         if event.isEdit {
             if let sent = send.details?.extensions.asSent { send.details?.extensions = sent }
             let wanted = place.editedAt ?? 0 > job.latestEdit ? time : event.time
@@ -103,7 +103,8 @@ struct ConversationImport {
         if let target = place.replyTo, let original = place.original, seqs[original] == nil {
             job.note(.replies, line: place.line, "reply_to \(target) is left out, as that message is")
         }
-        for archive in blobArchives { try await archive.import(of: send, line: place.line, in: job) }
+        let files: [Attachment] = item.message.attachments + item.pictures
+        for archive in blobArchives { try await archive.import(files, of: send, line: place.line, in: job) }
         if !isStored { try await add(send, place, at: event.time) }
         guard let end = place.end else { return }
         (send.type, send.content) = ("", ByteBuffer())

@@ -176,7 +176,7 @@ struct MemberLine: ExportLine {
 
 /// What an import reads of a message. An export writes messages as the client API does.
 struct MessageLine: ExportLine {
-    struct File: Codable {
+    struct File: LineFields, Encodable {
         var fileId: String
         var name: String
         var type: String
@@ -186,6 +186,15 @@ struct MessageLine: ExportLine {
         var preview: String?
         var duration: Double?
         var waveform: [UInt32]?
+
+        func attachment(in field: String) throws -> Attachment {
+            try require(type.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7f }, "\(field) is not valid")
+            let attachment = Attachment(
+                file: try uuid(fileId, "file_id"), name: DisplayName.cleaned(fileName: name) ?? "file", type: type,
+                size: size, width: width, height: height, preview: preview, duration: duration, waveform: waveform)
+            try attachment.checkPlayback()
+            return attachment
+        }
     }
 
     struct Reaction: Codable {
@@ -218,15 +227,7 @@ struct MessageLine: ExportLine {
     /// Without seq and `replyTo`: `ConversationPlan` translates those.
     /// - Parameter text: the whole line. Content and meta are taken from it byte for byte.
     func message(_ text: ByteBuffer) throws -> ImportedMessage {
-        let files = try (attachments ?? []).map {
-            try require(
-                $0.type.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7f }, "attachments is not valid")
-            return Attachment(
-                file: try uuid($0.fileId, "file_id"), name: DisplayName.cleaned(fileName: $0.name) ?? "file",
-                type: $0.type, size: $0.size,
-                width: $0.width, height: $0.height, preview: $0.preview, duration: $0.duration, waveform: $0.waveform)
-        }
-        for file in files { try file.checkPlayback() }
+        let files = try (attachments ?? []).map { try $0.attachment(in: "attachments") }
         let sent = try pastTime(sentAt, "sent_at")
         let ttl = expiresAt.flatMap { UInt32(exactly: ($0 - sentAt).rounded()) }
         try require(expiresAt == nil || ttl != nil, "expires_at must be after sent_at, in UNIX seconds")

@@ -66,6 +66,8 @@ package struct ImportFile: Sendable {
             item = ImportedMessage(message: item.message)
             (item.message.id, item.message.details, item.message.state) = (place.id, nil, nil)
             (item.message.type, item.message.content) = ("deleted", ByteBuffer(string: "null"))
+        } else if item.pictures.contains(where: { bytes(of: $0) == nil }) {
+            (item.details.extensions, item.pictures) = (item.details.extensions.withoutPictures, [])
         }
         return item
     }
@@ -219,10 +221,11 @@ package struct ImportFile: Sendable {
         users[message.sender] = users[message.sender] ?? (line, given.senderId)
         for (file, attachment) in zip(given.attachments ?? [], message.attachments) {
             noteChange(.names, "file name", from: file.name, to: attachment.name, line: line)
-            guard self.bytes(of: attachment) == nil else { continue }
+        }
+        for attachment in message.attachments + item.pictures where self.bytes(of: attachment) == nil {
             report.note(
                 .attachments, line: line,
-                "attachment \(ImportReport.quoted(file.name)) is left out: --files must name a directory that has "
+                "attachment \(ImportReport.quoted(attachment.name)) is left out: --files must name a directory that has "
                     + "\(attachment.file), of \(attachment.size) bytes")
         }
         for (topic, text) in item.notes { report.note(topic, line: line, text) }

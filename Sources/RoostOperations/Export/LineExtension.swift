@@ -5,7 +5,7 @@ internal import RoostProtocol
 internal import RoostServer
 
 /// Exports and imports call all of these alike.
-let lineExtensions: [any LineExtension] = [ThreadLines(), PollLines()]
+let lineExtensions: [any LineExtension] = [ThreadLines(), PollLines(), PreviewLines()]
 
 /// A message extension's fields in the lines of an export. Each lives in the folder of its feature, and implements only
 /// what it needs. See docs/decisions/0050-message-extensions.md.
@@ -57,6 +57,8 @@ struct ImportedMessage {
     var markings: [(name: String, kind: MessageChange.Kind)] = []
     /// The file's seq of the message at which its side line begins.
     var root: Int128?
+    /// The files that its extension values show.
+    var pictures: [Attachment] = []
     /// What the report says about the line.
     var notes: [(topic: ImportReport.Topic, text: String)] = []
 

@@ -112,7 +112,7 @@ struct FileArchive: BlobArchive {
     func export(of message: Message, from client: DataClient, to directory: String, unreadable: inout Set<String>)
         async throws
     {
-        for file in message.attachments.map(\.file) {
+        for file in message.usedFiles {
             let path = "\(directory)/\(file)"
             var bytes = ByteBuffer()
             guard !FileManager.default.fileExists(atPath: path), !unreadable.contains(file.description),
@@ -130,8 +130,8 @@ struct FileArchive: BlobArchive {
         }
     }
 
-    func `import`(of send: SendCommand, line: Int, in job: Import) async throws {
-        for attachment in send.details?.attachments ?? [] {
+    func `import`(_ files: [Attachment], of send: SendCommand, line: Int, in job: Import) async throws {
+        for attachment in files {
             let (id, subject) = (attachment.file, "attachment \(ImportReport.quoted(attachment.name))")
             guard let bytes = job.file.bytes(of: attachment) else { continue }
             try await job.apply([Command(FileCommand(id, .announce(attachment, owner: send.sender, cost: 0)))], subject)

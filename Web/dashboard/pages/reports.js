@@ -14,7 +14,10 @@ const mostReasons = 5
  * @typedef {{
  *   conversation_id: string, seq: number, reporter_id: string, reason: string, reported_at: string,
  *   reporter_count: number,
- *   message: { id: string, sender_id: string, content: any, deleted?: boolean, attachments?: { name: string }[] } | null
+ *   message: {
+ *     id: string, sender_id: string, content: any, deleted?: boolean, attachments?: { name: string }[],
+ *     poll?: { options: string[] }, preview?: { url: string, title: string | null, description: string | null }
+ *   } | null
  * }} Report
  */
 
@@ -99,8 +102,11 @@ function quote(message) {
 }
 
 /** @param {NonNullable<Report['message']>} message @param {number} length */
-function excerpt({ content, attachments = [] }, length) {
+function excerpt({ content, attachments = [], poll, preview }, length) {
   const files = attachments.map(({ name }) => `📎 ${name} `).join('')
-  const text = files + (typeof content === 'string' ? content : JSON.stringify(content))
+  const words = typeof content === 'string' ? content : JSON.stringify(content)
+  // The sender has chosen these too, so they may be what the report is about.
+  const others = [...poll?.options ?? [], preview?.title, preview?.description, preview?.url].filter(Boolean)
+  const text = files + [words, ...others].join(' · ')
   return text.length > length ? `${text.slice(0, length)}…` : text
 }

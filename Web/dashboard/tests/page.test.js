@@ -14,7 +14,7 @@ const policy = "default-src 'self'; object-src 'none'; base-uri 'none'; form-act
 let dead = []
 const posted = []
 const metrics = { roost_elections_total: 0 }
-const message = { id: 'm', sender_id: 'mallory', content: '<b>buy now</b>' }
+const message = { id: 'm', sender_id: 'mallory', content: '<b>buy now</b>', poll: { options: ['pills', 'more'] } }
 const reports = [{ conversation_id: 'c', seq: 7, reporter_id: 'ann', reason: 'spam', reported_at: 1, message }]
 reports[0].reporter_count = 1
 const hour = (end) => Array.from({ length: 241 }, (_, index) => ({ at: end - 3_600 + 15 * index, metrics }))
@@ -116,7 +116,7 @@ test('a node is removed only after its name was typed', options, async () => {
 
 test('a report is shown with its message, and can be closed', options, async () => {
   await browser.click('nav a', 'Reports')
-  await browser.see('.reports th', '<b>buy now</b>')
+  await browser.see('.reports th', '<b>buy now</b> · pills · more')
   await browser.see('.reports td', 'mallory')
   await browser.see('#reported', '1')
   await browser.click('.reports button', 'Close')
