@@ -22,7 +22,7 @@ extension ProcessSuite {
             }
             try await ProcessCluster.run(nodes: 1, settings: settings) { new in
                 #expect(try await new.roost("import", path, "--files", files).contains("messages: 7"))
-                #expect(try await scene.views(in: new) == views)
+                try await scene.expect(views, in: new)
                 let once: String = try await new.roost("export")
                 try await new.roost("import", path, "--files", files)
                 #expect(try await new.roost("export") == once)
@@ -32,7 +32,7 @@ extension ProcessSuite {
             #expect(manifests.contains { $0.range(of: Data(#""format":3"#.utf8)) != nil })
             try await restored.roost("restore", "--from", restored.directory + "/backup")
             try await restored.startAll()
-            #expect(try await scene.views(in: restored) == views)
+            try await scene.expect(views, in: restored)
 
             let (ada, bob) = (try await restored.logIn(scene.users[0]), try await restored.logIn(scene.users[1]))
             #expect(try await restored.api(0, "DELETE", "me?messages=remove", token: bob.token).status < 400)
@@ -78,6 +78,12 @@ private struct Scene {
             (eve, "PUT", "conversations/\(talk)/threads/3/me", #"{"following":false}"#),
             (eve, "POST", "threads/read", "{}"),
         ] { try #require(try await cluster.api(0, method, path, body: body, token: user.token).status == 200) }
+    }
+
+    func expect(_ expected: [[JSON]], in cluster: ProcessCluster) async throws {
+        let found: [[JSON]] = try await views(in: cluster)
+        #expect(found.count == expected.count)
+        for (one, other) in zip(found, expected) { #expect(one == other, "\(one) is not \(other)") }
     }
 
     /// What each member sees, with the ids of messages in place of their seqs.

@@ -84,7 +84,8 @@ import Testing
         try replica.flush()
         let all: [ArchivedFollow] = try follows()
         #expect(all.map(\.isFollowing) == [true, true, false] && all.map(\.read) == [2, 3, 2])
-        #expect(try follows(of: bob) == [all[1]] && follows(after: all[0]) == Array(all[1...]))
+        #expect(try follows(of: bob) == [all[1]])
+        #expect(try follows(after: all[0]) == Array(all[1...]))
         #expect(try follows(of: bob, after: all[1]).isEmpty)
     }
 
@@ -94,7 +95,7 @@ import Testing
         let logged: [Choice] = try replica.rows().flatMap {
             $0.stamped?.command.sending?.change?.kind.tally?.choices ?? []
         }
-        #expect(logged.allSatisfy(\.values.isEmpty))
+        #expect(logged.allSatisfy { $0.values.isEmpty })
         #expect(try replica.store.read { try String.fetchAll($0, sql: "SELECT options FROM votes") } == ["0"])
         try change(.edit, of: 1, by: ada)
         #expect(try messages().first?.details?.poll?.options == ["markoption", "b"])
@@ -135,6 +136,7 @@ import Testing
     @Test mutating func aThreadKeepsItsFollowersWhenItsLastReplyIsLost() throws {
         let losses: [String] = try salvage(after: "UPDATE messages SET crc = crc + 12345678 WHERE seq = 3")
         #expect(losses.count == 1 && losses[0].contains("seq 3"))
-        #expect(try follows().count == 2 && messages().first?.details?.replies?.count == 1)
+        #expect(try follows().count == 2)
+        #expect(try messages().first?.details?.replies?.count == 1)
     }
 }
