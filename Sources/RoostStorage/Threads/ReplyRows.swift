@@ -106,7 +106,8 @@ struct ReplyRows: StoredExtension {
                 SELECT root FROM thread_replies WHERE conversation = ?1 AND seq BETWEEN ?2 AND ?3
                 UNION SELECT root FROM thread_follows WHERE conversation = ?1 AND root BETWEEN ?2 AND ?3)
             AND NOT EXISTS (
-                SELECT 1 FROM thread_replies r WHERE r.conversation = ?1 AND r.root = thread_follows.root AND r.seq > ?3)
+                SELECT 1 FROM thread_replies r WHERE r.conversation = ?1 AND r.root = thread_follows.root
+                AND r.seq NOT BETWEEN ?2 AND ?3)
             """, key, range.lowerBound, range.upperBound)
         try db.run(
             "DELETE FROM thread_replies WHERE conversation = ? AND seq BETWEEN ? AND ?", key, range.lowerBound,
