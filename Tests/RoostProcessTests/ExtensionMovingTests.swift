@@ -57,6 +57,9 @@ private struct Scene {
             try await cluster.account("ada"), try await cluster.account("bob"), try await cluster.account("eve")
         )
         (users, talk) = ([ada, bob, eve], try await cluster.conversation("group", ada, with: [bob, eve]))
+        // A new cluster takes threads and polls once its nodes have announced their version.
+        let mainLine: String = "conversations/\(talk)/messages?main=true"
+        _ = try await cluster.get(mainLine, as: ada)
         let body: String = #"{"name":"lake.png","type":"image/png","size":5}"#
         let upload: JSON = try await cluster.api(0, "POST", "files", body: body, token: ada.token).json
         picture = try #require(upload["file_id"].string)
@@ -91,6 +94,9 @@ private struct Scene {
         var views: [[JSON]] = []
         for known in users {
             let user: Account = try await cluster.logIn(known)
+            try await eventually("the cluster knows threads") {
+                try await !cluster.get("threads", as: user)["threads"].array.isEmpty
+            }
             let address: String = try #require(try await cluster.locate(picture, for: user).headers["location"])
             #expect(try await cluster.transfer(0, "GET", address).body == Array("bytes".utf8))
             let all: [JSON] = try await cluster.get("conversations/\(talk)/messages?after=0", as: user).array
