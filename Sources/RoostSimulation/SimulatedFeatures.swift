@@ -1,3 +1,5 @@
+import RoostChat
+import RoostModel
 import RoostNode
 
 /// The features of a node that reach beyond the cluster: the world that they talk to, and who checks them.
@@ -5,9 +7,12 @@ package struct SimulatedFeatures: Sendable {
     static var watches: [any FeatureWatch.Type] {
         [
             AccessWatch.self, AdmissionWatch.self, AnswerWatch.self, FootprintWatch.self, HookWatch.self,
-            ListWatch.self, RestoreWatch.self, OldCopyWatch.self,
+            ListWatch.self, RestoreWatch.self, OldCopyWatch.self, ThreadWatch.self, PollWatch.self,
         ]
     }
+
+    /// The tables that are not part of a partition's state in memory, and so are compared on the replicas' disks.
+    static var comparedTables: [CheckedTable] { [ThreadReplyRow.table, ThreadFollow.table, PollChange.table] }
 
     package let webhooks: SimulationWebhooks
 

@@ -74,9 +74,7 @@ package struct SimulationRun {
         workload = Workload(
             cluster: cluster, watch: watch, history: history, seed: generator.next(),
             scenario: options.scenario)
-        features = watches.map { [cluster, workload, history] in
-            $0.init(cluster: cluster, changes: workload.changes, history: history, seed: seed)
-        }
+        features = watches.map { [workload] in $0.init(workload, seed: seed) }
         availability = AvailabilityWatch(cluster: cluster, isLoud: plan.isLoud)
         if plan.durability.retentionSeconds > 0 {
             let clocksJump = plan.kinds.contains { $0.kind == .clockJump }
@@ -112,6 +110,7 @@ package struct SimulationRun {
     // MARK: The phase with faults
 
     private mutating func trouble() throws {
+        for feature in features { feature.begin() }
         cluster.note("the faults begin")
         let end = cluster.executor.now + options.virtualSeconds * 1_000_000_000
         var deed = cluster.executor.now

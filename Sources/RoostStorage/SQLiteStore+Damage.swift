@@ -91,6 +91,17 @@ extension SQLiteStore {
         ]
     }
 
+    /// A partition's rows in a table of conversations, as sorted texts that are the same on every replica.
+    package func dump(_ table: CheckedTable, of partition: PartitionID) throws(StoreError) -> [String] {
+        let cells: String = (["k.id"] + table.columns.dropFirst().map { "t.\($0)" }).map { "quote(\($0))" }
+            .joined(separator: " || ' ' || ")
+        let sql: String = """
+            SELECT \(cells) FROM \(table.name) t JOIN conversation_keys k ON k.key = t.conversation
+            WHERE k.partition = ? ORDER BY 1
+            """
+        return try readSnapshot { db in try String.fetchAll(db, sql: sql, arguments: [Int64(partition.value)]) }
+    }
+
     /// Breaks the checksum of a row in a state table. False if there is no row.
     package func damageState(partition: PartitionID, table: String) throws(StoreError) -> Bool {
         try mappingErrors(directory: directory, writer) {

@@ -95,7 +95,8 @@ extension PartitionState {
         guard change.kind.isAllowed(for: role, in: conversation.type, isAuthor: isAuthor) else { return .notAllowed }
         let mayModerate: Bool = MessageChange.Kind.delete.isAllowed(
             for: role, in: conversation.type, isAuthor: isAuthor)
-        return command.refusalByExtensions(ofChanging: message, mayModerate: mayModerate)
+        let refusal: Rejection? = command.refusalByExtensions(ofChanging: message, mayModerate: mayModerate)
+        return refusal == .ended && limits.planted.contains(.votesAfterClosing) ? nil : refusal
     }
 
     /// The original answer to a change that is being retried.

@@ -198,7 +198,8 @@ extension PartitionState {
             memberChanged(sender, at: position, into: &output)
         }
         notePause(of: sender, at: position, into: &output)
-        if limits.planted.contains(.ownUnread) || command.details?.sideLine != nil { return }
+        if limits.planted.contains(.ownUnread) { return }
+        if command.details?.sideLine != nil, !limits.planted.contains(.replyMarksMainLine) { return }
         let conversation = conversations[position].id
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
             output.changes.append(

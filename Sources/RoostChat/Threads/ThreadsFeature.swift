@@ -52,12 +52,14 @@ private enum ThreadsExtension: MessageExtension {
             state.conversations[position].lastSideSeq = row.seq
             // In a direct conversation, a reply that only its sender followed would go unnoticed.
             note(.followUnlessDecided, for: state.conversations[position].isDirect ? Array(members.users) : [])
-            note(.followUnlessDecided, for: reply.rootFollowers ?? [])
+            let forgets: Bool = state.limits.planted.contains(.unfollowForgotten)
+            note(forgets ? .follow(after: 0) : .followUnlessDecided, for: reply.rootFollowers ?? [])
             note(.follow(after: row.seq - 1), for: reply.mentioned)
             note(.follow(after: row.seq), for: [send.sender])
             note(.read(row.seq), for: [send.sender])
         case .edit: note(.follow(after: row.target - 1), for: reply.mentioned)
-        case .delete: output.changes.append(.merge(ThreadReplyRow(deleting: row.target, in: send.conversation)))
+        case .delete where !state.limits.planted.contains(.deletedReplyCounts):
+            output.changes.append(.merge(ThreadReplyRow(deleting: row.target, in: send.conversation)))
         default: break
         }
     }

@@ -38,8 +38,8 @@ final class AccessWatch: StoryWatch, @unchecked Sendable {
     private var admitted = 0
     private var devices: [SimulationDevice] = []
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
-        (self.cluster, self.history, generator) = (cluster, history, SeededGenerator(seed: seed))
+    init(_ workload: Workload, seed: UInt64) {
+        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: seed))
         club = ConversationID(.version4(using: &generator))
     }
 

@@ -35,9 +35,9 @@ final class AdmissionWatch: StoryWatch, @unchecked Sendable {
     private var expected: [ConversationID: Int] = [:]
     private var listed: [ConversationID: Int]?
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
+    init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (self.cluster, self.history, generator) = (cluster, history, SeededGenerator(seed: ~seed))
+        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: ~seed))
     }
 
     func act() {

@@ -31,9 +31,9 @@ final class AnswerWatch: StoryWatch, @unchecked Sendable {
     private var bots: [SimulationBot] = []
     private var readers: [SimulationDevice] = []
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
+    init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (self.cluster, generator) = (cluster, SeededGenerator(seed: StableHash.mix(seed)))
+        (cluster, generator) = (workload.cluster, SeededGenerator(seed: StableHash.mix(seed)))
         room = ConversationID(.version4(using: &generator))
     }
 

@@ -11,8 +11,10 @@ protocol FeatureWatch: AnyObject {
     static var patienceSeconds: Int { get }
     static func switchOn(in configuration: inout ClusterConfig)
 
-    /// What it sees broken on the way it tells `history`.
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64)
+    /// What it sees broken on the way it tells the workload's `history`.
+    init(_ workload: Workload, seed: UInt64)
+    /// The workload has made its users, devices and conversations, and the faults are about to begin.
+    func begin()
     /// Called with each action of the workload.
     func act()
     /// The faults are over.
@@ -26,6 +28,7 @@ protocol FeatureWatch: AnyObject {
 extension FeatureWatch {
     static var scenario: Scenario? { nil }
     static var patienceSeconds: Int { 60 }
+    func begin() {}
     func act() {}
     func aftermath() throws -> [Breach] { [] }
 }

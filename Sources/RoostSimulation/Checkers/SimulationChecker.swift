@@ -141,7 +141,9 @@ package struct SimulationChecker {
 
     /// A device may have had a message before it was changed, and a change before another took its place.
     private static func areSame(_ one: Message, _ other: Message) -> Bool {
-        var one = one
+        var one: Message = one.asSent
+        let other: Message = other.asSent
+        guard one.details?.sideLine == other.details?.sideLine else { return false }
         if one.state != nil || other.state != nil || one.change != nil {
             (one.type, one.content, one.details) = (other.type, other.content, other.details)
             (one.state, one.change) = (other.state, other.change)

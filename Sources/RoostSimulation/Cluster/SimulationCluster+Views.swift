@@ -2,6 +2,7 @@ internal import RoostChat
 package import RoostCore
 package import RoostModel
 import RoostNode
+import RoostStorage
 
 /// What checkers and tests ask of all nodes together.
 extension SimulationCluster {
@@ -32,6 +33,10 @@ extension SimulationCluster {
                         messages(of: $0, at: id) != messages(of: $0, at: other.node)
                     }) {
                         found.append("\(row.id): \(other.node) and \(id) have different messages")
+                    } else if let table = SimulatedFeatures.comparedTables.first(where: {
+                        (try? disk(of: id)?.dump($0, of: partition)) != (try? disk(of: other.node)?.dump($0, of: partition))
+                    }) {
+                        found.append("partition \(partition): \(other.node) and \(id) differ in \(table.name)")
                     }
                 } else {
                     first[partition] = (id, state)

@@ -27,8 +27,8 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
     private var visitors: [(name: String, device: SimulationDevice)] = []
     private var sent: [(id: MessageID, from: SimulationDevice, to: SimulationDevice)] = []
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
-        (self.cluster, self.history, generator) = (cluster, history, SeededGenerator(seed: seed))
+    init(_ workload: Workload, seed: UInt64) {
+        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: seed))
     }
 
     func act() {

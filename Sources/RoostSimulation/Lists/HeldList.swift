@@ -72,6 +72,22 @@ struct HeldList: Sendable {
         await node.show(page, in: node.footprint(of: page.user), since: state)
     }
 
+    /// Reads the whole list between two updates. What the second does not name was the same all along, so the first must
+    /// have had it. `missed` is nil if the lists could not be compared.
+    func compared(at node: some NodeService, withNames: Bool = false) async -> (updated: HeldList, missed: [String]?) {
+        var (held, whole): (HeldList, HeldList) = (self, blank)
+        guard await held.update(at: node) != .incomplete, await whole.update(at: node) == .whole else {
+            return (held, nil)
+        }
+        var later: HeldList = held.unpaged
+        guard case .changes(let changed, let removed) = await later.update(at: node) else { return (held, nil) }
+        let wrong: [ConversationID] = held.differences(from: whole).filter { id in
+            !changed.contains(id) && !removed.contains(id)
+                && (withNames || held.rows[id]?.conversation != whole.rows[id]?.conversation)
+        }
+        return (held, wrong.map { "\(String(describing: held.rows[$0])), not \(String(describing: whole.rows[$0]))" })
+    }
+
     /// The conversations in which the two lists differ, sorted.
     func differences(from other: HeldList) -> [ConversationID] {
         Set(rows.keys).union(other.rows.keys).filter { rows[$0] != other.rows[$0] }.sorted()

@@ -29,10 +29,10 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
     /// The lists that have not been compared since the faults.
     private var uncompared: [Int] = Array(names.indices)
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
+    init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (self.cluster, self.history, generator) = (
-            cluster, history, SeededGenerator(seed: StableHash.mix(seed ^ 0x115))
+        (cluster, history, generator) = (
+            workload.cluster, workload.history, SeededGenerator(seed: StableHash.mix(seed ^ 0x115))
         )
         lists = [
             HeldList(of: users[0]), HeldList(of: users[1], pageSize: 2), HeldList(of: users[2], onlyPinned: true),
@@ -67,22 +67,9 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
 
     // MARK: Comparing
 
-    /// Reads the whole list between two updates. What the second does not name was the same all along.
     private func compare(_ place: Int, withNames: Bool = false) {
-        ask { [given = lists[place]] (node: Node) -> (HeldList, wrong: [String]?) in
-            var (held, whole): (HeldList, HeldList) = (given, given.blank)
-            guard await held.update(at: node) != .incomplete, await whole.update(at: node) == .whole else {
-                return (held, nil)
-            }
-            var later: HeldList = held.unpaged
-            guard case .changes(let changed, let removed) = await later.update(at: node) else { return (held, nil) }
-            let wrong: [ConversationID] = held.differences(from: whole).filter { id in
-                !changed.contains(id) && !removed.contains(id)
-                    && (withNames || held.rows[id]?.conversation != whole.rows[id]?.conversation)
-            }
-            return (
-                held, wrong.map { "\(String(describing: held.rows[$0])), not \(String(describing: whole.rows[$0]))" }
-            )
+        ask { [given = lists[place]] node in
+            await given.compared(at: node, withNames: withNames)
         } then: { [weak self] held, wrong in
             guard let self else { return }
             lists[place] = held

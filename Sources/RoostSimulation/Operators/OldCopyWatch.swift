@@ -34,9 +34,9 @@ final class OldCopyWatch: FeatureWatch {
     private var actions: Int = 0
     private var copy: (node: NodeID, disk: SQLiteStore)?
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
+    init(_ workload: Workload, seed: UInt64) {
         // Its ids must differ from those of the other watches.
-        (self.cluster, generator) = (cluster, SeededGenerator(seed: StableHash.mix(~seed)))
+        (cluster, generator) = (workload.cluster, SeededGenerator(seed: StableHash.mix(~seed)))
     }
 
     /// Copies a disk at the first action, and perhaps at a later one.

@@ -34,8 +34,8 @@ final class RestoreWatch: StoryWatch, @unchecked Sendable {
     /// What was accepted when the backup began, and so must be in it.
     private var promised: (heads: [ConversationID: UInt64], deleted: [UserID]) = ([:], [])
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
-        (self.cluster, self.history, generator) = (cluster, history, SeededGenerator(seed: ~seed))
+    init(_ workload: Workload, seed: UInt64) {
+        (cluster, history, generator) = (workload.cluster, workload.history, SeededGenerator(seed: ~seed))
     }
 
     // MARK: The backup

@@ -31,7 +31,8 @@ extension Message {
             details?.stream = event.details?.stream
             state.editedAt = event.sentAt
         case .delete, .hide:
-            (type, content, details) = ("deleted", ByteBuffer(string: "null"), nil)
+            (type, content) = ("deleted", ByteBuffer(string: "null"))
+            details = details.flatMap { MessageDetails($0.extensions.remnant) }
             state = MessageState(isDeleted: true)
         default: change.kind.apply(to: &state)
         }
@@ -40,6 +41,16 @@ extension Message {
 
     /// Nobody can read it any more.
     var isDeleted: Bool { state?.isDeleted ?? false }
+
+    /// The message without what an extension adds for the log or for one reader, and with the quote that frames add.
+    var asSent: Message {
+        guard var details else { return self }
+        details.extensions = details.extensions.asSent
+        details.replyTo = details.replyTo ?? details.sideLine?.id
+        var message: Message = self
+        message.details = details.isEmpty ? nil : details
+        return message
+    }
 
     func saysTheSame(as other: Message) -> Bool {
         isDeleted == other.isDeleted && (isDeleted || type == other.type && content == other.content)

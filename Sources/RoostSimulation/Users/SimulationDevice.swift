@@ -15,6 +15,13 @@ package final class SimulationDevice: @unchecked Sendable {
         package var at: UInt64
     }
 
+    /// The final answer to a send or a change.
+    enum Outcome {
+        case accepted(AcceptedFrame)
+        /// Unless it is certain, an earlier attempt may have succeeded.
+        case refused(ErrorCode?, isCertain: Bool)
+    }
+
     package let user: UserID
     package let device: DeviceID
     private let cluster: SimulationCluster
@@ -23,6 +30,10 @@ package final class SimulationDevice: @unchecked Sendable {
     package var start = SessionRequest.Start.all
     package var wantsSignals = false
     package var wantsStreams = false
+    /// The features of message extensions whose changes its next sessions ask for.
+    package var features: [String] = []
+    /// Without it, its sessions get no `conversation` frames.
+    package var describe: ConversationDescriber?
     /// UNIX seconds.
     package var tokenExpires = 1e11
     package var token: TokenStamp?
@@ -82,6 +93,8 @@ package final class SimulationDevice: @unchecked Sendable {
     /// Of any other kind.
     var onSignal: ((ServerSignal) -> Void)?
     package var onCaughtUp: ((SimulationDevice) -> Void)?
+    /// Each checker that sends through this device adds one.
+    var onAnswered: [(SimulationDevice, MessageID, Outcome) -> Void] = []
 
     package init(user: UserID, device: DeviceID, cluster: SimulationCluster) {
         self.user = user
@@ -141,10 +154,11 @@ package final class SimulationDevice: @unchecked Sendable {
                 executor.schedule(after: 1_000_000) { answer(verdict(text)) }
             }
         }
-        let request = SessionRequest(
+        var request = SessionRequest(
             user: user, device: device, start: start, speaksRoostV1: true, clientAcks: true, signals: wantsSignals,
             changes: true, streams: wantsStreams, tokenExpires: tokenExpires, token: token, checkToken: check)
-        cluster.ask(target) { node in
+        (request.features, request.describe) = (features, describe)
+        cluster.ask(target) { [request] node in
             await node.openSession(request)
         } then: { [self] result in
             guard attempt == number else { return }
@@ -297,11 +311,15 @@ package final class SimulationDevice: @unchecked Sendable {
         session?.send([send])
     }
 
-    package func change(_ conversation: ConversationID, _ target: UInt64, _ kind: ClientChange.Kind) {
-        let change = ClientChange(
-            id: MessageID(.version4(using: &ids)), conversation: conversation, target: target, kind: kind)
+    @discardableResult
+    package func change(
+        _ conversation: ConversationID, _ target: UInt64, _ kind: ClientChange.Kind, mentions: [UserID]? = nil
+    ) -> MessageID {
+        let id: MessageID = MessageID(.version4(using: &ids))
+        let change = ClientChange(id: id, conversation: conversation, target: target, kind: kind, mentions: mentions)
         changes.add(change)
         attempt(change)
+        return id
     }
 
     private func attempt(_ change: ClientChange) {
@@ -349,8 +367,9 @@ package final class SimulationDevice: @unchecked Sendable {
             if refusedWatch(error) { return }
             guard let id = error.id else { return }
             if let change = changes.refused(error) {
-                if error.retryable { sendAgainLater() } else { onChangeRefused?(self, change) }
-                return
+                guard !error.retryable else { return sendAgainLater() }
+                onChangeRefused?(self, change)
+                return tellRefusal(of: id, error.code)
             }
             cluster.note("\(user) \(device): \(id) is refused: \(error.codeText)")
             if error.retryable {
@@ -364,6 +383,7 @@ package final class SimulationDevice: @unchecked Sendable {
             } else {
                 if let code = error.code, let item = outbox.first(where: { $0.id == id }) {
                     onRefused?(self, item, code)
+                    tellRefusal(of: id, code)
                 }
                 outbox.removeAll { $0.id == id }
                 refused[id] = error.code
@@ -375,7 +395,7 @@ package final class SimulationDevice: @unchecked Sendable {
     private func takeAccepted(_ answer: AcceptedFrame) {
         if let change = changes.take(answer) {
             onChanged?(self, change)
-            return
+            return tell(answer.id, .accepted(answer))
         }
         // Unless the message itself was sent once more meanwhile.
         if reused[answer.id] != nil, repeated[answer.id] != answer {
@@ -388,7 +408,14 @@ package final class SimulationDevice: @unchecked Sendable {
         let sent = outbox.remove(at: place)
         accepted[answer.id] = answer
         onAccepted?(self, sent, answer)
+        tell(answer.id, .accepted(answer))
     }
+
+    private func tellRefusal(of id: MessageID, _ code: ErrorCode?) {
+        tell(id, .refused(code, isCertain: attempted[id] ?? 0 < 2))
+    }
+
+    private func tell(_ id: MessageID, _ outcome: Outcome) { for listener in onAnswered { listener(self, id, outcome) } }
 
     private func broke(_ text: String) { broken.append(Breach(.idempotentSend, text)) }
 

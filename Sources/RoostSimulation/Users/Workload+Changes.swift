@@ -25,10 +25,10 @@ extension Workload {
     // MARK: During the faults
 
     /// One change after the other for each user, so that the last to be accepted counts.
+    func mayChange(_ device: SimulationDevice) -> Bool { !devices.contains { $0.user == device.user && $0.isChanging } }
+
     func changeSomething() {
-        guard let device = pick(devices), !devices.contains(where: { $0.user == device.user && $0.isChanging }) else {
-            return
-        }
+        guard let device = pick(devices), mayChange(device) else { return }
         count += 1
         // Only the device that has sent a message changes its text.
         if random(0...1) == 0, let sent = pick(Array(device.sent.suffix(50))), let answer = device.accepted[sent.id] {
@@ -36,7 +36,8 @@ extension Workload {
             let kind = random(0...3) == 0 ? ClientChange.Kind.delete : .edit(type: "text", content: text)
             let place = ChangeWatch.Place(conversation: answer.conversation, seq: answer.seq)
             changes.begins(at: place, first: sent.send.content)
-            return device.change(answer.conversation, answer.seq, kind)
+            device.change(answer.conversation, answer.seq, kind)
+            return
         }
         guard let group = pick(groups) else { return }
         // Mostly where there are some already, so that sets take each other's place.
@@ -145,17 +146,19 @@ extension Workload {
             .map(\.breach)
     }
 
-    /// Unread messages are other people's messages above the read mark, which reading and sending both move.
-    /// Deleted ones do not count.
+    /// Unread messages are other people's messages in the main line above the read mark. Reading moves the mark, and so
+    /// does sending, except to a side line. Deleted ones do not count.
     private func breach(
         of group: ConversationSnapshot, to device: SimulationDevice, _ log: [Node.LedMessage]
     ) -> Breach? {
         guard let reading = group.reading else { return nil }
-        let own = log.last { $0.message?.sender == device.user }?.seq ?? 0
+        let own = log.last { $0.message?.sender == device.user && $0.message?.details?.sideLine == nil }?.seq ?? 0
         let mark = max(own, changes.askedMark(of: device.user, in: group.id))
         // What was removed, or came while they were out, counts as read.
         let isWhole = log.first?.message != nil && log.allSatisfy { $0.readers.contains(device.user) }
-        let unread = log.filter { $0.message?.isDeleted == false && $0.seq > reading.readSeq }
+        let unread = log.compactMap(\.message).filter {
+            !$0.isDeleted && $0.isInMainLine && $0.sender != device.user && $0.seq > reading.readSeq
+        }
         if reading.readSeq >= mark, !isWhole || reading.readSeq == mark, reading.unread == UInt64(unread.count) {
             return nil
         }

@@ -34,12 +34,12 @@ final class HookWatch: FeatureWatch {
     /// What was erased when a node last posted events of a conversation. It read its next batch after that.
     private var gone: [NodeID: [ConversationID: ChangeWatch.Gone]] = [:]
 
-    init(cluster: SimulationCluster, changes: ChangeWatch, history: HistoryWatch, seed: UInt64) {
-        self.changes = changes
-        self.history = history
+    init(_ workload: Workload, seed: UInt64) {
+        changes = workload.changes
+        history = workload.history
         generator = SeededGenerator(seed: seed)
         isDown = seed % 3 == 0
-        cluster.features.webhooks.answer = { [weak self] in self?.answer($0) }
+        workload.cluster.features.webhooks.answer = { [weak self] in self?.answer($0) }
     }
 
     func heal() { isHealed = true }

@@ -1,0 +1,192 @@
+import NIOCore
+import RoostChat
+import RoostCore
+import RoostModel
+import RoostNode
+import RoostProtocol
+
+/// The workload's users make polls, vote, change and take back their votes, and close polls. A third of the devices do
+/// not ask for the frames of polls. The workload itself edits and deletes some of the polls, and reacts to them.
+///
+/// Unchecked: touched by the simulation's one thread only.
+final class PollWatch: WorkloadWatch, @unchecked Sendable {
+    private typealias Place = ChangeWatch.Place
+
+    private struct Voter: Hashable {
+        var user: UserID
+        var place: Place
+    }
+
+    private struct Asked {
+        var place: Place
+        var poll: Poll
+        var device: SimulationDevice
+    }
+
+    static let rules: [PlantedRule] = [
+        PlantedRule("votes-after-closing", .votesAfterClosing, .mixed, "a closed poll takes no votes", seconds: 3)
+    ]
+
+    let cluster: SimulationCluster
+    var generator: SeededGenerator
+    private let workload: Workload
+    private var unaccepted: [MessageID: Poll] = [:]
+    private var polls: [Asked] = []
+    private var votes: LastWrites<Voter, [Int]> = LastWrites()
+    private var closings: LastWrites<Place, Bool> = LastWrites()
+    /// The votes that were cast when their poll was known to be closed.
+    private var lateVotes: [MessageID: Place] = [:]
+    /// The counts with which each poll was first seen closed.
+    private var results: [Place: [UInt32]] = [:]
+    /// The polls that have been judged after the faults.
+    private var finished: Set<Place> = []
+
+    private var now: UInt64 { cluster.executor.now }
+
+    init(_ workload: Workload, seed: UInt64) {
+        // Its ids must differ from those of the other watches.
+        (self.workload, cluster, generator) = (
+            workload, workload.cluster, SeededGenerator(seed: StableHash.mix(seed ^ 0x706f))
+        )
+    }
+
+    func begin() {
+        for device in workload.devices {
+            device.onAnswered.append { [weak self] in self?.answered($1, $2, at: $0) }
+            guard random(0...2) > 0 else { continue }
+            device.features.append("polls")
+            device.connect()
+        }
+    }
+
+    func act() {
+        guard let asked = pick(polls.suffix(2)), random(0...11) > 0 else { return makePoll() }
+        switch random(0...11) {
+        case 0: close(asked)
+        case 1...3: look(at: asked)
+        default: for _ in 0..<random(1...3) { vote(in: asked) }
+        }
+    }
+
+    func heal() {}
+
+    // MARK: Voting
+
+    private func makePoll() {
+        guard let device = pick(workload.devices), let group = pick(workload.groups), device.outbox.count < 60 else {
+            return
+        }
+        var details: MessageDetails = MessageDetails()
+        details.poll = Poll(options: Array(["はい", "нет", "ربما"].prefix(random(2...3))), isMultiple: random(0...1) == 0)
+        let id: MessageID = device.send(ClientSend(id: nil, conversation: group, content: text(), details: details))
+        unaccepted[id] = details.poll
+    }
+
+    private func vote(in asked: Asked) {
+        guard let device = pick(workload.devices), workload.mayChange(device) else { return }
+        let chosen: [Int] = asked.poll.options.indices.filter { _ in random(0...1) == 0 }
+        let options: [Int] = asked.poll.isMultiple ? chosen : Array(chosen.prefix(1))
+        let id: MessageID = send(.vote(for: options), to: asked.place, by: device)
+        votes.begin(id, writing: options, to: Voter(user: device.user, place: asked.place), at: now)
+        let isOpen: Bool = closings.values(of: asked.place, initially: false, since: now).contains(false)
+        if !isOpen { lateVotes[id] = asked.place }
+    }
+
+    /// It does not wait for the votes of its user, so that the two race.
+    private func close(_ asked: Asked) {
+        closings.begin(send(.close, to: asked.place, by: asked.device), writing: true, to: asked.place, at: now)
+    }
+
+    private func send(_ change: PollChange, to place: Place, by device: SimulationDevice) -> MessageID {
+        device.change(place.conversation, place.seq, .extended(ExtensionChange(poll: change)))
+    }
+
+    private func answered(_ id: MessageID, _ outcome: SimulationDevice.Outcome, at device: SimulationDevice) {
+        switch outcome {
+        case .accepted(let answer):
+            if let poll = unaccepted.removeValue(forKey: id) {
+                let place: Place = Place(conversation: answer.conversation, seq: answer.seq)
+                polls.append(Asked(place: place, poll: poll, device: device))
+            }
+            if let place = lateVotes[id] { broke(place, "a vote is accepted after the poll was closed") }
+            votes.accept(id, at: now)
+            closings.accept(id, at: now)
+        case .refused(_, let isCertain):
+            guard isCertain || lateVotes[id] != nil else { return }
+            votes.discard(id)
+            closings.discard(id)
+        }
+    }
+
+    // MARK: Looking
+
+    private func look(at asked: Asked) {
+        guard let user = pick(workload.regulars) else { return }
+        let place: Place = asked.place
+        ask(PollViewReads(place: place, user: user).read) { $0.judge($1, of: place, for: user, since: $2) }
+    }
+
+    private func judge(_ view: PollView, of place: Place, for reader: UserID, since time: UInt64) {
+        cluster.note("\(reader) looks at \(view.votes?.count ?? 0) votes of \(place.conversation) \(place.seq)")
+        if let contradiction = view.contradiction(for: reader) { broke(place, contradiction) }
+        guard let poll = view.poll else { return }
+        let sent: Poll? = polls.first { $0.place == place }?.poll
+        if poll.asSent != sent { broke(place, "it is \(poll), not \(sent as Any)") }
+        if !closings.values(of: place, initially: false, since: time).contains(poll.isClosed) {
+            broke(place, "it is \(poll.isClosed ? "closed" : "open")")
+        }
+        if poll.isClosed { judge(result: poll.counts, of: place) }
+        for user in Set(workload.devices.map(\.user)).sorted() {
+            let possible: [[Int]] = votes.values(of: Voter(user: user, place: place), initially: [], since: time)
+            if !possible.contains(view.options(of: user)) {
+                broke(place, "\(user) has the vote \(view.options(of: user)), not one of \(possible)")
+            }
+        }
+    }
+
+    private func judge(result counts: [UInt32], of place: Place) {
+        guard let first = results.updateValue(counts, forKey: place), first != counts else { return }
+        broke(place, "it is closed with \(counts), and with \(first)")
+    }
+
+    private func broke(_ place: Place, _ text: String) {
+        workload.history.broke(.polls, "\(place.conversation) \(place.seq): \(text)")
+    }
+
+    /// Judges every poll once more, and compares it with what the devices show.
+    func missing(of devices: [SimulationDevice]) -> [Breach] {
+        polls.filter { !finished.contains($0.place) }.flatMap { asked -> [Breach] in
+            let beganAt: UInt64 = now
+            guard let user = pick(workload.regulars),
+                let view = self.await(PollViewReads(place: asked.place, user: user).read)
+            else { return [Breach(.available, "the poll \(asked.place) cannot be read")] }
+            judge(view, of: asked.place, for: user, since: beganAt)
+            finished.insert(asked.place)
+            for device in devices { judge(asked, at: device, against: view) }
+            return []
+        }
+    }
+
+    private func judge(_ asked: Asked, at device: SimulationDevice, against view: PollView) {
+        let (place, who): (Place, String) = (asked.place, "\(device.user) \(device.device)")
+        for event in device.sessions.lazy.flatMap(\.messages) where event.conversation == place.conversation {
+            guard event.change?.target == place.seq, case .extended(let extended)? = event.change?.kind,
+                let change = extended.poll
+            else { continue }
+            if !device.features.contains("polls") { return broke(place, "\(who) gets a frame that it did not ask for") }
+            if change.isClosed { judge(result: change.counts, of: place) }
+        }
+        // Users are not told of changes while they are out, and a device that has expired may have lost some.
+        guard var poll = view.poll, device.features.contains("polls"), workload.regulars.contains(device.user),
+            device.skipped.isEmpty
+        else { return }
+        poll.ownVotes = view.options(of: device.user)
+        let shown: Poll? = device.shown(asked.poll, at: place)
+        if shown != poll { broke(place, "\(who) shows \(shown as Any), not \(poll)") }
+    }
+}
+
+extension Promise {
+    /// Each user's last accepted vote counts until the poll is closed, and only sessions that ask are told of it.
+    static let polls: Self = Self(rawValue: "polls")
+}
