@@ -60,7 +60,7 @@ package struct ExtensionValues: Sendable, Equatable {
 
     package static func == (a: Self, b: Self) -> Bool { a.all.elementsEqual(b.all) { $0.equals($1) } }
 
-    private func keeping(_ part: (any ExtensionValue) -> (any ExtensionValue)?) -> Self {
+    func keeping(_ part: (any ExtensionValue) -> (any ExtensionValue)?) -> Self {
         var kept: Self = self
         kept.all = all.compactMap(part)
         return kept

@@ -201,6 +201,7 @@ extension PartitionState {
         if limits.planted.contains(.ownUnread) { return }
         if command.details?.sideLine != nil, !limits.planted.contains(.replyMarksMainLine) { return }
         let conversation = conversations[position].id
+        conversations[position].announceSideCounts(to: sender, into: &output)
         if conversations[position].cursors.advance(user: sender, device: .reader, to: seq) {
             output.changes.append(
                 .cursor(CursorAdvance(user: sender, device: .reader, conversation: conversation, seq: seq)))
