@@ -33,11 +33,14 @@ struct ChangeDesk: Sendable {
 
         /// Takes the choices of one tally from the choices at the front. Those of another tally keep their order.
         mutating func takeChoices(like first: Job) -> [Job] {
-            let front: [Job] = Array(jobs.prefix(ChangeDesk.maxTogether).prefix(while: \.isChoice))
             let tag: MessageChange.Kind.Tag = first.change.kind.traits.tag
-            jobs.removeFirst(front.count)
-            jobs.prepend(contentsOf: front.filter { $0.change.kind.traits.tag != tag })
-            return front.filter { $0.change.kind.traits.tag == tag }
+            var (taken, passed): ([Job], [Job]) = ([], [])
+            while taken.count < ChangeDesk.maxTogether, let job = jobs.first, job.isChoice {
+                jobs.removeFirst()
+                if job.change.kind.traits.tag == tag { taken.append(job) } else { passed.append(job) }
+            }
+            jobs.prepend(contentsOf: passed)
+            return taken
         }
     }
 

@@ -42,6 +42,8 @@ final class ThreadKeeper: NodeFeature {
             case .success(var reply):
                 (reply.isAlsoInMain, reply.mentioned) = (given.isAlsoInMain, send.details?.mentions ?? [])
                 var completed: SendCommand = send
+                // If the send is repeated when the root cannot be found any more, it is compared as its sender wrote it.
+                if reply.root != given.root { completed.originalHash = ContentHash.of(send) }
                 completed.details?.thread = reply
                 done(.accept(completed))
             case .failure(.unknownMessage), .failure(.notMember), .failure(.unknownConversation): done(.accept(send))

@@ -34,7 +34,8 @@ extension SimulationCluster {
                     }) {
                         found.append("\(row.id): \(other.node) and \(id) have different messages")
                     } else if let table = SimulatedFeatures.comparedTables.first(where: {
-                        (try? disk(of: id)?.dump($0, of: partition)) != (try? disk(of: other.node)?.dump($0, of: partition))
+                        (try? disk(of: id)?.dump($0, of: partition))
+                            != (try? disk(of: other.node)?.dump($0, of: partition))
                     }) {
                         found.append("partition \(partition): \(other.node) and \(id) differ in \(table.name)")
                     }

@@ -34,6 +34,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     private var polls: [Asked] = []
     private var votes: LastWrites<Voter, [Int]> = LastWrites()
     private var closings: LastWrites<Place, Bool> = LastWrites()
+    /// The polls that are being closed. Somebody votes in each as soon as that is accepted.
+    private var closers: [MessageID: Asked] = [:]
     /// The votes that were cast when their poll was known to be closed.
     private var lateVotes: [MessageID: Place] = [:]
     /// The counts with which each poll was first seen closed.
@@ -77,7 +79,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
             return
         }
         var details: MessageDetails = MessageDetails()
-        details.poll = Poll(options: Array(["はい", "нет", "ربما"].prefix(random(2...3))), isMultiple: random(0...1) == 0)
+        details.poll = Poll(
+            options: Array(["はい", "нет", "ربما"].prefix(random(2...3))), isMultiple: random(0...1) == 0)
         let id: MessageID = device.send(ClientSend(id: nil, conversation: group, content: text(), details: details))
         unaccepted[id] = details.poll
     }
@@ -94,7 +97,9 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
 
     /// It does not wait for the votes of its user, so that the two race.
     private func close(_ asked: Asked) {
-        closings.begin(send(.close, to: asked.place, by: asked.device), writing: true, to: asked.place, at: now)
+        let id: MessageID = send(.close, to: asked.place, by: asked.device)
+        closings.begin(id, writing: true, to: asked.place, at: now)
+        closers[id] = asked
     }
 
     private func send(_ change: PollChange, to place: Place, by device: SimulationDevice) -> MessageID {
@@ -111,6 +116,8 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
             if let place = lateVotes[id] { broke(place, "a vote is accepted after the poll was closed") }
             votes.accept(id, at: now)
             closings.accept(id, at: now)
+            guard let asked = closers.removeValue(forKey: id) else { return }
+            cluster.executor.schedule(after: 1_000_000) { [weak self] in self?.vote(in: asked) }
         case .refused(_, let isCertain):
             guard isCertain || lateVotes[id] != nil else { return }
             votes.discard(id)

@@ -49,7 +49,8 @@ struct ThreadModel {
             "\($0.seq) is in \($0.details?.thread as Any), not \(sent[$0.id]?.reply as Any)"
         }
         let own: UInt64 = view.history.first { $0.sender == view.user && $0.details?.thread == nil }?.seq ?? 0
-        if let read = view.history.first(where: { $0.seq <= view.reading.readSeq }), read.seq > max(own, askedMainMark) {
+        if let read = view.history.first(where: { $0.seq <= view.reading.readSeq }), read.seq > max(own, askedMainMark)
+        {
             found.append("nothing in the main line has moved its mark to \(view.reading.readSeq)")
         }
         // Once retention has removed a root, its followers may be forgotten.

@@ -49,7 +49,8 @@ struct ThreadView: Sendable, Equatable {
             found.append("the main line has \((reading.unread, reading.mentions)) unread, not \(counts(of: unread))")
         }
         for message in history where message.details?.replies != summary(of: message.seq) {
-            found.append("\(message.seq) shows \(message.details?.replies as Any), not \(summary(of: message.seq) as Any)")
+            found.append(
+                "\(message.seq) shows \(message.details?.replies as Any), not \(summary(of: message.seq) as Any)")
         }
         return found
     }
@@ -78,7 +79,8 @@ struct ThreadView: Sendable, Equatable {
         var found: [String] = []
         for item in opened where item.root >= start {
             if item.page != replies(to: item.root) {
-                found.append("thread \(item.root) has \(item.page.map(\.seq)), not \(replies(to: item.root).map(\.seq))")
+                found.append(
+                    "thread \(item.root) has \(item.page.map(\.seq)), not \(replies(to: item.root).map(\.seq))")
             }
             let exists: Bool = message(item.root)?.isDeleted == false || summary(of: item.root) != nil
             if exists != (item.thread != nil) { found.append("thread \(item.root) \(exists ? "is missing" : "opens")") }

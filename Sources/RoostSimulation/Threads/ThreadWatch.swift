@@ -27,7 +27,8 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
             seconds: 3),
         PlantedRule("deleted-reply-counts", .deletedReplyCounts, .mixed, "a deleted reply does not count", seconds: 3),
         PlantedRule(
-            "unfollow-forgotten", .unfollowForgotten, .mixed, "a root's sender who has unfollowed stays out", seconds: 3),
+            "unfollow-forgotten", .unfollowForgotten, .mixed, "a root's sender who has unfollowed stays out", seconds: 3
+        ),
     ]
 
     let cluster: SimulationCluster
@@ -166,12 +167,14 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
 
     /// Often it is the root's sender who unfollows, because nothing but their wish keeps them out.
     private func follow() {
-        let author: Post? = random(0...1) == 0 ? posts.last { $0.seq == $0.root.seq } : nil
-        guard let user = author?.device.user ?? pick(workload.regulars), let root = author?.root ?? recentRoot(of: user)
-        else { return }
+        guard let anybody = pick(workload.regulars), let root = recentRoot(of: anybody) else { return }
+        let shown: Message? = workload.devices.lazy.compactMap { $0.message(root.seq, in: root.conversation) }.first
+        let author: UserID? = random(0...1) == 0 ? shown?.sender : nil
+        let user: UserID = author ?? anybody
         let (key, id): (Key, MessageID) = (key(user, root), MessageID(.version4(using: &generator)))
         let command: FollowThreadCommand = FollowThreadCommand(
-            conversation: root.conversation, root: root.seq, user: user, isFollowing: author == nil && random(0...2) > 0)
+            conversation: root.conversation, root: root.seq, user: user, isFollowing: author == nil && random(0...2) > 0
+        )
         model.following.begin(id, writing: command.isFollowing, to: key, at: now)
         if command.isFollowing { model.askedToFollow.insert(key) }
         ask {
@@ -247,7 +250,8 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
             let asked: UInt64 = model.askedMark(key)
             guard thread.readSeq < asked else { return nil }
             let isForAll: Bool = model.askedMarks[key] != asked
-            let marked: Key = isForAll ? Key(user: key.user, conversation: key.conversation, root: ThreadFollow.allThreads) : key
+            let marked: Key =
+                isForAll ? Key(user: key.user, conversation: key.conversation, root: ThreadFollow.allThreads) : key
             device?.session?.say(ClientRead(marked, seq: asked))
             return Breach(.threads, "\(key): the mark stays at \(thread.readSeq), below \(asked)")
         }

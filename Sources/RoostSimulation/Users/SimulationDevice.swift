@@ -415,7 +415,9 @@ package final class SimulationDevice: @unchecked Sendable {
         tell(id, .refused(code, isCertain: attempted[id] ?? 0 < 2))
     }
 
-    private func tell(_ id: MessageID, _ outcome: Outcome) { for listener in onAnswered { listener(self, id, outcome) } }
+    private func tell(_ id: MessageID, _ outcome: Outcome) {
+        for listener in onAnswered { listener(self, id, outcome) }
+    }
 
     private func broke(_ text: String) { broken.append(Breach(.idempotentSend, text)) }
 
