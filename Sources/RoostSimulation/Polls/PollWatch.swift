@@ -24,7 +24,7 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     }
 
     static let rules: [PlantedRule] = [
-        PlantedRule("votes-after-closing", .votesAfterClosing, .mixed, "a closed poll takes no votes", seconds: 3)
+        PlantedRule("votes-after-closing", .votesAfterClosing, .mixed, "a closed poll takes no votes", seconds: 5)
     ]
 
     let cluster: SimulationCluster
@@ -62,10 +62,10 @@ final class PollWatch: WorkloadWatch, @unchecked Sendable {
     }
 
     func act() {
-        guard let asked = pick(polls.suffix(2)), random(0...11) > 0 else { return makePoll() }
-        switch random(0...11) {
+        guard let asked = pick(polls.suffix(2)), random(0...7) > 0 else { return makePoll() }
+        switch random(0...8) {
         case 0: close(asked)
-        case 1...3: look(at: asked)
+        case 1, 2: look(at: asked)
         default: for _ in 0..<random(1...3) { vote(in: asked) }
         }
     }

@@ -68,7 +68,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
             case 13, 14: mark(by: device)
             case 15, 16: follow()
             case 17: compareList()
-            default: look(as: device.user)
+            default: if let root = recentRoot(of: device.user) { look(at: root, as: device.user) }
             }
         }
     }
@@ -165,7 +165,7 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         device.session?.say(ClientRead(key, seq: post.seq))
     }
 
-    /// Often it is the root's sender who unfollows, because nothing but their wish keeps them out.
+    /// Often it is the root's sender who unfollows, and somebody else replies at once.
     private func follow() {
         guard let anybody = pick(workload.regulars), let root = recentRoot(of: anybody) else { return }
         let shown: Message? = workload.devices.lazy.compactMap { $0.message(root.seq, in: root.conversation) }.first
@@ -180,14 +180,23 @@ final class ThreadWatch: WorkloadWatch, @unchecked Sendable {
         ask {
             await $0.propose(Command(command))
         } then: { watch, result, _ in
-            if result == .done { watch.model.following.accept(id, at: watch.now) }
+            guard result == .done else { return }
+            watch.model.following.accept(id, at: watch.now)
+            if !command.isFollowing { watch.replyWithout(user, in: root) }
         }
+    }
+
+    private func replyWithout(_ user: UserID, in root: Place) {
+        let others: [SimulationDevice] = workload.devices.filter {
+            $0.user != user && isMember($0.user, of: root.conversation)
+        }
+        if let device = pick(others) { send(root.seq, in: root, by: device) }
+        look(at: root, as: user)
     }
 
     // MARK: Looking
 
-    private func look(as user: UserID) {
-        guard let root = recentRoot(of: user) else { return }
+    private func look(at root: Place, as user: UserID) {
         ask(reads(of: root.conversation, for: user, opening: [root.seq], limit: 60).read) { $0.judge($1, since: $2) }
     }
 
