@@ -7,8 +7,13 @@ const preparing = new Set()
 
 /** Tells of new messages as quietly as the place allows: by title and badge, or by a notification. */
 export function callAttention(chat) {
-  roost.conversations().subscribe(({ unread }) => {
+  let knownThreadUnread
+  roost.conversations().subscribe(({ unread, threadUnread }) => {
     closeOutdated()
+    if (threadUnread !== knownThreadUnread && notifications.isOn()) {
+      import('./notify.js').then(({ closeReadThreads }) => closeReadThreads()).catch(() => {})
+    }
+    knownThreadUnread = threadUnread
     document.title = unread ? `(${unread}) Roost` : 'Roost'
     if (unread) navigator.setAppBadge?.(unread).catch(() => {})
     else navigator.clearAppBadge?.().catch(() => {})
@@ -48,6 +53,6 @@ function closeOutdated() {
   if (globalThis.Notification?.permission !== 'granted') return
   notifications.close((id, message) => {
     const conversation = roost.conversations().get(id)
-    return conversation && (conversation.blocked || isOutdated(message, conversation))
+    return conversation && (conversation.blocked || (!message.thread && isOutdated(message, conversation)))
   })
 }

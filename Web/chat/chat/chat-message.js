@@ -19,7 +19,8 @@ const STATES = {
 }
 
 const goesOn = (before, message) =>
-  !before.kind && before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS
+  !before.kind && before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS &&
+  before.thread === message.thread && !before.replies
 
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */
 export class ChatMessage extends HTMLElement {
@@ -31,14 +32,16 @@ export class ChatMessage extends HTMLElement {
   /** `place` is `{ before, unread, group, canSend, names, chat }`: the message before, whether unread ones begin here … */
   show(message, place) {
     const { before, unread, group, canSend } = place
+    const isInThread = Boolean(place.chat.rootSeq)
     const drawn = this.#drawn
     const names = place.names(message).join('\n')
     this.#parts ??= this.#build()
     this.#offerStop(message.streaming && canSend)
+    this.#parts.thread.hidden = isInThread || !canSend || !message.seq || message.deleted
     this.#drawOnDemand('poll', '../polls/poll', place.chat, message)
     this.#drawOnDemand('preview', '../previews/card', place.chat, message)
     if (drawn.message === message && drawn.before === before && drawn.unread === unread && drawn.names === names) return
-    this.#drawn = { message, before, unread, names }
+    this.#drawn = { message, before, unread, names, isInThread }
 
     const newDay = !before || !sameDay(before.sentAt, message.sentAt)
     const joined = !newDay && !unread && goesOn(before, message)
@@ -87,11 +90,11 @@ export class ChatMessage extends HTMLElement {
     if (message.streaming) this.#limit = Infinity
     this.ariaBusy = message.streaming || null
     this.classList.toggle('interrupted', message.interrupted)
+    this.#drawQuote(message)
     // A reaction must not close what somebody has unfolded, nor end their selection.
     const isOther = ['text', 'type', 'deleted', 'streaming'].some(key => message[key] !== drawn.message?.[key])
     if (isOther || names !== drawn.names) this.#drawText(message, names ? names.split('\n') : [])
     this.#parts.forwarded.hidden = !message.forwarded || message.deleted
-    this.#drawQuote(message)
     this.#drawFiles(message)
     write(this.#parts.remark, remark(message))
     write(this.#parts.time, clock(message.sentAt))
@@ -100,13 +103,16 @@ export class ChatMessage extends HTMLElement {
     this.#parts.timer.toggleAttribute('hidden', !message.expiresAt)
     this.#drawState(message)
     this.#drawReactions(message)
+    if (message.replies || message.thread || drawn.message?.replies) {
+      withModule('../threads/marks', ({ drawMarks }) => drawMarks(this, this.message, this.#drawn.isInThread))
+    }
   }
 
   #drawText(message, names) {
     const { text } = this.#parts
     const readable = isText(message) && !message.deleted
     this.classList.toggle('note', !readable)
-    const isAlone = !message.replyTo && !message.attachments[0] && !message.streaming && !message.poll
+    const isAlone = this.#parts.quote.hidden && !message.attachments[0] && !message.streaming && !message.poll
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
     if (message.type !== 'markdown') return drawPlain(text, message, names, this.#limit)
@@ -119,8 +125,9 @@ export class ChatMessage extends HTMLElement {
     if (!view.className) fallBack()
   }
 
-  #drawQuote({ replyTo }) {
-    this.#parts.quote.hidden = !replyTo
+  #drawQuote({ replyTo, thread, deleted }) {
+    // A reply that quotes nothing else answers its root, which needs no mention inside the thread.
+    this.#parts.quote.hidden = !replyTo || deleted || (this.#drawn.isInThread && replyTo.seq === thread)
     wordsReady(replyTo?.message)?.then(() => this.#drawQuote(this.message))
     const sender = replyTo?.message?.sender
     this.#parts.quote.classList.toggle('named', Boolean(sender))

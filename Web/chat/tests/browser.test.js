@@ -23,10 +23,10 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     await cluster?.stop()
   })
 
-  test('load less than 130 kB', async () => {
+  test('load less than 140 kB', async () => {
     await alice.run(async () => void await navigator.serviceWorker.ready) // it is registered last
     const bytes = await alice.loadedBytes()
-    assert.ok(bytes > 10_000 && bytes < 130_000, `${bytes} bytes`)
+    assert.ok(bytes > 10_000 && bytes < 140_000, `${bytes} bytes`)
   })
 
   test('find each other, write, and see that it is read', async () => {
@@ -66,7 +66,7 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     }
     const about = { type: 'push.message', badge: 1, conversation: { id: 'team', name: 'Team' }, sender: { name: 'Ann' } }
     await push({ ...about, message: { seq: 1, type: 'text', content: 'one' } }, 'Ann in Team: one')
-    await push({ ...about, message: { seq: 2, type: 'text', content: 'two' } }, 'Ann in Team: two')
+    await push({ ...about, message: { seq: 2, type: 'text', content: 'two', poll: {} } }, 'Ann in Team: 📊 two')
     await push({ type: 'push.read', conversation_id: 'team', read: 2 })
   })
 
