@@ -5,9 +5,11 @@ internal import RoostProtocol
 /// Replies are messages of their conversation's log. The tables say which thread each is in, and who follows it. See
 /// docs/decisions/0051-threads.md.
 enum ThreadsFeature: Feature {
-    static let commands: [any StoredCommand.Type] = [MarkThreadsCommand.self, FollowThreadCommand.self]
+    static let commands: [any StoredCommand.Type] = [
+        MarkThreadsCommand.self, FollowThreadCommand.self, ImportFollowsCommand.self,
+    ]
     static let reads: [any DeclaredRead.Type] = [
-        ThreadRootRead.self, ThreadRead.self, ThreadsRead.self, ThreadHistoryRead.self,
+        ThreadRootRead.self, ThreadRead.self, ThreadsRead.self, ThreadHistoryRead.self, ArchivedFollowsRead.self,
     ]
     static let tables: [CheckedTable] = [ThreadReplyRow.table, ThreadFollow.table]
     static let extensions: [any MessageExtension.Type] = [ThreadsExtension.self]
@@ -52,12 +54,14 @@ private enum ThreadsExtension: MessageExtension {
             state.conversations[position].lastSideSeq = row.seq
             // In a direct conversation, a reply that only its sender followed would go unnoticed.
             note(.followUnlessDecided, for: state.conversations[position].isDirect ? Array(members.users) : [])
-            note(.followUnlessDecided, for: reply.rootFollowers ?? [])
+            let forgets: Bool = state.limits.planted.contains(.unfollowForgotten)
+            note(forgets ? .follow(after: 0) : .followUnlessDecided, for: reply.rootFollowers ?? [])
             note(.follow(after: row.seq - 1), for: reply.mentioned)
             note(.follow(after: row.seq), for: [send.sender])
             note(.read(row.seq), for: [send.sender])
         case .edit: note(.follow(after: row.target - 1), for: reply.mentioned)
-        case .delete: output.changes.append(.merge(ThreadReplyRow(deleting: row.target, in: send.conversation)))
+        case .delete where !state.limits.planted.contains(.deletedReplyCounts):
+            output.changes.append(.merge(ThreadReplyRow(deleting: row.target, in: send.conversation)))
         default: break
         }
     }

@@ -6,7 +6,7 @@ internal import RoostProtocol
 internal import RoostServer
 
 /// One line of an export. docs/backup.md describes the fields. Times are UNIX seconds.
-protocol ExportLine: Codable, Sendable {
+protocol ExportLine: LineFields, Encodable, Sendable {
     /// The value of the field `record`.
     static var record: String { get }
 }
@@ -176,7 +176,7 @@ struct MemberLine: ExportLine {
 
 /// What an import reads of a message. An export writes messages as the client API does.
 struct MessageLine: ExportLine {
-    struct File: Codable {
+    struct File: LineFields, Encodable {
         var fileId: String
         var name: String
         var type: String
@@ -186,6 +186,15 @@ struct MessageLine: ExportLine {
         var preview: String?
         var duration: Double?
         var waveform: [UInt32]?
+
+        func attachment(in field: String) throws -> Attachment {
+            try require(type.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7f }, "\(field) is not valid")
+            let attachment = Attachment(
+                file: try uuid(fileId, "file_id"), name: DisplayName.cleaned(fileName: name) ?? "file", type: type,
+                size: size, width: width, height: height, preview: preview, duration: duration, waveform: waveform)
+            try attachment.checkPlayback()
+            return attachment
+        }
     }
 
     struct Reaction: Codable {
@@ -217,16 +226,8 @@ struct MessageLine: ExportLine {
 
     /// Without seq and `replyTo`: `ConversationPlan` translates those.
     /// - Parameter text: the whole line. Content and meta are taken from it byte for byte.
-    func message(_ text: ByteBuffer) throws -> ArchivedMessage {
-        let files = try (attachments ?? []).map {
-            try require(
-                $0.type.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7f }, "attachments is not valid")
-            return Attachment(
-                file: try uuid($0.fileId, "file_id"), name: DisplayName.cleaned(fileName: $0.name) ?? "file",
-                type: $0.type, size: $0.size,
-                width: $0.width, height: $0.height, preview: $0.preview, duration: $0.duration, waveform: $0.waveform)
-        }
-        for file in files { try file.checkPlayback() }
+    func message(_ text: ByteBuffer) throws -> ImportedMessage {
+        let files = try (attachments ?? []).map { try $0.attachment(in: "attachments") }
         let sent = try pastTime(sentAt, "sent_at")
         let ttl = expiresAt.flatMap { UInt32(exactly: ($0 - sentAt).rounded()) }
         try require(expiresAt == nil || ttl != nil, "expires_at must be after sent_at, in UNIX seconds")
@@ -244,6 +245,16 @@ struct MessageLine: ExportLine {
             seq: 0, sender: try userID(senderId, "sender_id"), originDevice: DeviceID(validated: "import"),
             type: type ?? "text", content: try valid(JSONBody.raw("content", in: text), "content is missing"),
             sentAt: sent, details: details, state: state)
+        var item = ImportedMessage(message: message, markings: pinned == true ? [("pin", .pin(true))] : [])
+        try addReactions(to: &item)
+        let body = try JSONBody(text)
+        for part in lineExtensions where part.messageFields.contains(where: body.has) {
+            try part.read(message: text, into: &item)
+        }
+        return item
+    }
+
+    private func addReactions(to item: inout ImportedMessage) throws {
         let reactions = try (reactionsByUser ?? []).map {
             UserReactions(user: try userID($0.userId, "reactions_by_user"), emoji: $0.emoji)
         }
@@ -252,6 +263,12 @@ struct MessageLine: ExportLine {
                 && Set(reactions.map(\.user)).count == reactions.count,
             "reactions_by_user is not valid")
         let distinct = reactions.map { UserReactions(user: $0.user, emoji: Emoji.distinct($0.emoji)) }
-        return ArchivedMessage(message, reactions: distinct)
+        if zip(reactions, distinct).contains(where: { $0.emoji.count != $1.emoji.count }) {
+            item.notes.append((.reactions, "a user's repeated reactions to message \(id) are merged"))
+        }
+        let counts = ReactionCount.of(distinct)
+        for (number, users) in distinct.chunks(of: 250).enumerated() {
+            item.markings.append(("reactions \(number)", .reactions(ReactionChange(users: users, counts: counts))))
+        }
     }
 }
