@@ -9,10 +9,14 @@ import Testing
 
     @Test(arguments: [
         (#""content":"?","poll":["a","b"]"#, "poll must be an object"),
-        (#""content":"?","poll":{"options":["a"]}"#, "poll.options must be 2 to 12 different texts of 1 to 400 bytes"),
-        (#""content":"?","poll":{"options":["é","e\u0301"]}"#, "poll.options"),
-        (#""content":"?","poll":{"options":["a"," "]}"#, "poll.options"),
-        (#""content":"?","poll":{"options":["a","\#(String(repeating: "語", count: 134))"]}"#, "poll.options"),
+        (#""content":"?","poll":{"options":["a"]}"#, "poll.options must be an array of 2 to 12 texts"),
+        (#""content":"?","poll":{"options":["é","e\u0301"]}"#, "poll.options must be different"),
+        (#""content":"?","poll":{"options":["a"," "]}"#, "poll.options must be texts that are not blank"),
+        (
+            #""content":"?","poll":{"options":["a","\#(String(repeating: "語", count: 134))"]}"#,
+            "poll.options must be texts of at most 400 bytes"
+        ),
+        (#""content":"?","poll":{"options":["a","b"],"multiple":1}"#, "poll.multiple must be true or false"),
         (#""content":{},"poll":{"options":["a","b"]}"#, "content must be the poll's question"),
         (#""content":"","streaming":true,"poll":{"options":["a","b"]}"#, "content must be the poll's question"),
         (#""op":"vote","seq":1,"options":[12]"#, "options must be an array of different indexes from 0 to 11"),

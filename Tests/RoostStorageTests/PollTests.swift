@@ -46,6 +46,7 @@ import Testing
 
     @Test mutating func whatAPollDoesNotAllowIsRefused() throws {
         #expect(try vote([0, 1], in: 1, by: bob) == .conflict)
+        #expect(try group.change(.edit, 1, by: ada, content: "\" \"") == .conflict)
         #expect(try vote([3], in: 1, by: bob) == .limitExceeded)
         #expect(try vote([0], in: 3, by: bob) == .invalid)
         #expect(try group.change(PollChange.close.kind, 1, by: bob) == .notAllowed)

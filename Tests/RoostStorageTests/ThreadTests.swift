@@ -35,12 +35,15 @@ struct LedGroup {
 
     /// Returns the refusal, or applies the change.
     @discardableResult
-    mutating func change(_ kind: MessageChange.Kind, _ seq: UInt64, by user: UserID, mentions: [UserID]? = nil) throws
+    mutating func change(
+        _ kind: MessageChange.Kind, _ seq: UInt64, by user: UserID, mentions: [UserID]? = nil,
+        content: String = "\"new\""
+    ) throws
         -> Rejection?
     {
         var send = SendCommand(kind, of: seq, in: id, by: user, id: message(replica.lastIndex))
         send.device = device("d")
-        if kind == .edit { (send.type, send.content) = ("text", ByteBuffer(string: "\"new\"")) }
+        if kind == .edit { (send.type, send.content) = ("text", ByteBuffer(string: content)) }
         send.details = mentions.map { MessageDetails(mentions: $0) }
         let target = try #require(try read(HistoryRead(of: id, for: ada, before: seq + 1, after: nil, limit: 1)).first)
         if let refusal = replica.state.refusal(of: send, try #require(send.change), of: target) { return refusal }

@@ -42,6 +42,10 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     /// What the change is about has ended.
     case ended = 200
 
+    /// Why something new is `unavailable` during an upgrade.
+    package static let awaitsUpgrade: String =
+        "nothing was done: this works only once every node of the cluster is upgraded"
+
     /// The refusal for a conversation that does not exist. Anybody can compute the id of a direct conversation, so
     /// those always get `notMember`, which does not reveal whether two people talk.
     package static func noConversation(_ id: ConversationID) -> Rejection {

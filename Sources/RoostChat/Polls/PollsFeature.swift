@@ -1,3 +1,4 @@
+internal import NIOCore
 internal import RoostCore
 internal import RoostModel
 internal import RoostProtocol
@@ -14,6 +15,10 @@ private enum PollsExtension: MessageExtension {
     static var tables: [(table: CheckedTable, column: String)] { [(PollChange.table, "target")] }
 
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
+        if change.change?.kind == .edit, message.details?.poll != nil {
+            return change.content.withUnsafeReadableBytes { Poll.isQuestion(try? JSONNode.root(of: $0)) }
+                ? nil : .conflict
+        }
         guard let asked = change.pollChange else { return nil }
         guard let poll = message.details?.poll else { return .invalid }
         if asked.isClosed { return mayModerate ? nil : .notAllowed }
@@ -24,6 +29,9 @@ private enum PollsExtension: MessageExtension {
     }
 
     static func explanation(of rejection: Rejection, to send: SendCommand) -> (code: ErrorCode, detail: String)? {
+        if rejection == .conflict, send.change?.kind == .edit {
+            return (.invalidField, "content must be " + Poll.questionRule)
+        }
         guard let asked = send.pollChange else { return nil }
         return switch rejection {
         case .invalid: (.invalidField, "seq: this message is not a poll")
@@ -31,7 +39,7 @@ private enum PollsExtension: MessageExtension {
         case .notAllowed where asked.isClosed:
             (.notAllowed, "seq: only its sender, the owner or an admin may close a poll")
         case .limitExceeded:
-            (.invalidField, "options: each must be below the number of the poll's options, since the first is 0")
+            (.invalidField, "options: the poll has no such option; they are numbered from 0 to their count minus 1")
         case .conflict: (.invalidField, "options: this poll takes at most 1 option")
         default: nil
         }

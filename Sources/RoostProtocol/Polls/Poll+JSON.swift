@@ -3,15 +3,31 @@ package import RoostModel
 extension Poll: JSONExtension {
     package static func read(sent json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard let given = try json.optional("poll", "an object with options", \.object) else { return }
-        let expected: String =
-            "\(optionCounts.lowerBound) to \(optionCounts.upperBound) different texts of 1 to \(maxOption) bytes"
-        guard let options = try? given.optional("options") as [String]?, allows(options) else {
-            throw .invalid("poll.options", expected)
+        let options: [String] = (try? given.optional("options")) ?? []
+        if let rule = brokenRule(of: options) { throw .invalid("poll.options", rule) }
+        guard isQuestion(json["content"]), details.stream == nil else { throw .invalid("content", questionRule) }
+        guard given["multiple"] == nil || given["multiple"]?.bool != nil else {
+            throw .invalid("poll.multiple", "true or false")
         }
-        guard json["content"]?.string?.allSatisfy(\.isWhitespace) == false, details.stream == nil else {
-            throw .invalid("content", "the poll's question: a text that is neither empty nor streamed")
+        details.poll = Poll(options: options, isMultiple: given["multiple"]?.bool ?? false)
+    }
+
+    package static var questionRule: String { "the poll's question: a text that is neither blank nor streamed" }
+
+    package static func isQuestion(_ content: JSONNode?) -> Bool {
+        content?.string?.allSatisfy(\.isWhitespace) == false
+    }
+
+    package static func allows(_ options: [String]) -> Bool { brokenRule(of: options) == nil }
+
+    /// Completes the error "… must be".
+    private static func brokenRule(of options: [String]) -> String? {
+        guard optionCounts.contains(options.count) else {
+            return "an array of \(optionCounts.lowerBound) to \(optionCounts.upperBound) texts"
         }
-        details.poll = Poll(options: options, isMultiple: try given.optional("multiple") ?? false)
+        if options.contains(where: { $0.utf8.count > maxOption }) { return "texts of at most \(maxOption) bytes" }
+        if options.contains(where: { $0.allSatisfy(\.isWhitespace) }) { return "texts that are not blank" }
+        return Set(options).count == options.count ? nil : "different from each other"
     }
 
     package static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError) {

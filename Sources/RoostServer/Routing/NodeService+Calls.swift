@@ -40,7 +40,7 @@ extension NodeService {
     /// During an upgrade, what needs a newer version of the peer protocol is `unavailable` although all is well.
     func problem(_ rejection: Rejection, needing version: UInt16) async -> Problem {
         guard rejection == .unavailable, version > 1, await !speaks(version) else { return Problem(rejection) }
-        return .unavailable("nothing was done: this works only once every node of the cluster is upgraded")
+        return .unavailable(Rejection.awaitsUpgrade)
     }
 
     /// Asks every partition, and returns the answers in partition order.
