@@ -41,7 +41,7 @@ import Testing
         }
         for text in [
             "", "tea", "https://www.shop.example/teapot", "https://www.shop.example/tea/green",
-            "www.shop.example/tea.php",
+            "www.shop.example/tea.php", "www.shop.example/tea_(green)", "www.shop.example/tea,2",
             "https://my.www.shop.example/tea", "https://archive.example/www.shop.example/tea",
             "https://www.shop.example",
         ] {

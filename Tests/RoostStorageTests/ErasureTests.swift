@@ -11,7 +11,7 @@ import Testing
 /// What a deleted account, and a replaced name, leave in the tables.
 @Suite struct ErasureTests {
     /// Tables that hold names, texts or secrets of an account. `fill` must mark each, and `Feature.erase` clear it.
-    private static let personal = ["accounts", "cursors", "devices", "names", "push_marks", "reports"]
+    private static let personal = ["accounts", "cursors", "devices", "names", "push_lines", "push_marks", "reports"]
     /// Other tables with text or bytes. They hold ids, numbers, emoji, and what belongs to operators or to a group.
     private static let impersonal: Set = [
         "api_keys", "bases", "calls", "conversation_keys", "conversations", "expiring", "facts", "feeds", "files",
@@ -81,6 +81,7 @@ import Testing
         try apply(
             AdvanceCursorsCommand(cursors),
             AdvancePushMarksCommand([PushMark(PushTarget(conversation: group, user: ada, device: phone), shown: 2)]),
+            AdvanceLineMarksCommand([LineMarks(PushTarget(conversation: group, user: ada, device: phone), [])]),
             MessageReport(conversation: group, seq: 2, reporter: ada, reason: "mark"),
             FileCommand(file, .announce(Attachment(file: file, name: "mark"), owner: ada, cost: 0)),
             // Its cursor stays, as when the `DropCursorsCommand` is lost.

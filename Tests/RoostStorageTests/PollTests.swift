@@ -29,9 +29,10 @@ import Testing
     }
 
     @Test mutating func theLastVoteCountsThroughAnEditAndAReplay() throws {
+        #expect(try group.change(.edit, 2, by: ada) == nil)
         try vote([0, 1], in: 2, by: ada)
         try vote([0], in: 2, by: bob)
-        try group.change(.edit, 2, by: ada)
+        #expect(try group.change(.edit, 2, by: ada) == .ended)
         try vote([1, 2], in: 2, by: bob)
         for _ in 1...2 {
             #expect(try poll(2, for: bob).map { [$0.counts.map(Int.init), $0.ownVotes] } == [[1, 2, 1], [1, 2]])

@@ -19,7 +19,7 @@ import Testing
             30: "quotas", 31: "totals", 32: "bases", 33: "installations", 34: "removals",
             40: "footprints", 41: "footprint_stages", 42: "conversation_rules", 43: "invites", 44: "restraints",
             45: "sign_up_invites", 46: "listings", 47: "attachments", 48: "open_answers", 49: "votes",
-            50: "thread_replies", 51: "thread_follows",
+            50: "thread_replies", 51: "thread_follows", 52: "push_lines",
         ]
         #expect(CheckedTable.all.map(\.number) == frozen.keys.sorted())
         for table in CheckedTable.all { #expect(frozen[table.number] == table.name) }
@@ -56,6 +56,8 @@ import Testing
         APIKeyList(keys: [APIKey(id: .zero, name: "n", scope: .read, hash: ByteBuffer(string: "h"), createdAt: 1)]),
         PushSetup(in: 4, key: ByteBuffer(string: "k"), isOn: true),
         PushMark(.init(conversation: conversation(1), user: user(1), device: device("d")), settled: 3, shown: 2),
+        LineMarks(
+            .init(conversation: conversation(1), user: user(1), device: device("d")), [LineMark(id: 1, shown: 2)]),
         MessageReport(conversation: conversation(1), seq: 1, reporter: user(2), reason: "r", reportedAt: 2),
         FeedCursor(name: "f", index: .max, pauseReason: "p"),
         OpenAnswer(id: AnswerID(conversation(1), 3), sender: user(1)),

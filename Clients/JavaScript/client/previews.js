@@ -24,7 +24,7 @@ export const keptPreview = ({ preview }, content) =>
  */
 function hasLink(text, url) {
   const link = url.replace(/^[^/]*\/\/|\/$/g, '').replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-  return RegExp(`(://|(?<![\\p{Cased}\\d./@-]))${link}(?![./?#&=:%+~_@-]*[\\p{Cased}\\d])`, 'u').test(text)
+  return RegExp(`(://|(?<![\\p{Cased}\\d./@-]))${link}(?![./?#&=:%+~_@(,-]*[\\p{Cased}\\d])`, 'u').test(text)
 }
 
 /** Once a node has said that previews are off, no link is sent to it for so many milliseconds. */

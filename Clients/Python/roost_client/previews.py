@@ -27,7 +27,7 @@ def kept_preview(preview: Preview | None, content: Json) -> Preview | None:
     if preview is None or not isinstance(text, str):
         return None
     link = preview.url.partition("//")[2].removesuffix("/")
-    for found in re.finditer(rf"(://)?{re.escape(link)}[./?#&=:%+~_@-]*", text):
+    for found in re.finditer(rf"(://)?{re.escape(link)}[./?#&=:%+~_@(,-]*", text):
         before, after = text[max(0, found.start() - 1) : found.start()], text[found.end() : found.end() + 1]
         begins = found[1] or not (_is_part_of_word(before) or before in (".", "/", "@", "-"))
         if begins and not _is_part_of_word(after):

@@ -15,7 +15,9 @@ private enum PollsExtension: MessageExtension {
     static var tables: [(table: CheckedTable, column: String)] { [(PollChange.table, "target")] }
 
     static func refusal(ofChanging message: Message, by change: SendCommand, mayModerate: Bool) -> Rejection? {
-        if change.change?.kind == .edit, message.details?.poll != nil {
+        if change.change?.kind == .edit, let poll = message.details?.poll {
+            // Nobody's vote may come to stand under another question.
+            guard !poll.isClosed, poll.totals.isEmpty else { return .ended }
             return change.content.withUnsafeReadableBytes { Poll.isQuestion(try? JSONNode.root(of: $0)) }
                 ? nil : .conflict
         }
@@ -29,8 +31,11 @@ private enum PollsExtension: MessageExtension {
     }
 
     static func explanation(of rejection: Rejection, to send: SendCommand) -> (code: ErrorCode, detail: String)? {
-        if rejection == .conflict, send.change?.kind == .edit {
-            return (.invalidField, "content must be " + Poll.questionRule)
+        if send.change?.kind == .edit {
+            if rejection == .ended {
+                return (.notAllowed, "seq: a poll cannot be edited once it has votes or is closed")
+            }
+            return rejection == .conflict ? (.invalidField, "content must be " + Poll.questionRule) : nil
         }
         guard let asked = send.pollChange else { return nil }
         return switch rejection {

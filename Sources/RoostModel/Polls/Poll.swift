@@ -15,9 +15,16 @@ public struct Poll: Sendable, Equatable {
 
     public init(options: [String], isMultiple: Bool = false) { (self.options, self.isMultiple) = (options, isMultiple) }
 
-    package static func allows(_ options: [String]) -> Bool {
-        optionCounts.contains(options.count) && Set(options).count == options.count
-            && options.allSatisfy { $0.utf8.count <= maxOption && !$0.allSatisfy(\.isWhitespace) }
+    package static func allows(_ options: [String]) -> Bool { brokenRule(of: options) == nil }
+
+    /// Completes the error "… must be". Nil if the options are valid.
+    package static func brokenRule(of options: [String]) -> String? {
+        guard optionCounts.contains(options.count) else {
+            return "an array of \(optionCounts.lowerBound) to \(optionCounts.upperBound) texts"
+        }
+        if options.contains(where: { $0.utf8.count > maxOption }) { return "texts of at most \(maxOption) bytes" }
+        if options.contains(where: { $0.allSatisfy(\.isWhitespace) }) { return "texts that are not blank" }
+        return Set(options).count == options.count ? nil : "different from each other"
     }
 
     /// How many users have chosen each option.

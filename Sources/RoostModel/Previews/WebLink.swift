@@ -56,7 +56,7 @@ package struct WebLink: Sendable, Equatable {
             let matched: Int = zip(scalars[start...], link).prefix { $0 == $1 }.count
             var end: Int = start + max(1, matched)
             if matched == link.count, Self.canBeginLink(after: scalars[..<start]) {
-                end += scalars[end...].prefix { "./?#&=:%+~-_@".unicodeScalars.contains($0) }.count
+                end += scalars[end...].prefix { "./?#&=:%+~-_@(,".unicodeScalars.contains($0) }.count
                 if end == scalars.count || !Self.isPartOfWord(scalars[end]) { return true }
             }
             // A match that overlaps this one would be inside another link. Skipping it keeps the time linear.

@@ -18,18 +18,6 @@ extension Poll: JSONExtension {
         content?.string?.allSatisfy(\.isWhitespace) == false
     }
 
-    package static func allows(_ options: [String]) -> Bool { brokenRule(of: options) == nil }
-
-    /// Completes the error "… must be".
-    private static func brokenRule(of options: [String]) -> String? {
-        guard optionCounts.contains(options.count) else {
-            return "an array of \(optionCounts.lowerBound) to \(optionCounts.upperBound) texts"
-        }
-        if options.contains(where: { $0.utf8.count > maxOption }) { return "texts of at most \(maxOption) bytes" }
-        if options.contains(where: { $0.allSatisfy(\.isWhitespace) }) { return "texts that are not blank" }
-        return Set(options).count == options.count ? nil : "different from each other"
-    }
-
     package static func read(received json: JSONObject, into details: inout MessageDetails) throws(FrameError) {
         guard let given = try json.optional("poll", "an object", \.object) else { return }
         var poll: Poll = try Poll(options: given.required("options"), isMultiple: given.optional("multiple") ?? false)

@@ -66,11 +66,9 @@ extension JSONText {
             $0.field("read_seq", reading.readSeq)
             $0.field("unread", reading.unread)
             $0.field("mentions", reading.mentions)
+            for name in Features.countNames { $0.field(name, details?.counts.first { $0.name == name }?.value ?? 0) }
             $0.field("last_message", reading.lastMessage)
-            // They are missing during an upgrade, which tells clients that extensions cannot be used yet.
-            guard let details else { return }
-            $0.field("active_at", microseconds: details.activeAt)
-            for name in Features.countNames { $0.field(name, details.counts.first { $0.name == name }?.value ?? 0) }
+            if let details { $0.field("active_at", microseconds: details.activeAt) }
         }
     }
 

@@ -63,7 +63,7 @@ struct PreviewRoutes: FeaturePart {
             let left: Int = time - Int((node.now() - start) / 1_000_000)
             preview.file = await within(milliseconds: left) { await upload(picture, for: user) }?.file
         }
-        return preview
+        return preview.title == nil && preview.description == nil && preview.file == nil ? nil : preview
     }
 
     private func upload(_ link: WebLink, for user: UserID) async -> Attachment? {

@@ -25,10 +25,9 @@ struct ThreadFilter: Sendable {
         do {
             return try await node.ask(ThreadHistoryRead(read, root: root))
         } catch {
-            // Until all nodes know threads, there are none.
-            guard await !node.speaks(MarkThreadsCommand.since) else { throw error }
-            let all: [Message] = try await node.ask(read)
-            return root == nil ? all : []
+            // Until all nodes know threads, every message is in the main line.
+            guard root == nil, await !node.speaks(MarkThreadsCommand.since) else { throw error }
+            return try await node.ask(read)
         }
     }
 }

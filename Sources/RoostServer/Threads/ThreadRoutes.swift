@@ -91,9 +91,8 @@ struct ThreadRoutes: FeaturePart {
     }
 
     private func page(_ read: ThreadsRead, from partitions: [PartitionID]) async -> Gathered<ThreadPage> {
-        // Until all nodes know threads, there are none.
-        let asked: [PartitionID] = await node.speaks(MarkThreadsCommand.since) ? partitions : []
-        return await node.gather(from: asked) { _ in read }.map {
+        // During an upgrade this is empty and incomplete, like a list whose partitions are down.
+        await node.gather(from: partitions) { _ in read }.map {
             ThreadPage.joining($0.map(\.answer), limit: Int(read.limit))
         }
     }
